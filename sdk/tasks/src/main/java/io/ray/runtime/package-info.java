@@ -1,4 +1,4 @@
-/// The one class that Ray's API loads by name.
+/// Contains the runtime factory, which must be in this package because Ray's API loads it by name.
 @NullMarked
 package io.ray.runtime;
 

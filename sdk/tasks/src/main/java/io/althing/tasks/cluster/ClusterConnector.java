@@ -8,14 +8,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// Connects to the members in `ray.address`, with the credentials in the variables
-/// `ALTHING_TASKS_USER` (`NAME:PASSWORD`), `ALTHING_TASKS_CACERT`, `ALTHING_TASKS_CERT` and
-/// `ALTHING_TASKS_KEY`.
+/// Connects to the cluster members that `ray.address` lists. The credentials come from the
+/// environment variables `ALTHING_TASKS_USER` (`NAME:PASSWORD`), `ALTHING_TASKS_CACERT`,
+/// `ALTHING_TASKS_CERT` and `ALTHING_TASKS_KEY`.
 public final class ClusterConnector implements ControlStore.Connector {
     static final String LEASE_PROPERTY = "althing.tasks.lease-seconds";
     static final int LEASE_SECONDS = 10;
 
-    /// Long enough for an election after a member has failed, and for the start of a new cluster.
+    /// The timeout of requests. It is long enough for an election after a member has failed, and
+    /// for the start of a new cluster.
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration REFUSED_TIMEOUT = Duration.ofSeconds(3);

@@ -38,12 +38,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// A session with the control state in a cluster's log.
+/// The [ControlStore] of a process that uses a cluster. The cluster replicates the control state,
+/// and a lease keeps this process's session alive.
 final class ClusterControlStore implements ControlStore {
-    /// A member that stops responding in a longer wait would delay a view for as long.
+    /// The longest wait of one long poll for a new view. It is short because a member that hangs
+    /// during a poll delays the next view for the whole wait.
     private static final long WAIT_MILLIS_MAX = 4_000;
 
-    /// For what is not worth a long wait: a report, the end of the session, a response after a wait.
+    /// A short timeout. It applies to reports and to closing the session, and it is added to the
+    /// wait of a long poll.
     private static final Duration BRIEF = Duration.ofSeconds(3);
 
     private static final String LOGIN_HINT =
@@ -54,7 +57,8 @@ final class ClusterControlStore implements ControlStore {
     private final SessionLease lease;
     private final String secret;
 
-    /// Each member keeps reports for its own console, so each gets them.
+    /// One client for each member. Reports are not replicated, so each report is sent to every
+    /// member for its console.
     private final List<Althing> members;
 
     private final AtomicReference<ControlView> known =
@@ -196,7 +200,7 @@ final class ClusterControlStore implements ControlStore {
     @Override
     public void report(ProcessReport report) {
         TaskReport message = ControlMessages.of(report);
-        // A report that fails is lost: the next one has the totals again.
+        // A failed report is not retried, because the next report contains the totals again.
         lastReport = CompletableFuture.allOf(members.stream()
                 .map(member -> member.taskAdmin()
                         .rpc()
@@ -220,9 +224,9 @@ final class ClusterControlStore implements ControlStore {
                     .await();
             lease.revoke();
         } catch (AlthingException e) {
-            // The lease expires.
+            // The session still ends when its lease expires.
         }
-        // The last report of a short job is its only one.
+        // Wait briefly for the last report, because it may be the only report of a short job.
         lastReport
                 .handle((done, failure) -> true)
                 .completeOnTimeout(false, 1, TimeUnit.SECONDS)

@@ -16,7 +16,8 @@ import io.althing.tasks.control.ProcessReport;
 
 /// Converts between the runtime's records and the messages of `tasks.proto`.
 final class ControlMessages {
-    /// Three such texts with three bytes for each character fit into a reported call.
+    /// The longest text in a reported call. The limit is chosen so that the call's three texts fit
+    /// even if each character takes three bytes.
     private static final int TEXT_CHARS_MAX = 300;
 
     private static final int HOLDERS_MAX = 20;

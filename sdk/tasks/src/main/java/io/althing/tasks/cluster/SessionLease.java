@@ -6,17 +6,18 @@ import io.althing.client.rpc.Rpc;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// Renews the lease of a session and knows for how long it certainly lasts.
+/// Renews the lease of a session, and tracks how long the lease is guaranteed to remain valid.
 ///
-/// Unlike [Lease#keepAlive], it goes on after that time. A cluster without a leader ends no lease, so
-/// actors only pause during an outage, and keep their state.
+/// Unlike [Lease#keepAlive], this class keeps renewing after that time has passed. A cluster
+/// without a leader expires no leases, so actors only pause during an outage and keep their state.
 final class SessionLease {
-    /// A process that is cut off for longer gives up, so that its calls end.
+    /// How long a process keeps renewing after its lease may have expired. Then it treats the
+    /// session as ended, so that its calls do not wait forever.
     private static final long GIVE_UP_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private static final int RENEWALS_PER_TTL = 5;
 
-    /// One part of so many is subtracted for clocks that differ in speed.
+    /// The TTL is shortened by 1/50 as a safety margin for clocks that run at different speeds.
     private static final int DRIFT_PARTS = 50;
 
     private final Rpc rpc;
@@ -57,7 +58,8 @@ final class SessionLease {
         rpc.after(ttl().toNanos() / RENEWALS_PER_TTL, this::renew);
     }
 
-    /// Synchronized because responses can overtake each other.
+    /// Extends the guaranteed lifetime after a renewal, and never shortens it. Synchronized because
+    /// responses can arrive out of order.
     private synchronized void extend(long sentNanos, long ttlNanos) {
         long untilNanos = sentNanos + ttlNanos - ttlNanos / DRIFT_PARTS;
         if (untilNanos - safeUntilNanos > 0) {
@@ -65,7 +67,8 @@ final class SessionLease {
         }
     }
 
-    /// Returns 0 while it is unknown whether the lease exists, and -1 once it has ended.
+    /// Returns how many milliseconds the lease is guaranteed to last. Returns 0 while it is unknown
+    /// whether the lease still exists, and -1 once it has ended.
     long leftMillis() {
         return hasEnded ? -1 : Math.max(0, TimeUnit.NANOSECONDS.toMillis(safeUntilNanos - System.nanoTime()));
     }

@@ -14,8 +14,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// `althing agent --workers`: keeps a node running on this machine. A node ends with its session, and
-/// the next one begins with no actors and no objects.
+/// Implements `althing agent --workers`. It starts a node process on this machine and restarts it
+/// whenever it exits. A node exits when its session ends, and the new node starts with no actors
+/// and no objects.
 public final class WorkerAgent {
     private static final String USAGE = """
             usage: althing agent --workers --server URL,... [flags]
@@ -45,7 +46,8 @@ public final class WorkerAgent {
     private final List<String> command;
     private final CountDownLatch stopped = new CountDownLatch(1);
 
-    /// Guarded by this, so that no node starts after a stop.
+    /// The current node process. It is guarded by `this`, so that no node can start after the agent
+    /// has stopped.
     @GuardedBy("this")
     private @Nullable Process node;
 
@@ -68,7 +70,7 @@ public final class WorkerAgent {
         }
     }
 
-    /// Returns the command line of the node.
+    /// Parses the agent's arguments and returns the command line that starts the node process.
     ///
     /// @throws IllegalArgumentException if the arguments are wrong; the message names the flag
     static List<String> parse(List<String> arguments) {
@@ -95,7 +97,7 @@ public final class WorkerAgent {
                 System.getProperty("java.class.path"),
                 "io.althing.tasks.node.NodeMain"));
         if (Runtime.version().feature() >= UNSAFE_FLAG_RELEASE) {
-            // Otherwise each start logs four lines about protobuf.
+            // Without this flag, the JVM prints a four-line warning about protobuf at each start.
             command.add(1, "--sun-misc-unsafe-memory-access=allow");
         }
         command.addAll(List.of("--address", value(flags, "--server", ".+", "")));

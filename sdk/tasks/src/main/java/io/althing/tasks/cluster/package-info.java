@@ -1,4 +1,5 @@
-/// Joins a cluster: its control store for drivers and nodes, and the agent that offers workers.
+/// Connects drivers and nodes to an Althing cluster, which serves as their control store. Also
+/// contains the agent that offers a machine's workers to the cluster.
 @NullMarked
 package io.althing.tasks.cluster;
 

@@ -23,12 +23,13 @@ public final class JobSettings {
 
     private final Map<String, String> values;
 
-    /// Reads the settings that a job has recorded.
+    /// Wraps the settings that were recorded when the job started.
     public JobSettings(Map<String, String> values) {
         this.values = values;
     }
 
-    /// The properties that workers need. Others stay in the driver, as they may be secret.
+    /// Selects the system properties that workers need, and validates the numeric ones. All other
+    /// properties stay in the driver, because they may contain secrets.
     public static Map<String, String> ofJob(Properties properties) {
         Map<String, String> values = new TreeMap<>();
         for (String name : properties.stringPropertyNames()) {
@@ -57,7 +58,8 @@ public final class JobSettings {
         }
     }
 
-    /// The values of `NAME.0`, `NAME.1` and so on, which is how Ray's lists are set as properties.
+    /// Returns the values of `NAME.0`, `NAME.1` and so on. This is how Ray writes a list as system
+    /// properties.
     public List<String> list(String name) {
         List<String> list = new ArrayList<>();
         for (String next = values.get(name + ".0"); next != null; next = values.get(name + "." + list.size())) {

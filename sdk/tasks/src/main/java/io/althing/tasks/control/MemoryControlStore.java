@@ -10,7 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The control store of a driver without a cluster: one job on one node, in the driver's memory.
+/// The control store of a driver that runs without a cluster. It keeps the state of one job on one
+/// node in the driver's memory.
 public final class MemoryControlStore implements ControlStore {
     private static final int DEAD_ACTORS_MAX = 1000;
 

@@ -2,12 +2,14 @@ package io.althing.tasks.control;
 
 import java.util.List;
 
-/// What a driver or worker has called and owns. Counts are totals since the process started, except
-/// `pending` and those of objects.
+/// A report for the console about the calls that a driver or worker has made and the objects that
+/// it owns. `finished` and `failed` are totals since the process started. The other counts are
+/// current values.
 ///
-/// @param process its address
-/// @param tasks at most 100 calls that ended since the last report, and 100 that have not ended
-/// @param objects at most 100 of the objects that it owns, those in shared memory first
+/// @param process the address of the reporting process
+/// @param tasks at most 100 calls that ended since the last report, and at most 100 calls that have
+///     not ended
+/// @param objects at most 100 of the objects that the process owns, the largest first
 public record ProcessReport(
         int job,
         String process,
@@ -18,13 +20,14 @@ public record ProcessReport(
         long objectBytes,
         List<TaskEvent> tasks,
         List<OwnedObject> objects) {
-    /// The state of one call. A later event with the same id replaces it.
+    /// The state of one call. A later event with the same id replaces this event.
     ///
-    /// @param actor the actor's id, or empty for a task
+    /// @param actor the id of the called actor, or empty for a task
     /// @param state `PENDING`, `RUNNING` (sent to a worker), `FINISHED` or `FAILED`
-    /// @param worker the address of the worker, or empty
-    /// @param startMicros since 1970; the time of the call while it is pending
-    /// @param durationMicros 0 until it ends
+    /// @param worker the address of the worker, or empty if the call was not sent yet
+    /// @param startMicros the start time in microseconds since 1970; for a pending call, the time
+    ///     when it was made
+    /// @param durationMicros how long the call ran, or 0 if it has not ended
     public record TaskEvent(
             String id,
             String name,
@@ -39,7 +42,8 @@ public record ProcessReport(
 
     /// An object and the processes that keep it alive.
     ///
-    /// @param node the address of the node that stores it, or empty if its owner does
-    /// @param holders addresses, including the owner's if it holds a reference itself
+    /// @param node the address of the node that stores the value, or empty if the owner stores it
+    /// @param holders the addresses of the processes that hold a reference, which may include the
+    ///     owner
     public record OwnedObject(String id, long sizeBytes, String node, String callSite, List<String> holders) {}
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Arithmetic on amounts of resources, such as `CPU=2`.
+/// Parses, compares and subtracts amounts of resources, such as `CPU=2`.
 public final class Resources {
     public static final String CPU = "CPU";
     private static final double ROUNDING = 1e-6;
@@ -27,7 +27,8 @@ public final class Resources {
         used.forEach((name, amount) -> free.merge(name, -amount, Double::sum));
     }
 
-    /// Reads `CPU=4,disk=1`. The machine's processors are the default for `CPU`.
+    /// Parses a list such as `CPU=4,disk=1`. `CPU` defaults to the number of processors of this
+    /// machine.
     public static Map<String, Double> parse(String text) {
         Map<String, Double> resources = new TreeMap<>();
         resources.put(CPU, (double) Runtime.getRuntime().availableProcessors());
@@ -41,7 +42,8 @@ public final class Resources {
         return resources;
     }
 
-    /// What actors and bundles leave of a node, or with a `group` what actors leave of its bundle.
+    /// Returns the resources of a node that no actor or bundle has reserved. If `group` is not
+    /// empty, returns instead the resources of that group's `bundle` that no actor uses.
     public static Map<String, Double> unreserved(ControlView view, ControlView.Node node, String group, int bundle) {
         Map<String, Double> free = new HashMap<>(group.isEmpty() ? node.resources() : Map.of());
         for (ControlView.Group each : view.groups()) {
@@ -64,7 +66,8 @@ public final class Resources {
         return free;
     }
 
-    /// The bundles on a node that a demand may use. Without a group that is -1, the node itself.
+    /// Returns the indexes of the bundles on `node` that a demand may use. For a demand without a
+    /// placement group, the list contains only -1, which stands for the node itself.
     public static List<Integer> bundles(ControlView view, ControlView.Node node, ControlView.Demand demand) {
         if (demand.group().isEmpty()) {
             return List.of(-1);
@@ -80,7 +83,8 @@ public final class Resources {
         return bundles;
     }
 
-    /// A bundle of the node where a demand fits beside the actors.
+    /// Returns the index of a bundle on `node` that has enough unreserved resources for the demand,
+    /// or -1 for the node itself. The result is empty if the demand does not fit.
     public static Optional<Integer> place(ControlView view, ControlView.Node node, ControlView.Demand demand) {
         for (int bundle : bundles(view, node, demand)) {
             if (fit(demand.resources(), unreserved(view, node, demand.group(), bundle))) {

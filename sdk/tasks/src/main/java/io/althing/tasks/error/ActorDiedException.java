@@ -3,7 +3,7 @@ package io.althing.tasks.error;
 import io.ray.api.exception.RayActorException;
 import io.ray.api.id.ActorId;
 
-/// An actor ended before it had answered a call. The message has the reason.
+/// Thrown when an actor ended before it answered a call. The message gives the reason.
 public final class ActorDiedException extends RayActorException {
     private final String message;
 

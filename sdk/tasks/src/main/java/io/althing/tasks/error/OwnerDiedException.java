@@ -2,7 +2,8 @@ package io.althing.tasks.error;
 
 import io.ray.api.exception.UnreconstructableException;
 
-/// The process that created an object is gone, and the object with it.
+/// Thrown when an object is lost because its owner, the process that created it, has died or is
+/// unreachable.
 public final class OwnerDiedException extends UnreconstructableException {
     public OwnerDiedException(String message) {
         super(message);

@@ -1,4 +1,5 @@
-/// Errors that say more than Ray's. Each extends one of Ray's, which portable programs catch.
+/// Exceptions that give more detail than Ray's own. Each extends one of Ray's exceptions, which a
+/// portable program should catch instead.
 @NullMarked
 package io.althing.tasks.error;
 

@@ -17,8 +17,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the incarnations that the control store has placed on this node, and no others. It reports
-/// the end of one only after its process has ended. The lock of the node's endpoint guards it.
+/// Starts and stops actors so that this node runs exactly the incarnations that the control store
+/// has placed on it. It reports an incarnation as ended only after the worker process has ended.
+/// The lock of the node's endpoint guards this class.
 final class ActorHost {
     private static final class Hosted {
         final ControlView.Actor actor;
@@ -38,7 +39,8 @@ final class ActorHost {
     private final ControlStore store;
     private final ExecutorService background;
     private final Map<String, Hosted> hosted = new HashMap<>();
-    /// A caller can learn of an incarnation before its node does. Its request then waits here.
+    /// Requests to restart an actor. A caller can learn of an incarnation before this node does, so
+    /// a request is kept until the node has seen the same revision.
     private final Set<Note.Restart> restarts = new HashSet<>();
 
     private long revision = -1;
@@ -138,7 +140,8 @@ final class ActorHost {
         hosted.values().stream().filter(which).toList().forEach(one -> stop(one, finalReason));
     }
 
-    /// With an empty `finalReason` the actor may restart.
+    /// Stops an incarnation. If `finalReason` is empty, the actor may restart. Otherwise the actor
+    /// dies with that reason.
     private void stop(Hosted one, String finalReason) {
         if (one.stopped) {
             return;

@@ -3,11 +3,12 @@ package io.althing.tasks.node;
 import io.althing.tasks.control.ControlStore;
 import io.althing.tasks.wire.Note;
 
-/// The part of the control store that drivers and workers use, as messages.
+/// Executes the requests that drivers and workers send to the control store as [Note] messages.
 public final class ControlRequests {
     private ControlRequests() {}
 
-    /// Carries out a request, and blocks meanwhile. A failure becomes [Note.Refused].
+    /// Executes a request and returns the response. This method blocks. A failure is returned as
+    /// [Note.Refused].
     public static Note execute(ControlStore store, Note request) {
         try {
             if (request instanceof Note.ReadView read) {

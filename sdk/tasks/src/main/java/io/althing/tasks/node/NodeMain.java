@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 
-/// The process of a node in a cluster. It prints `ready ADDRESS`, and exits with 3 when its session
-/// has ended, so that its supervisor starts a new one.
+/// The main class of a node process in a cluster. It prints `ready ADDRESS` after it has started.
+/// When its session ends, it exits with status 3, and its supervisor starts a new node.
 public final class NodeMain {
     private static final List<String> FLAGS = List.of(
             "--address",
@@ -97,7 +97,7 @@ public final class NodeMain {
         System.exit(3);
     }
 
-    /// Returns when the process that writes to `input` has closed it or died.
+    /// Blocks until the process that writes to `input` has closed the stream or died.
     public static void awaitEnd(InputStream input) {
         try {
             input.transferTo(OutputStream.nullOutputStream());

@@ -18,11 +18,14 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// The large objects of a node, one file each: in shared memory while that has space, and else on
-/// disk. Processes of the node open the files themselves, and others transfer chunks. A file lives
-/// until its owner deletes it or dies. The lock of the node's endpoint guards the list of files.
+/// Stores the large objects of a node, each in its own file. A file is in shared memory if there is
+/// space, and otherwise on disk. Processes of this node open the files directly, and other
+/// processes transfer them in chunks.
+///
+/// A file exists until its owner deletes it or dies. The lock of the node's endpoint guards the
+/// list of files.
 public final class ObjectFiles {
-    /// The most that one message carries of an object.
+    /// The maximum number of bytes of an object in one message.
     public static final int CHUNK_BYTES = 1 << 20;
 
     private static final long COLLECT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -40,7 +43,8 @@ public final class ObjectFiles {
     private long lastFile;
     private long collectedNanos = System.nanoTime() - COLLECT_NANOS;
 
-    /// A `capacityBytes` of 0 means 30% of the free shared memory.
+    /// Creates the directories for the objects. A `capacityBytes` of 0 means 30% of the free shared
+    /// memory.
     ObjectFiles(Endpoint endpoint, long capacityBytes, Path spillDirectory) throws IOException {
         this.endpoint = endpoint;
         Path shared = Path.of("/dev/shm");
@@ -131,7 +135,9 @@ public final class ObjectFiles {
         return new Note.Reserved(file.toString());
     }
 
-    /// A reference is tiny, so its owner's heap gives no reason to find out that it is garbage.
+    /// Asks all owners to run their garbage collector after a quarter of the capacity was
+    /// allocated, at most once a second. A reference takes little heap, so an owner might otherwise
+    /// never collect it and free the large object.
     private void collect(long addedBytes) {
         uncollectedBytes += addedBytes;
         if (uncollectedBytes > capacityBytes / 4 && System.nanoTime() - collectedNanos > COLLECT_NANOS) {

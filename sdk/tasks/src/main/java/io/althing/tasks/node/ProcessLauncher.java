@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/// Starts each worker in a JVM of its own, which ends when its standard input closes. So no worker
-/// outlives its node, even if that is killed.
+/// Starts each worker in its own JVM. A worker exits when its standard input closes, so it never
+/// outlives its node, even if the node is killed.
 public final class ProcessLauncher implements WorkerLauncher {
     private static final List<String> LIBRARIES = List.of(
             "io.althing.tasks.node.WorkerNode",
@@ -30,12 +30,13 @@ public final class ProcessLauncher implements WorkerLauncher {
 
     private final List<String> runtimePath;
 
-    /// Workers get the job's path, followed by `runtimePath`.
+    /// Creates a launcher. The class path of each worker is the job's code path followed by
+    /// `runtimePath`.
     public ProcessLauncher(List<String> runtimePath) {
         this.runtimePath = runtimePath;
     }
 
-    /// The absolute entries of a class path.
+    /// Splits a class path into its entries, and makes each entry absolute.
     public static List<String> entries(String classPath) {
         List<String> entries = new ArrayList<>();
         for (String entry : classPath.split(File.pathSeparator, -1)) {
@@ -44,7 +45,8 @@ public final class ProcessLauncher implements WorkerLauncher {
         return entries;
     }
 
-    /// The jars of the runtime and its libraries, without the rest of this JVM's class path.
+    /// Returns the jars of the runtime and its libraries, without the rest of this JVM's class
+    /// path.
     public static List<String> libraries() {
         List<String> path = new ArrayList<>();
         for (String name : LIBRARIES) {
@@ -65,7 +67,8 @@ public final class ProcessLauncher implements WorkerLauncher {
         return path;
     }
 
-    /// A job's path as a class path: each directory stands for its classes and its jars, as in Ray.
+    /// Expands a job's code path to a class path. As in Ray, each directory contributes itself and
+    /// the jars in it.
     public static List<String> withJars(List<String> codePath) {
         List<String> path = new ArrayList<>();
         for (String entry : codePath) {
@@ -104,7 +107,8 @@ public final class ProcessLauncher implements WorkerLauncher {
         input.writeInt(bytes.length);
         input.write(bytes);
         input.flush();
-        // Process.destroy would also close the input, which tells a worker that its node has died.
+        // Kill through the handle. Process.destroy would also close the worker's input, and the worker would
+        // conclude that its node has died.
         CompletableFuture<String> ended = new CompletableFuture<>();
         Threads.daemon("reaper", () -> {
                     try {

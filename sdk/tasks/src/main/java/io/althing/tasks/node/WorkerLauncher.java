@@ -5,11 +5,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Starts workers: as processes, or as threads for unit tests.
+/// Starts workers, either as processes or, for unit tests, as threads.
 public interface WorkerLauncher {
-    /// A started worker.
+    /// A handle to a started worker.
     ///
-    /// @param ended completes with a description once the worker can no longer answer
+    /// @param ended completes when the worker can no longer answer, with a description of how it
+    ///     ended
     record Launched(Runnable kill, CompletableFuture<String> ended) {}
 
     Launched launch(Note.Setup setup, List<String> jvmOptions) throws IOException;

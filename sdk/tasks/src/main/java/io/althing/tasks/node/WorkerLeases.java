@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Lends workers to callers, in the order of their requests, as far as resources allow. A caller then
-/// sends tasks straight to its worker. The lock of the node's endpoint guards this class.
+/// Leases workers to callers in the order of their requests, as long as the node has enough
+/// resources. The caller then sends tasks directly to the leased worker. The lock of the node's
+/// endpoint guards this class.
 final class WorkerLeases {
     private static final class Lease {
         final String holder;
@@ -132,8 +133,9 @@ final class WorkerLeases {
         }
     }
 
-    /// Tasks that name no CPU take none, as in Ray, but only one of them runs for each CPU. A task that
-    /// waits for an object lends its CPU to others.
+    /// Returns whether the demand fits beside the current leases. As in Ray, a task that requests
+    /// no CPU reserves none, but at most one such task runs per CPU. A task that is blocked on an
+    /// object releases its CPU for other tasks.
     private boolean fits(ControlView.Demand demand, int bundle) {
         Map<String, Double> free = Resources.unreserved(view, node, demand.group(), bundle);
         int withoutCpu = 0;

@@ -17,14 +17,17 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// One machine's offer of workers. It runs in a process of its own, or in a driver without a cluster.
+/// A node, which provides the workers and the object storage of one machine. It runs in its own
+/// process, or inside a driver that has no cluster.
 public final class WorkerNode implements AutoCloseable {
     private static final long SILENCE_MILLIS = 10_000;
 
-    /// What the operator chose.
+    /// The configuration of a node.
     ///
-    /// @param memoryBytes the shared memory for objects, or 0 for 30% of what is free
-    /// @param standalone whether the node serves one driver, in whose process it runs
+    /// @param memoryBytes how much shared memory objects may use, or 0 for 30% of the free shared
+    ///     memory
+    /// @param standalone whether the node runs inside a driver's process and serves only that
+    ///     driver
     public record Options(
             String name,
             String host,
@@ -44,7 +47,8 @@ public final class WorkerNode implements AutoCloseable {
     private final List<Endpoint.Sender> watchers = new ArrayList<>();
     private ControlView view = new ControlView(-1, List.of(), List.of(), List.of(), List.of());
 
-    /// Starts the node and registers it. The caller closes `store` after the node.
+    /// Starts the node and registers it with the control store. The caller must close `store` after
+    /// closing the node.
     public WorkerNode(ControlStore store, WorkerLauncher launcher, Options options) throws IOException {
         this.store = store;
         String secret = store.secret();
@@ -78,7 +82,7 @@ public final class WorkerNode implements AutoCloseable {
         Threads.daemon("node-view", this::follow).start();
     }
 
-    /// The node as the control store knows it.
+    /// Returns the record under which this node is registered in the control store.
     public ControlView.Node entry() {
         return entry;
     }
@@ -91,7 +95,7 @@ public final class WorkerNode implements AutoCloseable {
         }
     }
 
-    /// Kills the workers, waits for their end, and deletes the objects.
+    /// Kills the workers, waits up to 10 seconds for them to exit, and deletes the stored objects.
     @Override
     public void close() {
         CompletableFuture<Void> ended;
@@ -128,7 +132,7 @@ public final class WorkerNode implements AutoCloseable {
                 revision = next.revision();
                 update(next);
             } catch (RuntimeException e) {
-                // The node works on while the store is unreachable, until its session ends.
+                // The node keeps working while the store is unreachable, until its session ends.
                 Threads.pause();
             }
         }

@@ -18,7 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
-/// The workers of a node. Each belongs to one job. The lock of the node's endpoint guards the pool.
+/// Starts, reuses and stops the workers of a node. Each worker belongs to one job. The lock of the
+/// node's endpoint guards the pool.
 final class WorkerPool {
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(120);
@@ -47,7 +48,8 @@ final class WorkerPool {
         }
     }
 
-    /// A request for a worker. An actor needs a `fresh` one, which owns nothing that would die with it.
+    /// A request for a worker. An actor needs a `fresh` worker that was never used, because a used
+    /// worker may own objects that would be lost when the actor dies.
     static final class Claim {
         final ControlView.Job job;
         final List<String> jvmOptions;
@@ -120,7 +122,8 @@ final class WorkerPool {
         match();
     }
 
-    /// Stops the workers of jobs that are gone, and the idle ones of jobs that have ended.
+    /// Kills the workers of jobs that are no longer in the view, and the idle workers of jobs that
+    /// have ended.
     void update(ControlView view) {
         for (Worker worker : List.copyOf(workers.values())) {
             Optional<ControlView.Job> job = view.job(worker.job);
@@ -130,7 +133,7 @@ final class WorkerPool {
         }
     }
 
-    /// Kills all workers, and returns what completes when they have ended.
+    /// Kills all workers, and returns a future that completes when all have exited.
     CompletableFuture<Void> killAll() {
         claims.clear();
         List<Worker> all = List.copyOf(workers.values());
@@ -188,7 +191,8 @@ final class WorkerPool {
             if (endpoint.isClosed()) {
                 return;
             }
-            // A worker that a signal ended is replaced. One that ends by itself would do so again.
+            // A worker that was killed from outside (exit code 137) while it started is replaced. Any other failure
+            // to start would happen again, so the claim fails.
             if (worker.address.isEmpty() && (worker.taken || !reason.endsWith(" 137"))) {
                 worker.taken = false;
                 claims.stream()

@@ -2,9 +2,11 @@ package io.althing.tasks.ownership;
 
 import org.jspecify.annotations.Nullable;
 
-/// Names an object by the process that owns it and a number that this process chose.
+/// Identifies an object by the address of its owner process and a number that the owner has
+/// assigned.
 public record OwnedKey(String owner, long number) {
-    // Written out because the generated methods cost each new worker tens of milliseconds.
+    // equals and hashCode are written by hand, because a record's generated methods add tens of milliseconds to the
+    // start of each worker.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof OwnedKey key && number == key.number && owner.equals(key.owner);

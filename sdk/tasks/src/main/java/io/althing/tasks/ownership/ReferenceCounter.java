@@ -12,23 +12,25 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// One process's share of the reference counts. The owner frees an object when neither it nor a
-/// borrower holds a reference.
+/// Keeps one process's part of the distributed reference counts. The owner of an object is the
+/// process that created it, and a borrower is any other process with a reference. The owner frees
+/// the object when neither the owner nor any borrower holds a reference.
 ///
-/// Notices between two processes must arrive in order. To pass a reference on, the sender keeps its
-/// own until the receiver has called [#acquire] and its [#whenRegistered] has run, or has died.
-/// One thread at a time may call this class.
+/// Notices between two processes must arrive in order. A process that passes a reference on must
+/// keep its own reference until the receiver has called [#acquire] and its [#whenRegistered] action
+/// has run, or until the receiver has died. This class is not thread-safe.
 public final class ReferenceCounter {
-    /// What a borrower and an owner tell each other about an object.
+    /// The messages about an object. A borrower sends `BORROW` to register with the owner, which
+    /// confirms with `BORROWED`. The borrower sends `RETURN` when it holds no more references.
     public enum Notice {
         BORROW,
         BORROWED,
         RETURN
     }
 
-    /// What the counter asks its process to do.
+    /// The side effects that the process performs for the counter.
     public interface Effects {
-        /// Delivers a notice to the [#receive] of another process, later.
+        /// Sends a notice asynchronously to [#receive] in another process.
         void send(String process, Notice notice, OwnedKey key);
 
         /// Deletes an object that this process owns. It may call [#release].
@@ -52,13 +54,14 @@ public final class ReferenceCounter {
     private final Deque<OwnedKey> unreferenced = new ArrayDeque<>();
     private long borrows;
 
-    /// Counts for the process with the address `self`.
+    /// Creates the counter of the process with the address `self`.
     public ReferenceCounter(String self, Effects effects) {
         this.self = self;
         this.effects = effects;
     }
 
-    /// Counts one more reference in this process: to a new object, or one that it has received.
+    /// Counts one more reference in this process, either to a new object or to an object that this
+    /// process has received.
     public void acquire(OwnedKey key) {
         Count count = counts.get(key);
         if (count == null) {
@@ -74,8 +77,9 @@ public final class ReferenceCounter {
         count.local++;
     }
 
-    /// Undoes one [#acquire]. It takes effect after earlier borrows are registered, because the object
-    /// may be all that keeps alive the references which were read from it.
+    /// Undoes one [#acquire]. The release is delayed until the owners have confirmed all earlier
+    /// borrows. The released object may contain references to other objects, and may be the only
+    /// thing that keeps them alive until then.
     public void release(OwnedKey key) {
         whenRegistered(() -> {
             Count count = requireNonNull(counts.get(key), "released more often than acquired");
@@ -84,7 +88,8 @@ public final class ReferenceCounter {
         });
     }
 
-    /// Runs `action` once the owners know of all references that were acquired so far, or have died.
+    /// Runs `action` once the owner of each reference acquired so far has confirmed the borrow or
+    /// has died.
     public void whenRegistered(Runnable action) {
         if (unconfirmedByOwner.isEmpty()) {
             action.run();
@@ -93,7 +98,7 @@ public final class ReferenceCounter {
         }
     }
 
-    /// Takes a notice from another process.
+    /// Handles a notice from another process.
     public void receive(String from, Notice notice, OwnedKey key) {
         Count count = counts.get(key);
         switch (notice) {
@@ -120,7 +125,8 @@ public final class ReferenceCounter {
         }
     }
 
-    /// Drops what a process has borrowed, and stops waiting for its answers.
+    /// Releases all references that a dead process has borrowed, and stops waiting for its
+    /// confirmations.
     public void processDied(String process) {
         List<OwnedKey> borrowed = new ArrayList<>();
         counts.forEach((key, count) -> {
@@ -133,7 +139,8 @@ public final class ReferenceCounter {
         runWaiters();
     }
 
-    /// The processes that hold an object which this process owns.
+    /// Returns the addresses of the processes that hold a reference to an object that this process
+    /// owns.
     public List<String> holders(OwnedKey key) {
         List<String> holders = new ArrayList<>();
         Count count = counts.get(key);
@@ -146,7 +153,7 @@ public final class ReferenceCounter {
         return holders;
     }
 
-    /// The number of objects that this process owns or borrows.
+    /// Returns the number of objects that this process owns or borrows.
     public int size() {
         return counts.size();
     }
@@ -167,8 +174,8 @@ public final class ReferenceCounter {
             effects.send(key.owner(), Notice.RETURN, key);
             return;
         }
-        // Freeing an object releases those inside it. Only the outermost call loops, so that a long
-        // chain cannot overflow the stack.
+        // Freeing an object releases the references inside it, which can call this method again. Only the outermost
+        // call runs the loop, so that a long chain cannot overflow the stack.
         unreferenced.add(key);
         if (unreferenced.size() == 1) {
             while (!unreferenced.isEmpty()) {

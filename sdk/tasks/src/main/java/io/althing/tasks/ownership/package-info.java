@@ -1,4 +1,5 @@
-/// Distributed reference counting, without threads, clocks or sockets.
+/// Distributed reference counting for objects. This package is pure logic: it uses no threads,
+/// clocks or sockets.
 @NullMarked
 package io.althing.tasks.ownership;
 

@@ -13,7 +13,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The calls of one process to one actor. They leave in order, and to one incarnation at a time.
+/// Queues and sends the calls from this process to one actor. Calls are sent in order, and to only
+/// one incarnation of the actor at a time.
 final class ActorChannel implements Route {
     private static final long REDIAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long UNREACHABLE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -46,8 +47,9 @@ final class ActorChannel implements Route {
         pump();
     }
 
-    /// Ends the calls that were made for an incarnation, even if it had not started, and keeps further
-    /// ones for the next.
+    /// Records that this process is killing an incarnation of the actor. Queued calls fail unless
+    /// they have a retry left, even if the incarnation has not started yet. Later calls wait for
+    /// the next incarnation.
     void killed(long incarnation) {
         killedIncarnation = incarnation;
         killedWithSent = !sent.isEmpty();
@@ -57,14 +59,16 @@ final class ActorChannel implements Route {
         ended.forEach(call -> fail(call, "was killed before it had received the call."));
     }
 
-    /// Sends calls to the current incarnation again.
+    /// Undoes [#killed] after the kill has failed, so that calls go to the current incarnation
+    /// again.
     void survived() {
         killedIncarnation = 0;
     }
 
     @Override
     public void pump() {
-        // A call that fails can be the argument of the next one.
+        // Prevent recursion: failing one call can trigger this method again, if its result is an argument of the
+        // next call.
         if (!pumping) {
             pumping = true;
             try {
@@ -173,7 +177,8 @@ final class ActorChannel implements Route {
         if (actor.phase() != ControlView.Phase.ALIVE || actor.incarnation() == killedIncarnation) {
             return false;
         } else if (!actor.address().equals(address)) {
-            // The calls of the last incarnation come first, and its connection is about to end.
+            // Wait until the calls to the previous incarnation are answered or lost, to keep the order. That
+            // connection will close soon.
             if (!sent.isEmpty()) {
                 return false;
             }

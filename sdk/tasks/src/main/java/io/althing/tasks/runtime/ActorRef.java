@@ -7,8 +7,9 @@ import java.io.Serializable;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/// Refers to an actor. It is serialised with its anchor, an object that lives as long as any handle
-/// does. Named and detached actors have none.
+/// A handle to an actor. Each handle holds a reference to the actor's *anchor*, a reference-counted
+/// object. When no handle remains, the anchor is freed and the actor is stopped. Handles of named
+/// or detached actors have no anchor.
 final class ActorRef<A> implements ActorHandle<A>, Serializable {
     final String id;
     final int maxTaskRetries;

@@ -30,10 +30,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Creates, finds, calls and kills actors.
 final class Actors implements ParallelActorContext {
-    /// Larger arguments of a constructor become objects, and stay out of the control store.
+    /// The largest constructor argument that is stored in the control store. A larger argument is
+    /// stored as an object and passed by reference.
     private static final int ARGUMENT_BYTES_MAX = 8 << 10;
 
-    /// A concurrency group that a program has built.
+    /// A concurrency group that the user's program has created through Ray's API.
     record BuiltGroup(Note.Lane lane) implements ConcurrencyGroup {}
 
     private record Parallel<A>(ActorRef<A> handle, int parallelism) implements ParallelActorHandle<A>, Serializable {
@@ -72,7 +73,7 @@ final class Actors implements ParallelActorContext {
                 Objects.requireNonNullElse(options.concurrencyGroups, List.<ConcurrencyGroup>of())) {
             lanes.add(((BuiltGroup) group).lane());
         }
-        // The anchor's value holds the arguments, which each restart needs.
+        // The anchor object holds references to the constructor's arguments, because each restart needs them again.
         Packed value = Packed.inline(
                 Packed.Format.BYTES,
                 new byte[0],
@@ -105,7 +106,7 @@ final class Actors implements ParallelActorContext {
                 ? options.lifetime
                 : ActorLifetime.valueOf(
                         core.settings.text("ray.job.default-actor-lifetime").toUpperCase(Locale.ROOT));
-        // Ray's ids end with that of their job.
+        // As in Ray, an actor's id ends with the id of its job.
         String id = Endpoint.randomHex(12)
                 + HexFormat.of().formatHex(JobId.fromInt(core.job.id()).getBytes());
         return new ControlView.ActorSpec(
@@ -125,7 +126,7 @@ final class Actors implements ParallelActorContext {
 
     static Ref<Object> call(ActorRef<?> actor, RayFunc method, @Nullable Object[] arguments, String name, String lane) {
         Core core = Core.current();
-        // After this, an actor that the directory lacks has ended.
+        // Refresh first, so that the channel can treat an actor that is missing from the directory as ended.
         if (core.directory.actor(actor.id) == null) {
             core.directory.refresh();
         }
@@ -150,7 +151,7 @@ final class Actors implements ParallelActorContext {
         ControlView view = core.directory.refresh();
         ControlView.Actor actor = view.actor(handle.id).orElse(null);
         for (ControlView.Node node : view.nodes()) {
-            // Only the node knows when the process has ended, so only it may cause a restart.
+            // Only the node knows when the actor's process has ended, so only the node may trigger the restart.
             if (actor != null && !noRestart && actor.node().equals(node.id())) {
                 synchronized (core.endpoint) {
                     core.calls.channel(handle.id).killed(actor.incarnation());

@@ -40,7 +40,8 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Ray's runtime interface. Each method acts for the driver or worker of the calling thread.
+/// Implements Ray's runtime interface. Each method acts on behalf of the driver or worker that the
+/// calling thread belongs to.
 @SuppressWarnings({"rawtypes", "unchecked"}) // The interface has raw types, and lets callers choose those of handles.
 public final class AlthingRuntime implements RayRuntime {
     static volatile boolean isWorker;
@@ -82,7 +83,8 @@ public final class AlthingRuntime implements RayRuntime {
     public <T> ObjectRef<T> put(T value) {
         Core core = Core.current();
         ObjectData.Encoded encoded = core.data.encode(value, core.endpoint.address(), () -> "The value of Ray.put");
-        // Walking the stack takes longer than the rest of a small put.
+        // Record the call site only for large objects, because walking the stack takes longer than the rest of a
+        // small put.
         return core.data.own(encoded, encoded.value().isStored() ? Functions.callSite() : "Ray.put");
     }
 
@@ -298,7 +300,7 @@ public final class AlthingRuntime implements RayRuntime {
                 methods.stream().map(method -> Functions.name(method).id()).toList()));
     }
 
-    /// The worker reads the annotations of the actor's class itself.
+    /// Returns an empty list, because the worker reads the annotations of the actor's class itself.
     @Override
     public List<ConcurrencyGroup> extractConcurrencyGroups(RayFuncR<?> factory) {
         return new ArrayList<>();

@@ -27,7 +27,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The calls that a process has made: from their arguments to their results, and their lineage.
+/// Tracks the calls that this process has made, from serialising the arguments to receiving the
+/// result. It also keeps the *lineage*: finished tasks that can be run again if their stored result
+/// is lost.
 final class Calls {
     final Map<Long, PendingCall> pending = new LinkedHashMap<>();
     private final Core core;
@@ -60,7 +62,8 @@ final class Calls {
         });
     }
 
-    /// Serialises arguments, without the lock. `held` receives what must stay reachable until [#pin].
+    /// Serialises the arguments of a call. The caller does not hold the lock. The references that
+    /// must stay reachable until [#pin] is called are added to `held`.
     List<PendingCall.Parameter> parameters(
             Functions.Named function, @Nullable Object[] arguments, int inlineBytesMax, List<Ref<?>> held) {
         List<PendingCall.Parameter> parameters = new ArrayList<>(arguments.length);
@@ -86,7 +89,8 @@ final class Calls {
         return parameters;
     }
 
-    /// Counts references until their keys, which go into `pins`, are released.
+    /// Increments the reference count of each object in `held`, and adds its key to `pins`. The
+    /// caller must release those keys later.
     void pin(List<Ref<?>> held, List<OwnedKey> pins) {
         for (Ref<?> ref : held) {
             core.objects.counter.acquire(ref.slot.key);
@@ -94,7 +98,8 @@ final class Calls {
         }
     }
 
-    /// Calls a task with a `demand`, or else a method of `actor`. Takes the lock.
+    /// Submits a task if `demand` is given, or otherwise a method call to `actor`. Returns the
+    /// reference to the result. This method acquires the lock itself.
     @SuppressWarnings("ReachabilityFenceUsage") // After an exception the references are not needed.
     Ref<Object> submit(
             RayFunc func,
@@ -159,7 +164,7 @@ final class Calls {
         routes().forEach(Route::pump);
     }
 
-    /// Ends a call with an error of the runtime.
+    /// Fails a call with an error that comes from the runtime rather than from the user's code.
     void fail(PendingCall call, Failure failure) {
         finish(call, failure.after(call.describe() + " failed: ").toValue(), System.currentTimeMillis() * 1000, 0);
     }
@@ -173,7 +178,8 @@ final class Calls {
                 && call.demand != null
                 && core.objects.owned.containsKey(call.result.key)
                 && call.reconstructions < core.settings.number("althing.tasks.max-reconstructions");
-        // The result may hold references that only the arguments have kept alive.
+        // Store the result before releasing the arguments, because the result may contain references that only the
+        // arguments keep alive.
         core.objects.set(call.result, value);
         if (isLineage) {
             keepLineage(call);
@@ -182,7 +188,8 @@ final class Calls {
         }
     }
 
-    /// Runs a task again whose result was lost, if its lineage is still there.
+    /// Runs a task again because its result was lost. Returns false if the task is no longer kept
+    /// in the lineage.
     boolean reconstruct(PendingCall call) {
         if (!lineage.remove(call)) {
             return false;
@@ -224,8 +231,9 @@ final class Calls {
         }
     }
 
-    /// Queues a task once its arguments exist. Only the outermost call loops, because an error travels
-    /// down a chain of tasks of any length.
+    /// Queues a task as soon as all its arguments have values, or fails it if an argument has
+    /// failed. An error can propagate through a chain of tasks of any length, so recursive calls
+    /// only add work to the loop of the outermost call.
     private void resolve(PendingCall task) {
         resolvable.add(task);
         if (resolvable.size() > 1) {

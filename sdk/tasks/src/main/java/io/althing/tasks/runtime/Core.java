@@ -16,14 +16,17 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 
-/// The parts of one driver or worker. The lock of its endpoint guards the state of all of them.
+/// Holds the components of one driver or worker. The monitor of its endpoint guards the state of
+/// all these components.
 public final class Core {
-    /// Set in the threads of a worker that shares its JVM with the driver.
+    /// The core of the current thread. It is needed when workers run as threads in the driver's
+    /// JVM.
     static final InheritableThreadLocal<@Nullable Core> OF_THREAD = new InheritableThreadLocal<>();
 
     static volatile @Nullable Core ofProcess;
 
-    /// How a process runs: with a node of its own, with threads as workers, or in a cluster.
+    /// How a process runs. `STANDALONE` uses a node inside the driver, `THREADS` also runs the
+    /// workers as threads of the driver, and `CLUSTER` uses the nodes of a cluster.
     enum Mode {
         STANDALONE,
         THREADS,
@@ -45,7 +48,8 @@ public final class Core {
     final ExecutorService background = Threads.pool("background", 1);
     volatile @Nullable Worker worker;
 
-    /// `store` is null in a worker, and `node` in a driver on a machine without a node.
+    /// Creates the components. `store` is null in a worker. `node` is null in a driver whose
+    /// machine has no node.
     Core(
             String host,
             String secret,
@@ -74,7 +78,7 @@ public final class Core {
         monitor = new Monitor(this);
     }
 
-    /// The driver or worker that runs the calling thread.
+    /// Returns the core of the driver or worker that the calling thread belongs to.
     public static Core current() {
         Core core = OF_THREAD.get();
         if (core == null) {
@@ -86,7 +90,9 @@ public final class Core {
         return core;
     }
 
-    /// The actor that this worker runs.
+    /// Returns the actor that this worker runs.
+    ///
+    /// @throws IllegalStateException if this process does not run an actor
     public ControlView.Actor requireActor() {
         Worker current = worker;
         ControlView.Actor actor = current == null ? null : current.actor;
@@ -96,7 +102,7 @@ public final class Core {
         return actor;
     }
 
-    /// The number of objects that this process owns.
+    /// Returns the number of objects that this process owns.
     public int ownedObjects() {
         synchronized (endpoint) {
             return objects.owned.size();
@@ -107,7 +113,8 @@ public final class Core {
         return node == null ? "" : node.address();
     }
 
-    /// Asks another process and waits for the answer. The caller must not hold the lock.
+    /// Sends a request to another process and waits for the response. The caller must not hold the
+    /// endpoint's lock.
     Note ask(String peer, Note question) {
         try {
             return endpoint.ask(peer, question).get();

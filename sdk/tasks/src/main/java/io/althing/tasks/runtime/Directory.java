@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// A process's copy of the control state, and its way to change that state.
+/// Caches the control state (nodes, jobs, actors and placement groups) in a driver or worker, and
+/// sends changes to the control store.
 final class Directory {
     static final String EXPELLED =
             "the cluster has ended the job, because it did not hear from the driver in time. Start the program again.";
@@ -37,12 +38,13 @@ final class Directory {
         return actors.get(id);
     }
 
-    /// Whether the cluster has ended the job of this driver.
+    /// Returns whether the cluster has ended this driver's job because its session has ended.
     boolean isExpelled() {
         return store != null && store.sessionLeftMillis() < 0;
     }
 
-    /// Sends a request to the control store and waits. The caller must not hold the lock.
+    /// Sends a request to the control store and waits for the response. The caller must not hold
+    /// the endpoint's lock.
     Note request(Note request) {
         Note answer = store != null
                 ? ControlRequests.execute(store, request)
@@ -55,7 +57,8 @@ final class Directory {
         return answer;
     }
 
-    /// Sends a request in the background. If it fails, the end of the job has the same effect.
+    /// Sends a request in the background, without retries. This is only for requests that may be
+    /// lost, such as stopping an unused actor, which the end of the job does anyway.
     void requestLater(Note request) {
         core.background.execute(() -> {
             try {
@@ -68,12 +71,13 @@ final class Directory {
         });
     }
 
-    /// Reads the current state.
+    /// Fetches the current state from the control store, updates the cache, and returns the state.
     ControlView refresh() {
         return read(0, 0);
     }
 
-    /// Waits up to `timeoutMillis` for a change.
+    /// Waits up to `timeoutMillis` for a view that is newer than `seen`, and returns the latest
+    /// view.
     ControlView awaitChange(ControlView seen, long timeoutMillis) {
         follow();
         synchronized (core.endpoint) {
@@ -88,7 +92,8 @@ final class Directory {
         }
     }
 
-    /// Keeps the copy current from now on. A worker that calls nothing never does so.
+    /// Starts the thread that keeps the cache up to date, unless it already runs. A worker that
+    /// makes no calls never starts it.
     void follow() {
         if (following.get() || following.getAndSet(true)) {
             return;
@@ -98,7 +103,7 @@ final class Directory {
                         try {
                             read(view.revision(), 5000);
                         } catch (RuntimeException e) {
-                            // Calls go on with the last state while the store is unreachable.
+                            // Calls keep using the cached state while the store is unreachable.
                             Threads.pause();
                         }
                     }

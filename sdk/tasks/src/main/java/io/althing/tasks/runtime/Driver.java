@@ -27,7 +27,8 @@ import java.util.Optional;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
-/// What `Ray.init()` starts in a program, as its system properties say.
+/// The runtime that `Ray.init()` starts in the user's program. System properties decide whether it
+/// joins a cluster or runs its own node.
 final class Driver {
     private static final String LOOPBACK = "127.0.0.1";
 
@@ -141,7 +142,7 @@ final class Driver {
         return Files.isDirectory(directory) && Files.isWritable(directory);
     }
 
-    /// The address of this machine that `host` would see. Nothing is sent.
+    /// Returns the local IP address that this machine would use to reach `host`. No packet is sent.
     private static String routeTo(String host) {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(InetAddress.getByName(host), 9);
@@ -154,7 +155,8 @@ final class Driver {
         }
     }
 
-    /// Reads the flags of `ray start` that name resources.
+    /// Parses the local node's resources from the `--num-cpus` and `--resources` flags in
+    /// `ray.head-args`.
     private static Map<String, Double> resources(Properties properties) {
         Map<String, String> all = new HashMap<>();
         properties.stringPropertyNames().forEach(name -> all.put(name, properties.getProperty(name)));

@@ -15,9 +15,10 @@ import java.io.StringWriter;
 import java.util.HexFormat;
 import java.util.List;
 
-/// An error in the place of a value. Each `get` turns it into an exception.
+/// An error that is stored instead of an object's value. Each `get` of the object throws it as an
+/// exception.
 ///
-/// @param cause the serialised exception of the user's code, or no bytes
+/// @param cause the serialised exception of the user's code, or an empty array
 record Failure(Kind kind, String text, String actor, byte[] cause) {
     enum Kind {
         TASK,
@@ -91,7 +92,7 @@ record Failure(Kind kind, String text, String actor, byte[] cause) {
         } catch (RuntimeException | LinkageError e) {
             thrown = null;
         }
-        // Without the exception's class, the text has its stack trace.
+        // If the exception could not be deserialised, use the full text, which contains its stack trace.
         RayException exception = new RayTaskException(thrown == null ? text : firstLine());
         exception.initCause(thrown);
         return exception;

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A placement group, with the state that it had when it was read, as in Ray.
+/// A placement group. As in Ray, it is a snapshot: its state does not change after it was read.
 record Group(
         String id,
         String name,
@@ -65,7 +65,8 @@ record Group(
         return HexFormat.of().formatHex(id.getBytes());
     }
 
-    /// What a call with these options needs.
+    /// Converts the resource options of a call to a demand, and checks that they fit into the
+    /// chosen bundle.
     static ControlView.Demand demand(
             Core core, Map<String, Double> resources, @Nullable PlacementGroup group, int bundle) {
         if (group == null) {

@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Warns of calls that do not end, and tells the cluster what the process does. The lock guards it.
+/// Logs warnings about calls that take too long, and reports this process's calls and objects to
+/// the cluster. The endpoint's lock guards this class.
 final class Monitor {
     private static final int ITEMS_MAX = 100;
     private static final int SCANNED_MAX = 10_000;
@@ -43,7 +44,7 @@ final class Monitor {
         });
     }
 
-    /// Says what a demand lacks.
+    /// Returns a clause for a message that explains why a demand for resources cannot be met.
     static String lack(ControlView view, ControlView.Demand demand) {
         if (!demand.group().isEmpty()) {
             return "needs " + demand.resources() + " in the placement group " + demand.group()
@@ -67,7 +68,7 @@ final class Monitor {
             Failure failure = Failure.from(value);
             error = failure.firstLine();
             if (call.isVoid && failure.kind() != Failure.Kind.ACTOR) {
-                // It has no reference through which the caller could learn of the error.
+                // Log the error, because a void call has no result through which the caller could see it.
                 warn(call, failure.text());
             }
         } else {
@@ -81,7 +82,8 @@ final class Monitor {
         }
     }
 
-    /// Says why an object has no value. Takes the lock.
+    /// Returns a sentence that explains why an object has no value yet. This method acquires the
+    /// lock itself.
     String describe(Slot slot) {
         synchronized (core.endpoint) {
             return slot.call == null
@@ -90,7 +92,8 @@ final class Monitor {
         }
     }
 
-    /// What the process has to tell, if anything.
+    /// Builds the next report for the cluster. The result is empty if there is nothing to report or
+    /// no cluster.
     Optional<Note> report() {
         boolean hasContent = !events.isEmpty() || !core.calls.pending.isEmpty() || !core.objects.owned.isEmpty();
         if (core.mode != Core.Mode.CLUSTER || !(hasContent || hadContent)) {
@@ -181,7 +184,7 @@ final class Monitor {
         return call.describe() + " " + state + ".";
     }
 
-    /// Warns at most once a minute for each place of a call.
+    /// Logs a warning, at most once a minute for each call site.
     private void warn(PendingCall call, String text) {
         long now = System.currentTimeMillis();
         if (now - warnedMillis.getOrDefault(call.function.callSite(), 0L) > 60_000) {

@@ -26,13 +26,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Moves values between the heap, messages and the files of nodes, and waits for them. Its methods
-/// run in the user's threads, without the lock.
+/// Serialises, stores, fetches and waits for the values of objects. Small values travel in
+/// messages, and large values are stored in files on a node. The methods are called by the user's
+/// threads, which must not hold the endpoint's lock.
 final class ObjectData {
-    /// Larger values go into a node's shared memory.
+    /// The largest value that is sent inside a message. Larger values are stored in a node's shared
+    /// memory.
     static final int INLINE_BYTES_MAX = 100 << 10;
 
-    /// A serialised value. `refs` keeps the references in it alive until something else counts them.
+    /// A serialised value. `refs` keeps the references inside the value reachable until the
+    /// reference counter has counted them.
     record Encoded(Packed value, List<Ref<?>> refs) {}
 
     private final Core core;
@@ -43,9 +46,10 @@ final class ObjectData {
         endpoint = core.endpoint;
     }
 
-    /// Serialises a value, and stores a large one for `owner`.
+    /// Serialises a value. A large value is stored on a node, with `owner` as its owner.
     ///
-    /// @param what begins the message if that fails
+    /// @param what supplies the subject of the error message if serialisation fails, such as "The
+    ///     result"
     Encoded encode(@Nullable Object object, String owner, Supplier<String> what) {
         if (object instanceof byte[] bytes) {
             return new Encoded(
@@ -72,7 +76,8 @@ final class ObjectData {
         return new Encoded(place(Packed.Format.OBJECT, bytes, nested, owner), refs);
     }
 
-    /// Makes an object of this process from a value that was encoded for it.
+    /// Creates an object that this process owns, from a value that was encoded with this process as
+    /// its owner.
     @SuppressWarnings("ReachabilityFenceUsage") // After an exception the references are not needed.
     <T> Ref<T> own(Encoded encoded, String callSite) {
         synchronized (endpoint) {
@@ -83,9 +88,10 @@ final class ObjectData {
         }
     }
 
-    /// The object in a value.
+    /// Deserialises a value, fetching it from its node if necessary. If the value is a failure,
+    /// throws its exception.
     ///
-    /// @throws IOException if its file is lost
+    /// @throws IOException if the file that holds the value is lost
     @Nullable
     Object decode(Packed value) throws IOException {
         if (value.isFailure()) {
@@ -107,7 +113,7 @@ final class ObjectData {
         }
     }
 
-    /// The values of references. A negative timeout means none.
+    /// Waits for the referenced objects and returns their values. A negative timeout waits forever.
     @SuppressWarnings({"unchecked", "NullAway"}) // Ray's API types a reference by its value, which may be null.
     <T> List<T> get(List<? extends ObjectRef<T>> references, long timeoutMillis) {
         long startNanos = System.nanoTime();
@@ -134,7 +140,8 @@ final class ObjectData {
         return refs;
     }
 
-    /// Waits until `count` of the objects exist, or the time is over.
+    /// Waits until `count` of the objects have a value, or until the timeout expires. With
+    /// `untilFailure`, the first failed object also ends the wait.
     void await(List<Ref<?>> refs, int count, boolean untilFailure, long timeoutMillis) {
         CountDownLatch missing = new CountDownLatch(count);
         Map<Slot, Runnable> waiters = new HashMap<>();

@@ -16,8 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The objects that a process owns, and its references to those of others. Methods need the lock
-/// unless they say otherwise.
+/// Tracks the objects that this process owns, and its references to objects of other processes.
+/// Callers must hold the endpoint's lock unless a method says otherwise.
 final class ObjectTable implements ReferenceCounter.Effects {
     private static final Cleaner CLEANER = Cleaner.create();
 
@@ -39,7 +39,7 @@ final class ObjectTable implements ReferenceCounter.Effects {
         endpoint.onLoss((peer, loss) -> counter.processDied(peer));
     }
 
-    /// A new object without a value.
+    /// Creates an object that has no value yet, and returns a reference to it.
     <T> Ref<T> create(String callSite) {
         if (endpoint.isClosed()) {
             throw new RayException("The runtime has been shut down.");
@@ -50,7 +50,8 @@ final class ObjectTable implements ReferenceCounter.Effects {
         return refer(slot);
     }
 
-    /// A reference to an object whose key has arrived. Takes the lock.
+    /// Creates a counted reference for a key that this process has received. This method acquires
+    /// the lock itself.
     <T> Ref<T> borrow(OwnedKey key) {
         synchronized (endpoint) {
             Slot slot = owned.get(key);
@@ -62,13 +63,15 @@ final class ObjectTable implements ReferenceCounter.Effects {
         }
     }
 
-    /// The same reference as one of this process. Takes the lock if it is from another one.
+    /// Returns an equivalent reference that this driver or worker counts. If the reference belongs
+    /// to another [Core], this method acquires the lock itself and borrows the object.
     Ref<?> local(ObjectRef<?> reference) {
         Ref<?> ref = (Ref<?>) reference;
         return ref.core.equals(core) ? ref : borrow(ref.slot.key);
     }
 
-    /// Gives an object of this process its value, and holds the references inside that.
+    /// Sets the value of an object that this process owns, and acquires the references inside the
+    /// value.
     void set(Slot slot, Packed value) {
         for (OwnedKey key : value.nested()) {
             counter.acquire(key);
@@ -81,7 +84,7 @@ final class ObjectTable implements ReferenceCounter.Effects {
         }
     }
 
-    /// Runs `waiter` once the slot has a value, which it does not have yet.
+    /// Runs `waiter` when the slot receives its value. The slot must not have a value yet.
     void await(Slot slot, Runnable waiter) {
         if (slot.waiters.isEmpty()) {
             slot.waiters = new ArrayList<>(1);
@@ -92,7 +95,8 @@ final class ObjectTable implements ReferenceCounter.Effects {
         }
     }
 
-    /// Forgets a value whose file could not be read, and gets another one or an error.
+    /// Handles a value whose file could not be read. A borrower asks the owner again. The owner
+    /// runs the task again if it can, and otherwise replaces the value with an error.
     void lost(Slot slot, String file) {
         Packed value = slot.value;
         if (value == null || file.isEmpty() || !value.file().equals(file)) {
@@ -117,7 +121,7 @@ final class ObjectTable implements ReferenceCounter.Effects {
         }
     }
 
-    /// Deletes a value although references to it remain.
+    /// Deletes an object's value even though references to it remain. Later reads get an error.
     void discard(OwnedKey key) {
         Slot slot = owned.get(key);
         if (slot != null) {
@@ -147,7 +151,7 @@ final class ObjectTable implements ReferenceCounter.Effects {
         }
     }
 
-    /// Ends all waiting.
+    /// Fails all owned objects that have no value yet, so that threads stop waiting for them.
     void close() {
         Packed failure = Failure.of(Failure.Kind.RUNTIME, "The runtime was shut down before the object existed.");
         for (Slot slot : List.copyOf(owned.values())) {

@@ -9,9 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A call, as its caller keeps it until the result has come, and afterwards as lineage.
+/// The caller's record of one call. It is kept until the result arrives, and longer if the task may
+/// have to run again to rebuild a lost result.
 final class PendingCall {
-    /// An argument: an object, or else a small value.
+    /// An argument of the call: either a reference to an object (`slot`) or a small inline `value`.
     record Parameter(@Nullable Slot slot, @Nullable Packed value) {}
 
     final Slot result;
@@ -36,7 +37,7 @@ final class PendingCall {
     @Nullable
     Route route;
 
-    /// The worker that has the call, or empty.
+    /// The address of the worker that the call was sent to, or empty while the call is queued.
     String worker = "";
 
     long sentMillis;
@@ -52,7 +53,7 @@ final class PendingCall {
         return result.key.number();
     }
 
-    /// An argument that does not exist yet.
+    /// Returns an argument that has no value yet, or null if all arguments have values.
     @Nullable
     Slot missingArgument() {
         for (Parameter parameter : parameters) {
@@ -63,7 +64,8 @@ final class PendingCall {
         return null;
     }
 
-    /// The error of an argument, which becomes the call's.
+    /// Returns the error of the first failed argument, or null if none has failed. The call fails
+    /// with the same error.
     @Nullable
     Packed failedArgument() {
         for (Parameter parameter : parameters) {
@@ -75,7 +77,8 @@ final class PendingCall {
         return null;
     }
 
-    /// Uses up a retry, if there is one. A negative number has no limit.
+    /// Consumes one retry, and returns false if none is left. A negative `retriesLeft` means
+    /// unlimited retries.
     boolean takeRetry() {
         if (retriesLeft == 0) {
             return false;

@@ -2,25 +2,28 @@ package io.althing.tasks.runtime;
 
 import io.althing.tasks.wire.Endpoint;
 
-/// A way for calls to workers. The lock guards it.
+/// Queues calls and sends them to workers. The implementations are [TaskQueue] and [ActorChannel].
+/// The endpoint's lock guards a route.
 interface Route {
-    /// The bytes that may wait for a worker's socket. Further calls stay in their queue.
+    /// The maximum number of unsent bytes in the buffer for one worker. Beyond it, further calls
+    /// stay in the queue.
     int BACKLOG_BYTES_MAX = 8 << 20;
 
-    /// Sends what can be sent now.
+    /// Sends all queued calls that can be sent now.
     void pump();
 
-    /// Takes note of a result.
+    /// Records that the result of a call has arrived.
     void answered(PendingCall call, long durationMicros);
 
     void lost(String peer, Endpoint.Loss loss);
 
-    /// Runs ten times a second, and says whether the route is still needed.
+    /// Does periodic work, about ten times a second. Returns false if the route is no longer
+    /// needed.
     boolean tick();
 
-    /// What the calls that were not sent wait for.
+    /// Returns a clause for warnings that explains what the queued calls are waiting for.
     String obstacle();
 
-    /// Whether they wait for resources that no node has.
+    /// Returns whether the queued calls wait for resources that no node can provide.
     boolean isInfeasible();
 }

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Tells code where it runs.
+/// Implements Ray's [RuntimeContext], which describes the current job, task, actor and node.
 final class RunningContext implements RuntimeContext {
     @Override
     public JobId getCurrentJobId() {
@@ -89,7 +89,6 @@ final class RunningContext implements RuntimeContext {
     }
 
     @Override
-    // The caller chooses the type.
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Ray's API lets the caller choose the type.
     public <T extends BaseActorHandle> T getCurrentActorHandle() {
         return (T) new ActorRef<>(Core.current().requireActor().spec(), null);

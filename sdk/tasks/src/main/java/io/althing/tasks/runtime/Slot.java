@@ -5,16 +5,16 @@ import io.althing.tasks.wire.Packed;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Where a process keeps the value of an object once it knows it.
+/// Holds an object's value in this process, and the callbacks that wait until the value is known.
 final class Slot {
     final OwnedKey key;
     volatile @Nullable Packed value;
     List<Runnable> waiters = List.of();
 
-    /// In a borrower: whether the owner was asked for the value.
+    /// Whether a request for the value is on its way to the owner. Only borrowers use this field.
     boolean asked;
 
-    // Only in the owner.
+    // Only the owner of the object uses the following fields.
     String callSite = "";
 
     @Nullable

@@ -14,10 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Tasks with the same needs, and the workers that are leased for them.
+/// Queues tasks that need the same resources, and leases workers to run them.
 ///
-/// Short tasks go to a worker several at a time, so that it never waits for the network. When one of
-/// them turns out to be long, an idle worker steals those behind it.
+/// Several short tasks are sent to a worker at once, so that the worker does not wait for the
+/// network between them. If one task turns out to be long, the tasks queued behind it are moved to
+/// an idle worker (work stealing).
 final class TaskQueue implements Route {
     private static final int DEPTH_MAX = 128;
     private static final double PIPELINE_MICROS = 2000;
@@ -25,7 +26,8 @@ final class TaskQueue implements Route {
     private static final long HOLD_MILLIS = 500;
     private static final long AVOID_MILLIS = 3000;
 
-    /// A lease, which is only a request while it has no worker.
+    /// A lease of a worker from a node. Until the node grants it, `worker` is empty and the lease
+    /// is only a request.
     private static final class Lease {
         final long id;
         final String node;
@@ -167,7 +169,7 @@ final class TaskQueue implements Route {
                         .toList();
                 lease.sent.removeAll(calls);
                 requeue(calls);
-                // With nothing to steal, the worker is about to answer, which pumps.
+                // If nothing was stolen, the worker is about to send a result, and that result triggers pump().
                 if (!calls.isEmpty()) {
                     pump();
                 }
@@ -242,7 +244,8 @@ final class TaskQueue implements Route {
         return System.nanoTime() / 1_000_000;
     }
 
-    /// Whether others have waited long enough for the resources of a lease.
+    /// Returns whether the lease should be given back: other requests wait for its resources, and
+    /// it was held for the minimum time.
     private static boolean isDue(Lease lease, long nowMillis) {
         return lease.wanted && nowMillis - lease.grantedMillis > HOLD_MILLIS;
     }
@@ -275,8 +278,8 @@ final class TaskQueue implements Route {
         return victim != null;
     }
 
-    /// Asks the best node that is not known to be busy. Requests stay with busy nodes, so the first one
-    /// that has space again gets the work.
+    /// Requests leases from the best node that is not known to be busy. Earlier requests stay open
+    /// at busy nodes, so the first node that has free resources again gets the work.
     private void request(int backlog) {
         for (int i = 0; i < nodes.size() && backlog > 0; i++) {
             String node = nodes.get(i);
@@ -297,7 +300,8 @@ final class TaskQueue implements Route {
         }
     }
 
-    /// Orders the nodes that could run the tasks: the caller's, the one with their data, then by load.
+    /// Ranks the nodes that could run the tasks. The caller's node comes first, then the node that
+    /// stores most of the arguments, then the other nodes, with the fewest actors first.
     private void updateNodes() {
         ControlView view = core.directory.view();
         if (view.revision() == nodesRevision) {

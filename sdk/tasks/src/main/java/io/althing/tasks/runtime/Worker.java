@@ -34,9 +34,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the calls that arrive: tasks one at a time, or the methods of one actor.
+/// Executes incoming calls. A worker either runs tasks one at a time, or runs the methods of one
+/// actor.
 final class Worker {
-    /// The call that this thread runs.
+    /// The key of the call that the current thread is executing.
     static final ThreadLocal<@Nullable OwnedKey> RUNNING = new ThreadLocal<>();
 
     private static final long COLLECT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -53,7 +54,7 @@ final class Worker {
     private volatile long sessionUntilNanos = System.nanoTime();
     private volatile boolean exiting;
 
-    // The lock guards these.
+    // The endpoint's lock guards the following fields.
     private int unanswered;
     private int blockedThreads;
     private boolean ranSinceCollection;
@@ -74,7 +75,8 @@ final class Worker {
         }
     }
 
-    /// `onNodeLoss` ends the worker.
+    /// Starts the worker and reports it as ready to its node. `onNodeLoss` runs when the connection
+    /// to the node is lost, and must stop the worker.
     Worker(Core core, Note.Setup setup, ClassLoader loader, Runnable onNodeLoss) {
         this.core = core;
         this.loader = loader;
@@ -103,7 +105,8 @@ final class Worker {
         endpoint.send(core.nodeAddress(), new Note.Ready(setup.token()));
     }
 
-    /// Counts the threads that wait for objects. Meanwhile the node lends a task's CPU to others.
+    /// Adds `change` (1 or -1) to the number of threads that wait for objects. While a task waits,
+    /// the node may give its CPU to other tasks.
     void blocked(int change) {
         synchronized (endpoint) {
             blockedThreads += change;
@@ -158,7 +161,8 @@ final class Worker {
         lanes.getOrDefault(lane, main).execute(new Run(caller, call));
     }
 
-    /// A function without its class, so that overriding methods share a group.
+    /// Removes the class name from a function id, so that an overriding method runs in the same
+    /// concurrency group as the overridden one.
     private static String method(String function) {
         return function.substring(function.indexOf('#') + 1);
     }
@@ -237,8 +241,9 @@ final class Worker {
         return core.objects.borrow(requireNonNull(argument.key())).get();
     }
 
-    /// The caller releases the arguments when the result comes, so owners must know of this worker's
-    /// references by then. In turn, the references in the result live here until the caller has them.
+    /// Sends a result to the caller. The caller releases the arguments when the result arrives, so
+    /// this method first waits until the owners have registered this worker's references.
+    /// References inside the result stay counted here until the caller has registered them.
     @SuppressWarnings("ReachabilityFenceUsage") // After an exception the references are not needed.
     private void answer(String caller, Note.Result result, List<Ref<?>> refs) {
         CountDownLatch registered = new CountDownLatch(1);
@@ -253,7 +258,7 @@ final class Worker {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        // The check comes last, so that nothing can delay the answer beyond it.
+        // Check the session as late as possible, so that no wait lies between the check and the answer.
         if (mayAnswer()) {
             synchronized (endpoint) {
                 send(caller, result, lent);
@@ -274,8 +279,9 @@ final class Worker {
         }
     }
 
-    /// An actor acts only while its node's session certainly lasts. The store starts no other
-    /// incarnation before that session has ended or this process has.
+    /// Blocks an actor until its node's session is guaranteed to be valid. Returns false if the
+    /// worker is exiting. This fences the actor: the control store starts no new incarnation before
+    /// that session or this process has ended.
     private boolean mayAnswer() {
         while (actor != null
                 && core.mode == Core.Mode.CLUSTER
@@ -348,8 +354,9 @@ final class Worker {
         }
     }
 
-    /// An idle worker allocates nothing, so it would never find out that its references are garbage.
-    /// Collections take at most a fiftieth of its time.
+    /// Runs the garbage collector when the worker is idle. An idle worker allocates nothing, so it
+    /// would otherwise never release its unused references. These collections take at most 2% of
+    /// the worker's time.
     private void collect() {
         long now = System.nanoTime();
         if (ranSinceCollection && unanswered == 0 && core.objects.counter.size() > 0 && now - collectAfterNanos > 0) {

@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.CompletableFuture;
 
-/// The process of a worker, which a node starts.
+/// The main class of a worker process, which a node starts.
 public final class WorkerMain {
     private WorkerMain() {}
 
@@ -35,7 +35,8 @@ public final class WorkerMain {
         Ray.init();
         new Worker(core, setup, loader, () -> {
             core.endpoint.close();
-            // If the node has died, the input ends too, and the main thread deletes its files first.
+            // Delay the exit. If the node has died, the standard input closes too, and the main thread needs time
+            // to delete the node's files.
             Threads.daemon("exit", () -> {
                         for (int i = 0; i < 20; i++) {
                             Threads.pause();
@@ -51,7 +52,8 @@ public final class WorkerMain {
         Runtime.getRuntime().halt(0);
     }
 
-    /// Starts workers as threads of this JVM, with the classes of `loader`.
+    /// Returns a launcher that starts workers as threads of this JVM. The workers load classes with
+    /// `loader`.
     static WorkerLauncher inThreads(ClassLoader loader) {
         return (setup, jvmOptions) -> {
             Core core = new Core(

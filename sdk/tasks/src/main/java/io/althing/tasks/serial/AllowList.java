@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which classes a process may load because a message names them: the job's own, and the
-/// JDK's values, collections and exceptions.
+/// Decides which classes a process may load when a message names them. It allows the job's own
+/// classes, and the JDK's value types, collections and exceptions.
 public final class AllowList {
     private static final Set<String> JDK_PACKAGES = Set.of(
             "java.util",
@@ -47,10 +47,11 @@ public final class AllowList {
     private final Map<String, Class<?>> allowed = new ConcurrentHashMap<>();
     private final @Nullable URLClassLoader jobFiles;
 
-    /// Allows the classes of `loader` that are in `codePath`, or all of them if that is empty.
+    /// Creates a list that allows the classes of `loader` that are in `codePath`. If `codePath` is
+    /// empty, all of the loader's application classes are allowed.
     ///
-    /// @param prefixes beginnings of class names, separated by commas. If there are any, values may
-    ///     only have the classes that match, and the JDK's
+    /// @param prefixes prefixes of class names, separated by commas. If any are given, values may
+    ///     contain only matching classes and the allowed JDK classes
     public AllowList(ClassLoader loader, List<String> codePath, String prefixes) {
         this.loader = loader;
         this.codePath = codePath;
@@ -76,7 +77,7 @@ public final class AllowList {
         return loader;
     }
 
-    /// Loads a class whose method a call names.
+    /// Loads the class that declares a called method. The class must belong to the job.
     Class<?> code(String name) {
         Class<?> type = load(name);
         if (!isInJob(type)) {

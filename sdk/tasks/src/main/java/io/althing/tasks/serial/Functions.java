@@ -10,14 +10,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Names the method behind a method reference or lambda, and finds it again in a worker.
+/// Converts a method reference or lambda to a name that can be sent, and resolves that name to the
+/// method in a worker.
 public final class Functions {
-    /// A function as its caller knows it.
+    /// Describes a remote function on the caller's side.
     ///
-    /// @param id class, method and descriptor, separated by `#`
-    /// @param name such as `Counter.add`
-    /// @param callSite the line that first called it. Each method reference in a program has a class of
-    ///     its own, so the stack is walked once for each and not for each call
+    /// @param id the class name, method name and method descriptor, separated by `#`
+    /// @param name a short name for messages, such as `Counter.add`
+    /// @param callSite the source line that first called the function. Each method reference in a
+    ///     program has its own class, so the stack is walked once per method reference rather than
+    ///     once per call
     public record Named(String id, String className, String name, String callSite) {}
 
     private static final ClassValue<AtomicReference<@Nullable Named>> NAMES = new ClassValue<>() {
@@ -34,9 +36,10 @@ public final class Functions {
         this.allowList = allowList;
     }
 
-    /// Names a function.
+    /// Returns the id, name and call site of a function.
     ///
-    /// @throws IllegalArgumentException unless it is a method reference or a lambda that captures nothing
+    /// @throws IllegalArgumentException unless the function is a method reference or a lambda that
+    ///     captures nothing
     public static Named name(RayFunc function) {
         Named named = NAMES.get(function.getClass()).get();
         if (named == null) {
@@ -52,7 +55,8 @@ public final class Functions {
         return named;
     }
 
-    /// The innermost frame of this thread that is outside Ray's API and the runtime.
+    /// Returns the innermost stack frame of this thread that is in the user's code, outside Ray's
+    /// API and the runtime.
     public static String callSite() {
         for (StackTraceElement frame : new Throwable().getStackTrace()) {
             String name = frame.getClassName();
@@ -66,7 +70,7 @@ public final class Functions {
         return "an unknown place";
     }
 
-    /// The method or constructor with an id from [#name].
+    /// Returns the method or constructor for an id that [#name] has produced.
     public Executable find(String id) {
         Executable known = found.get(id);
         if (known != null) {

@@ -34,8 +34,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.objenesis.strategy.StdInstantiatorStrategy;
 
-/// Serialises graphs of objects with Kryo, in one thread at a time. Kryo cannot reach the JDK's private
-/// fields without flags, so such classes go through [JavaForm].
+/// Serialises object graphs with Kryo. Not thread-safe. Kryo cannot access private fields of JDK
+/// classes without JVM flags, so [JavaForm] serialises those classes.
 final class Graphs {
     private static final Set<Class<?>> KRYO_KNOWS = Set.of(
             Object.class,
@@ -138,7 +138,7 @@ final class Graphs {
                 throw (Error) cause;
             }
         }
-        // Kryo's text has the cause, and the path of fields that led to it.
+        // Keep Kryo's message, because it contains the cause and the path of fields that led to the error.
         return new IllegalArgumentException(
                 String.valueOf(failure.getMessage()).replace("java.lang.IllegalArgumentException: ", ""), failure);
     }
@@ -171,7 +171,7 @@ final class Graphs {
         return serializable && (special || JavaForm.declares(type, JAVA_HOOKS));
     }
 
-    /// Ray passes the remaining bytes of a buffer.
+    /// Serialises only the remaining bytes of a [ByteBuffer], as Ray does.
     private static final class Buffers extends Serializer<ByteBuffer> {
         @Override
         public void write(Kryo kryo, Output output, ByteBuffer buffer) {

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Serialises the results of `List.of`, `Set.of`, `Map.of` and `Stream.toList`. Kryo's own serialisers
-/// for them bind a cycle to a temporary collection, and reject null elements.
+/// Serialises the immutable collections from `List.of`, `Set.of`, `Map.of` and `Stream.toList`.
+/// Kryo's own serialisers are not used, because they reject null elements and make a cyclic
+/// reference point to a temporary collection.
 final class ImmutableForm extends Serializer<Object> {
     private static final Class<?> SHORT_LIST = List.of(1).getClass();
     static final Set<Class<?>> TYPES = Set.of(

@@ -31,16 +31,19 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Writes one object with Java's own serialisation, under the same allow-list. The objects that it
-/// refers to go back to Kryo, which knows whether they also occur elsewhere in the value.
+/// Serialises one object with Java's built-in serialisation, and enforces the allow-list. The
+/// objects that it refers to (its parts) are delegated to Kryo, which knows whether they also occur
+/// elsewhere in the value.
 final class JavaForm extends Serializer<Object> {
-    /// Stands for the next object that Kryo has written.
+    /// A placeholder in the Java stream for the next object that Kryo has written.
     ///
-    /// @param owner the object of the Java stream. A reader receives it here before it is complete, so
-    ///     that its parts can refer back to it. Null for a part that is written before that object
+    /// @param owner the object that the Java stream serialises. The reader gets it here before it
+    ///     is fully read, so that its parts can refer back to it. Null for a part that is written
+    ///     before that object
     private record Part(@Nullable Object owner) implements Serializable {}
 
-    /// The mutable classes that Java's serialisation writes as another object.
+    /// Tells for each class whether it is mutable and Java's serialisation writes a replacement
+    /// object instead of it.
     private static final ClassValue<Boolean> IS_REPLACED = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
@@ -55,7 +58,7 @@ final class JavaForm extends Serializer<Object> {
     private final AllowList allowList;
     private final References references;
 
-    /// Whether the class replaces its objects at the end of reading.
+    /// Whether the class declares `readResolve`, which can replace an object after it was read.
     private final boolean isResolved;
 
     JavaForm(Class<?> type, AllowList allowList, References references) {
@@ -101,7 +104,7 @@ final class JavaForm extends Serializer<Object> {
         private final Kryo kryo;
         private final Output parts;
 
-        /// The part that is being written before its owner.
+        /// The part that is currently being written ahead of the object that contains it, or null.
         private @Nullable Object early;
 
         private @Nullable Object owner;
@@ -113,8 +116,9 @@ final class JavaForm extends Serializer<Object> {
             enableReplaceObject(true);
         }
 
-        /// Of an object with `writeReplace`, [#replaceObject] sees only the replacement. So such parts
-        /// are written first, while it is known which object is meant.
+        /// Writes a value, preceded by those of its parts that have `writeReplace`. For such a
+        /// part, [#replaceObject] sees only the replacement. Writing the part separately lets this
+        /// class pass the original object to Kryo.
         void writeWithParts(Object value) throws IOException {
             Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
             List<Object> replaced = new ArrayList<>(partsOf(value));
@@ -171,7 +175,8 @@ final class JavaForm extends Serializer<Object> {
             return new Part(owner);
         }
 
-        /// These objects have no identity that a program may rely on.
+        /// Returns whether an object is written to the Java stream instead of being delegated to
+        /// Kryo. This applies to objects whose identity does not have to be tracked.
         private static boolean staysInStream(Object object) {
             return object instanceof String
                     || object instanceof Enum

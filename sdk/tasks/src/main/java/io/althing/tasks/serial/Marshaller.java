@@ -7,7 +7,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Serialises values. The most common ones need no library, so a simple job never loads Kryo.
+/// Serialises and deserialises values. Null, strings and the common primitive wrappers are handled
+/// directly, so a simple job never loads Kryo.
 public final class Marshaller {
     private static final byte NULL = 0;
     private static final byte INT = 1;
@@ -24,9 +25,9 @@ public final class Marshaller {
         this.allowList = allowList;
     }
 
-    /// The bytes of a value.
+    /// Serialises a value.
     ///
-    /// @throws IllegalArgumentException if it holds something that cannot be serialised
+    /// @throws IllegalArgumentException if the value contains something that cannot be serialised
     public byte[] write(@Nullable Object value) {
         if (value == null) {
             return new byte[] {NULL};
@@ -45,9 +46,9 @@ public final class Marshaller {
         return withGraphs(graphs -> graphs.write(GRAPH, value));
     }
 
-    /// The value that [#write] wrote.
+    /// Deserialises bytes that [#write] has produced.
     ///
-    /// @throws IllegalArgumentException if one of its classes is missing or not allowed
+    /// @throws IllegalArgumentException if a class in the value is missing or not allowed
     public @Nullable Object read(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         return switch (in.get()) {
@@ -61,7 +62,8 @@ public final class Marshaller {
         };
     }
 
-    /// UTF-8 would change half of a pair.
+    /// Returns whether the text has no surrogate characters. Encoding as UTF-8 would corrupt an
+    /// unpaired surrogate.
     private static boolean hasNoSurrogates(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i))) {
@@ -74,7 +76,7 @@ public final class Marshaller {
     private <T> T withGraphs(Function<Graphs, T> action) {
         Graphs graphs = idle.poll();
         if (graphs == null) {
-            // With sun.misc.Unsafe, Java 24 and later print a warning.
+            // Keep Kryo from using sun.misc.Unsafe, for which Java 24 and later print a warning.
             System.getProperties().putIfAbsent("kryo.unsafe", "false");
             graphs = new Graphs(allowList);
         }

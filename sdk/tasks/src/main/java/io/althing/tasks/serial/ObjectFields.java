@@ -6,15 +6,15 @@ import com.esotericsoftware.kryo.serializers.FieldSerializer;
 import java.util.Arrays;
 import java.util.Comparator;
 
-/// Serialises an ordinary object field by field, so that it can be a part of any cycle.
+/// Serialises an ordinary object field by field, in a way that supports cyclic references.
 final class ObjectFields extends FieldSerializer<Object> {
     private final References references;
 
     ObjectFields(Kryo kryo, Class<?> type, References references) {
         super(kryo, type);
         this.references = references;
-        // On a cycle, a hash table receives this object before all its fields are read. So the fields
-        // that a hash code usually depends on come first.
+        // In a cycle, this object can be added to a hash table before all its fields are read. So read the simple
+        // fields first, because a hash code usually depends on them.
         Arrays.sort(
                 getFields(),
                 Comparator.comparing(field -> !isPlain(field.getField().getType())));

@@ -8,11 +8,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The objects of one value that were already written or read, so that each arrives only once.
+/// Remembers which objects of a value were already written or read, so that shared objects are
+/// transferred only once.
 ///
-/// An immutable object, such as a record, exists only after all its parts were read. If one of those
-/// parts refers back to it, Kryo would store null. This class assigns such a field later, and refuses
-/// a reference that is not in a field.
+/// An immutable object, such as a record, can be constructed only after all its parts were read. If
+/// a part refers back to that object, Kryo would store null. This class sets such a field later. It
+/// rejects a back reference that is not stored directly in a field.
 final class References extends MapReferenceResolver {
     private record Unfinished(int id, Class<?> type) {}
 
@@ -20,7 +21,8 @@ final class References extends MapReferenceResolver {
 
     private final Map<Integer, List<Assignment>> waiting = new HashMap<>();
 
-    /// The reference that was just read as null, until a field has claimed it.
+    /// A reference to an unfinished object that was just read as null. It is cleared when
+    /// [#fieldWasRead] finds the field that holds it.
     private @Nullable Unfinished unclaimed;
 
     @Override
@@ -66,7 +68,10 @@ final class References extends MapReferenceResolver {
         unclaimed = null;
     }
 
-    /// @throws IllegalArgumentException if a reference was read as null and no field has claimed it
+    /// Checks that no reference to an unfinished object is left unresolved.
+    ///
+    /// @throws IllegalArgumentException if such a reference was read outside a field, where it
+    ///     cannot be set later
     void requireComplete() {
         if (unclaimed != null) {
             throw new IllegalArgumentException("The value has a cycle that cannot be rebuilt: an immutable "

@@ -1,4 +1,5 @@
-/// Turns arguments, results and functions into bytes and back, for allowed classes only.
+/// Serialises and deserialises arguments, results and references to functions. Only classes on an
+/// allow-list are loaded.
 @NullMarked
 package io.althing.tasks.serial;
 

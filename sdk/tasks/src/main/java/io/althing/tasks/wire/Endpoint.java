@@ -23,27 +23,30 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// A process's port and its connections, served by one thread. Messages to one peer stay in order.
+/// The network endpoint of a process: a listening port and the connections to its peers, all served
+/// by one thread. Messages to one peer stay in order.
 ///
-/// The endpoint's monitor guards its own state and that of all its handlers, which run with it held
-/// and must not block. A message that is sent "later" leaves with others in one write.
+/// The endpoint's monitor guards its own state and the state of all its handlers. Handlers run
+/// while the monitor is held, and must not block. [#sendLater] batches several messages into one
+/// write.
 public final class Endpoint implements AutoCloseable {
     private static final long TICK_MILLIS = 100;
     private static final long PING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(30);
     static final int HANDSHAKES_MAX = 1024;
 
-    /// Why a peer counts as gone.
+    /// The reason why a peer is considered lost.
     public enum Loss {
-        /// No connection came about, so it has received nothing.
+        /// The connection was never established, so the peer has received nothing.
         UNREACHED,
-        /// It closed the connection, so all that it sent has arrived.
+        /// The peer closed the connection, so everything that it sent has arrived.
         CLOSED,
-        /// It stopped answering, and may still run.
+        /// The peer stopped responding, but may still be running.
         SILENT
     }
 
-    /// The sender of a message. `reply` answers a question, and does nothing for other messages.
+    /// The sender of a received message. `reply` sends the response if the message came from
+    /// [Endpoint#ask], and otherwise does nothing.
     public record Sender(String address, Consumer<Note> reply) {}
 
     private record Question(String peer, CompletableFuture<Note> answer) {}
@@ -68,7 +71,8 @@ public final class Endpoint implements AutoCloseable {
 
     /// Listens on a free port of `host`.
     ///
-    /// @param silenceMillis after which time a silent peer is lost; 0 for never
+    /// @param silenceMillis how long a peer may be silent before it is considered lost; 0 for no
+    ///     limit
     public Endpoint(String host, String secret, long silenceMillis) {
         this.secret = secret;
         silenceNanos = TimeUnit.MILLISECONDS.toNanos(silenceMillis);
@@ -82,22 +86,23 @@ public final class Endpoint implements AutoCloseable {
         }
     }
 
-    /// Random bytes for identifiers and secrets.
+    /// Returns the given number of secure random bytes in hexadecimal, for identifiers and secrets.
     public static String randomHex(int bytes) {
         return HexFormat.of().formatHex(Handshake.randomBytes(bytes));
     }
 
-    /// The host in an address.
+    /// Returns the host of an address of the form `HOST:PORT/INSTANCE`.
     public static String host(String address) {
         return address.substring(0, address.lastIndexOf(':', address.indexOf('/')));
     }
 
-    /// `HOST:PORT/INSTANCE`. The random instance tells this process from later ones on its port.
+    /// Returns this endpoint's address as `HOST:PORT/INSTANCE`. The random instance distinguishes
+    /// this process from later processes on the same port.
     public String address() {
         return address;
     }
 
-    /// Begins to serve, after the handlers are set.
+    /// Starts the network thread. Register all handlers before calling this method.
     public void start() {
         thread.start();
     }
@@ -115,7 +120,8 @@ public final class Endpoint implements AutoCloseable {
         tickHandlers.add(handler);
     }
 
-    /// Sends at once, or in a handler at the end of the current round.
+    /// Sends a message immediately. If a handler calls this method, the message is written at the
+    /// end of the current iteration of the event loop.
     public synchronized void send(String peer, Note message) {
         if (Thread.currentThread().equals(thread)) {
             sendLater(peer, message);
@@ -128,7 +134,8 @@ public final class Endpoint implements AutoCloseable {
         }
     }
 
-    /// Leaves the write to the endpoint's thread.
+    /// Queues a message for the network thread, which writes it together with other queued
+    /// messages.
     public synchronized void sendLater(String peer, Note message) {
         if (closed) {
             return;
@@ -142,7 +149,8 @@ public final class Endpoint implements AutoCloseable {
         }
     }
 
-    /// Sends a question. The answer is [Note.Refused] if the peer is lost.
+    /// Sends a request and returns a future for the response. If the peer is lost, the future
+    /// completes with [Note.Refused].
     public synchronized CompletableFuture<Note> ask(String peer, Note message) {
         if (closed) {
             return CompletableFuture.completedFuture(new Note.Refused("the runtime has been shut down", false));
@@ -153,12 +161,12 @@ public final class Endpoint implements AutoCloseable {
         return answer;
     }
 
-    /// Connects to a peer, so that its loss is noticed.
+    /// Connects to a peer, so that the loss handlers are notified when the peer is gone.
     public synchronized void watch(String peer) {
         link(peer);
     }
 
-    /// The bytes for a peer that its socket has not taken yet.
+    /// Returns the number of bytes for a peer that are buffered and not yet written to its socket.
     public synchronized int backlogBytes(String peer) {
         Link link = linkByPeer.get(peer);
         return link == null ? 0 : link.backlogBytes();
@@ -251,7 +259,8 @@ public final class Endpoint implements AutoCloseable {
         SocketChannel channel = server.accept();
         if (channel != null) {
             if (links.size() - linkByPeer.size() >= HANDSHAKES_MAX) {
-                // To refuse the new connection would let a silent stranger keep all peers out.
+                // Drop the oldest unfinished handshake. If new connections were rejected instead, an attacker could
+                // block all peers with silent connections.
                 links.stream()
                         .filter(link -> !link.handshake.isDone() && !link.equals(linkByPeer.get(link.handshake.peer())))
                         .findFirst()
@@ -306,7 +315,7 @@ public final class Endpoint implements AutoCloseable {
     }
 
     private void tick(long now) {
-        // After a pause of this process, the silence of others proves nothing.
+        // If this process was paused, do not count that time as silence of its peers.
         long pausedNanos = Math.max(0, now - tickedNanos - 2 * PING_NANOS);
         tickedNanos = now;
         for (Link link : List.copyOf(links)) {
@@ -327,7 +336,8 @@ public final class Endpoint implements AutoCloseable {
     private void lose(Link link, Loss how) {
         String peer = link.handshake.peer();
         link.close();
-        // A connection that proved nothing must not be able to end those of the peer that it named.
+        // An unauthenticated connection can claim any peer address, so its loss must not close the real connections
+        // of that peer.
         if (!links.remove(link) || !(link.handshake.isDone() || link.equals(linkByPeer.get(peer)))) {
             return;
         }

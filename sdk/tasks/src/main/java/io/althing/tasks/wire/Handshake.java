@@ -9,15 +9,17 @@ import java.security.SecureRandom;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Lets both ends of a connection prove that they know the secret, without sending it.
+/// Authenticates both ends of a connection: each proves that it knows the shared secret, without
+/// sending it.
 ///
-/// The dialer greets with both addresses and a nonce. The acceptor answers with a nonce and an HMAC
-/// of all this, and the dialer with an HMAC under another label, so that none can be reflected.
+/// The dialer (the connecting side) sends both addresses and a nonce. The acceptor replies with its
+/// own nonce and an HMAC of all these. The dialer then sends an HMAC with a different label, so
+/// that an attacker cannot send a proof back to its author.
 final class Handshake {
-    /// The first frame.
+    /// The first frame of the handshake, which the connecting side sends.
     record Greeting(int version, String from, String to, byte[] nonce) {}
 
-    /// The second and third frame.
+    /// The second or third frame of the handshake, which proves that the sender knows the secret.
     record Proof(byte[] nonce, byte[] mac) {}
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -30,7 +32,7 @@ final class Handshake {
     private boolean dialed;
     private boolean done;
 
-    /// `peer` is empty for an accepted connection.
+    /// Creates the handshake of one connection. `peer` is empty for an incoming connection.
     Handshake(String secret, String self, String peer) {
         this.secret = secret;
         this.self = self;
@@ -49,12 +51,14 @@ final class Handshake {
         return greeting;
     }
 
-    /// Takes a frame, and returns the one to answer with, which is empty at the end.
+    /// Handles a received frame and returns the frame to send in reply. The reply is empty if
+    /// nothing more must be sent.
     byte[] receive(byte[] frame) throws IOException {
         if (greeting.length == 0) {
             Greeting received = RecordCodec.decode(Greeting.class, frame);
             if (received.from() == null || !self.equals(received.to())) {
-                // First, so that a stranger who only knows the port cannot fill the log.
+                // Check the address before the version, so that someone who knows only the port cannot fill the log
+                // with warnings.
                 throw new IOException("meant for an earlier process on this port");
             } else if (received.version() != RecordCodec.version()) {
                 Log.warn("A process with another version of althing-tasks was refused. Use one version everywhere.");

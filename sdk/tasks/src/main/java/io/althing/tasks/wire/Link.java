@@ -12,7 +12,7 @@ import java.nio.channels.SocketChannel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One connection without blocking. The lock of its [Endpoint] guards it.
+/// One non-blocking TCP connection to a peer. The lock of its [Endpoint] guards it.
 final class Link {
     private static final int BUFFER_BYTES = 16 << 10;
     private static final int WRITE_BYTES_MAX = 256 << 10;
@@ -65,7 +65,8 @@ final class Link {
         return out.buffer().position() - written;
     }
 
-    /// Writes what the socket takes, and says whether that was everything.
+    /// Writes as much buffered data as the socket accepts. Returns false if data remains that must
+    /// wait for the socket.
     @SuppressWarnings("ByteBufferBackingArray") // The buffer has its own array, without an offset.
     boolean flush() {
         if (key == null || !key.isValid() || !handshake.isDone()) {
@@ -78,7 +79,8 @@ final class Link {
                         .write(ByteBuffer.wrap(buffer.array(), written, Math.min(backlogBytes(), WRITE_BYTES_MAX)));
             }
         } catch (IOException e) {
-            // Reading reports the loss, after it has delivered the results that arrived before it.
+            // Drop the output. The next reads report the lost connection, after they have delivered the results
+            // that already arrived.
             written = buffer.position();
         }
         if (written >= backlogBytes()) {
@@ -142,7 +144,7 @@ final class Link {
 
     private void writeHandshake(byte[] frame) throws IOException {
         if (frame.length > 0) {
-            // The buffer of a new socket always has space for it.
+            // One write is enough, because the send buffer of a new socket always has space for a handshake frame.
             channel()
                     .write(ByteBuffer.allocate(4 + frame.length)
                             .putInt(frame.length)

@@ -1,6 +1,7 @@
 package io.althing.tasks.wire;
 
-/// Warnings for the user, through the logger `io.althing.tasks`. Logging starts with the first one.
+/// Logs warnings and errors to the logger `io.althing.tasks`. The logging system is not initialised
+/// until the first message.
 public final class Log {
     private Log() {}
 

@@ -7,9 +7,10 @@ import io.althing.tasks.ownership.ReferenceCounter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the processes of a job tell each other. [RecordCodec] numbers the types by their order.
+/// A message between drivers, workers and nodes. [RecordCodec] numbers the message types in the
+/// order of their declaration.
 public sealed interface Note {
-    // Between endpoints.
+    // Messages between any two endpoints.
     record Ping() implements Note {}
 
     record Ask(long id, Note body) implements Note {}
@@ -20,51 +21,57 @@ public sealed interface Note {
 
     record Refused(String reason, boolean badArgument) implements Note {}
 
-    // Between a caller and a worker.
+    // Messages between a caller and a worker.
 
-    /// An argument: a value, a reference, or a reference with the value that the caller knows.
+    /// An argument of a call: a value, a reference to an object, or a reference together with the
+    /// value that the caller already knows.
     record Argument(@Nullable OwnedKey key, @Nullable Packed value) {}
 
-    /// A call. `incarnation` is 0 for a task; `lane` is a concurrency group or empty.
+    /// Asks a worker to run a function. `incarnation` is 0 for a task. `lane` is the name of a
+    /// concurrency group, or empty.
     record Call(long id, String function, List<Argument> arguments, long incarnation, String lane) implements Note {}
 
     record Result(long id, Packed value, long startMicros, long durationMicros) implements Note {}
 
-    /// Asks for half of the tasks that have not started.
+    /// Asks a worker to give back up to half of its tasks. It returns only tasks that have not
+    /// started.
     record Steal() implements Note {}
 
     record Stolen(List<Long> calls) implements Note {}
 
-    // Between a borrower and an owner.
+    // Messages between a borrower of an object and its owner.
     record Count(ReferenceCounter.Notice notice, OwnedKey key) implements Note {}
 
-    /// Asks for a value once it exists. `lostFile` is a copy that could not be read, or empty.
+    /// Asks the owner for an object's value, as soon as the value exists. `lostFile` names a file
+    /// that the sender failed to read, or is empty.
     record Locate(OwnedKey key, String lostFile) implements Note {}
 
     record Located(Packed value) implements Note {}
 
     record Discard(OwnedKey key) implements Note {}
 
-    // Between a caller and a node.
+    // Messages between a caller and a node.
     record WantLease(long id, int job, String queue, ControlView.Demand demand) implements Note {}
 
-    /// The request waits for resources, so the caller should also ask elsewhere.
+    /// Tells the caller that its request for a lease must wait for resources, so it should also ask
+    /// other nodes.
     record Busy(long lease) implements Note {}
 
     record Granted(long lease, String worker) implements Note {}
 
     record Denied(long lease, String reason) implements Note {}
 
-    /// Others wait for the resources of the lease.
+    /// Tells the holder of a lease that other requests are waiting for its resources.
     record Wanted(long lease) implements Note {}
 
     /// Returns a lease or withdraws its request. A worker that is not `reusable` is stopped.
     record EndLease(long lease, boolean reusable) implements Note {}
 
-    /// Kills an incarnation, which the caller has seen at this revision of the control state.
+    /// Asks a node to kill an incarnation of an actor, so that the actor can restart. `revision` is
+    /// the revision of the control state in which the caller saw that incarnation.
     record Restart(String actor, long incarnation, long revision) implements Note {}
 
-    // About objects in a node's files.
+    // Messages about objects that are stored in a node's files.
     record Reserve(String owner, long sizeBytes) implements Note {}
 
     record Reserved(String file) implements Note {}
@@ -77,12 +84,14 @@ public sealed interface Note {
 
     record Delete(String file) implements Note {}
 
-    /// Shared memory runs short: the owner should find the references that it no longer uses.
+    /// Asks an owner to run its garbage collector, so that unused objects are freed from the node's
+    /// shared memory.
     record Collect() implements Note {}
 
-    // Between a worker and its node.
+    // Messages between a worker and its node.
 
-    /// What a new worker reads from its standard input, so that the secret is in no command line.
+    /// The configuration of a new worker. The worker reads it from its standard input, so that the
+    /// secret does not appear in a command line.
     record Setup(
             long token,
             ControlView.Node node,
@@ -98,7 +107,8 @@ public sealed interface Note {
     /// A concurrency group and the functions that run in it.
     record Lane(String name, int threads, List<String> functions) {}
 
-    /// How an actor is constructed. A parallel actor has several `instances`.
+    /// Describes how to construct an actor. `instances` is greater than 1 only for a parallel
+    /// actor.
     record Creation(
             Call call, String callSite, int threads, int instances, List<Lane> lanes, List<String> jvmOptions) {}
 
@@ -106,7 +116,8 @@ public sealed interface Note {
 
     record ExitActor() implements Note {}
 
-    /// Asks an idle worker to end unless it owns objects.
+    /// Asks an idle worker whether it can be stopped. The worker refuses if it owns objects or
+    /// actors, or has pending calls.
     record Retire() implements Note {}
 
     record AskSession() implements Note {}

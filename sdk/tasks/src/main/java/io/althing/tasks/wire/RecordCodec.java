@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Writes records component by component. The declared types decide what is read, so no class name
-/// travels. Both sides run the same version, which the handshake checks.
+/// Encodes and decodes records component by component. Decoding follows the declared types, so
+/// messages contain no class names. Both sides must run the same version, which the handshake
+/// checks.
 public final class RecordCodec {
     private static final Class<?>[] MESSAGES = Note.class.getPermittedSubclasses();
     private static final ClassValue<Shape> SHAPES = new ClassValue<>() {
@@ -52,14 +53,14 @@ public final class RecordCodec {
         out = ByteBuffer.allocate(capacityBytes);
     }
 
-    /// The bytes of a record.
+    /// Encodes a record.
     public static byte[] encode(Record value) {
         RecordCodec codec = new RecordCodec(256);
         codec.write(value.getClass(), value);
         return Arrays.copyOf(codec.out.array(), codec.out.position());
     }
 
-    /// The record that [#encode] wrote.
+    /// Decodes a record that [#encode] has produced.
     public static <T> T decode(Class<T> type, byte[] bytes) {
         return decode(type, ByteBuffer.wrap(bytes));
     }
@@ -68,17 +69,17 @@ public final class RecordCodec {
         return type.cast(requireNonNull(read(type, in)));
     }
 
-    /// Differs between versions whose messages have other names or another order.
+    /// Returns the protocol version: a hash of the names and the order of the message types.
     static int version() {
         return Arrays.toString(MESSAGES).hashCode();
     }
 
-    /// What was written, up to the position.
+    /// Returns the output buffer. The encoded bytes lie between index 0 and the buffer's position.
     ByteBuffer buffer() {
         return out;
     }
 
-    /// Appends a message behind its length.
+    /// Appends a message to the buffer, prefixed with its length.
     void frame(Note message) {
         int start = space(4).position();
         out.putInt(0);

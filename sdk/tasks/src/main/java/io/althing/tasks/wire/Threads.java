@@ -5,18 +5,19 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// Makes the threads of the runtime, none of which keeps a JVM alive.
+/// Creates the runtime's threads. All are daemon threads, so they do not keep the JVM alive.
 public final class Threads {
     private Threads() {}
 
-    /// A thread that has not started.
+    /// Creates a daemon thread, but does not start it.
     public static Thread daemon(String name, Runnable body) {
         Thread thread = new Thread(body, "althing-tasks-".concat(name));
         thread.setDaemon(true);
         return thread;
     }
 
-    /// Runs work in up to `threads` threads, which end when idle. After its shutdown it drops work.
+    /// Creates a pool of up to `threads` threads, which exit when idle. After its shutdown, the
+    /// pool silently discards new tasks.
     public static ThreadPoolExecutor pool(String name, int threads) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 threads,
@@ -30,7 +31,7 @@ public final class Threads {
         return pool;
     }
 
-    /// Waits before the next try of something that failed.
+    /// Sleeps for 100 ms, as a delay between retries.
     public static void pause() {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
     }
