@@ -3,7 +3,8 @@ package io.althing.stacks;
 import java.util.Collection;
 import java.util.List;
 
-/// A stack cannot be planned or applied. The message is for users, with one problem per line.
+/// Thrown when a stack cannot be planned or applied. The message is meant for users, and has one
+/// problem per line.
 public final class StackException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -14,12 +14,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A stack in a cluster: the same state and lock that Terraform's `http` backend uses there. Each
-/// apply is shown in the console. The methods throw the SDK's exceptions.
+/// Stores a stack in an Althing cluster. It uses the same state and lock as Terraform's `http`
+/// backend for that cluster, and reports each apply to the console. The methods throw the SDK's
+/// exceptions.
 public final class ClusterBackend implements StackBackend {
     private final RemoteStack stack;
     private final Duration lockWait;
 
+    /// Creates the backend of one stack.
+    ///
     /// @param lockWait how long to wait for the lock while another client holds it
     public ClusterBackend(RemoteStack stack, Duration lockWait) {
         this.stack = stack;
@@ -28,7 +31,8 @@ public final class ClusterBackend implements StackBackend {
 
     @Override
     public Contents read() {
-        // Without the lock, an apply may end in between; entries older than the state are ignored.
+        // Read the journal first. Without the lock, an apply may finish between the two reads; journal entries that
+        // are older than the state are then ignored.
         List<byte[]> journal = stack.journal();
         byte[] state = stack.read().orElse(new byte[0]);
         return new Contents() {

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Takes the known arguments and blocks out of a body, so that all others can be refused.
+/// Reads arguments and nested blocks from a block's body. It remembers which ones were read, so
+/// that all others can be reported as unsupported.
 final class BlockReader {
     private final Body body;
     private final Diagnostics diagnostics;
@@ -108,7 +109,8 @@ final class BlockReader {
                 .orElseGet(Repetition.Once::new);
     }
 
-    /// Returns the blocks of a type that have the right number of labels.
+    /// Returns the nested blocks of a type. A block with invalid labels or the wrong number of
+    /// labels is reported as an error and omitted.
     List<Block> blocks(String type, int labels) {
         takenBlocks.add(type);
         List<Block> valid = new ArrayList<>();
@@ -138,14 +140,18 @@ final class BlockReader {
         return conditions;
     }
 
-    /// Refuses these blocks, which Terraform knows.
+    /// Reports an error for each block of these types, which Terraform supports and Althing does
+    /// not.
     void refuseBlocks(String... types) {
         for (String type : types) {
             refuseBlock(type, "use OpenTofu for this stack");
         }
     }
 
-    /// @param advice a next step that loses nothing. Deleting a block usually changes what is applied
+    /// Reports an error for each block of an unsupported type.
+    ///
+    /// @param advice a safe next step for the user. It should not be to delete the block, because
+    ///     that usually changes what is applied
     void refuseBlock(String type, String advice) {
         takenBlocks.add(type);
         body.blocks(type)

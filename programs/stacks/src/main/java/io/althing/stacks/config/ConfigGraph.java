@@ -20,11 +20,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What depends on what in a configuration. Building it reports unknown references and cycles.
+/// The dependency graph of a configuration. The constructor reports unknown references and cycles.
 ///
 /// A node is the name of a block with its module's prefix, such as `module.net.local.cidr`, or a
-/// normalized [ProviderAddress]. A module call has two: one for its `count` or `for_each`, on
-/// which all within it depends, and one that depends on all within it.
+/// normalized [ProviderAddress]. A module call has two nodes. The first evaluates its `count` or
+/// `for_each`, and everything in the module depends on it. The second stands for the whole module,
+/// and depends on everything in it.
 public final class ConfigGraph {
     private static final String EXPANSION = " (expand)";
 
@@ -61,7 +62,8 @@ public final class ConfigGraph {
         return graph;
     }
 
-    /// Returns the resources and data sources by block.
+    /// Returns all resources and data sources, keyed by their block name, such as
+    /// `module.net.local_file.a`.
     public Map<String, ResourceConfig> resources() {
         return resources;
     }
@@ -82,14 +84,15 @@ public final class ConfigGraph {
         return module.prefix().substring(0, module.prefix().length() - 1);
     }
 
-    /// Returns the resources and data sources that a node depends on, directly or not.
+    /// Returns the resources and data sources that a node depends on, directly or indirectly.
     public Set<String> resourcesBefore(String node) {
         Set<String> all = graph.allDependenciesOf(node);
         all.retainAll(resources.keySet());
         return all;
     }
 
-    /// Returns the blocks whose pending changes delay the reading of a data source until apply.
+    /// Returns the blocks that a data source waits for. If one of them has pending changes, the
+    /// data source is read during the apply instead of during the plan.
     public Set<String> awaitedBy(ResourceConfig data) {
         if (!data.lifecycle().preconditions().isEmpty()
                 || !data.lifecycle().postconditions().isEmpty()) {
@@ -102,7 +105,7 @@ public final class ConfigGraph {
         return blocks;
     }
 
-    /// Returns the resources and their direct dependencies in Graphviz's language.
+    /// Returns the resources and their direct dependencies as a graph in Graphviz's DOT language.
     public String toDot() {
         StringBuilder dot = new StringBuilder("digraph G {\n  rankdir = \"RL\";\n  node [shape = rect];\n");
         for (String block : new TreeSet<>(resources.keySet())) {
@@ -132,7 +135,9 @@ public final class ConfigGraph {
         return node;
     }
 
-    /// @param inherited what the `depends_on` of the calls above names
+    /// Adds the nodes of a module and of the modules that it calls.
+    ///
+    /// @param inherited the nodes named in the `depends_on` arguments of the enclosing module calls
     private void add(ModuleConfig module, Set<String> inherited) {
         module.variables().forEach((name, variable) -> {
             List<Reference> references = new ArrayList<>(referencesIn(variable.validations()));

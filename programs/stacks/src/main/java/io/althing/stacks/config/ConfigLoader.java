@@ -23,7 +23,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the files of a stack, and what concerns all its modules.
+/// Loads the files of a stack's modules, and collects the settings that all modules share:
+/// providers, version constraints and the backend.
 final class ConfigLoader {
     private static final int MODULES_MAX = 1000;
 
@@ -54,8 +55,12 @@ final class ConfigLoader {
                 backendAddress);
     }
 
-    /// @param inherited the provider configurations of the caller, by the names that they have here
-    /// @param call where the module is called; null for the root
+    /// Loads the module in one folder. Returns empty if the module cannot be loaded.
+    ///
+    /// @param inherited the provider configurations that the caller passes, keyed by their names in
+    ///     this module
+    /// @param call the location of the `module` block that calls the module; null for the root
+    ///     module
     Optional<ModuleConfig> module(
             String prefix, Path relative, Map<String, ProviderAddress> inherited, @Nullable Location call) {
         if (call != null && (callers.contains(relative) || ++modules > MODULES_MAX)) {

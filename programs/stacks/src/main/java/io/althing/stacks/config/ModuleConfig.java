@@ -11,11 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The files of one folder, as one `module` block calls them.
+/// The configuration of one module: the blocks in the `.tf` files of one folder. A folder that
+/// several `module` blocks call has one such record for each call.
 ///
-/// @param prefix what the names of its blocks begin with, such as `module.net.`; empty for the root
-/// @param folder relative to the root's
-/// @param resources by their names within the module, such as `data.local_file.a`
+/// @param prefix the prefix of the names of the module's blocks, such as `module.net.`; empty for
+///     the root module
+/// @param folder the module's folder, relative to the folder of the root module
+/// @param resources the resources and data sources, keyed by their names within the module, such as
+///     `data.local_file.a`
 public record ModuleConfig(
         String prefix,
         Path folder,
@@ -53,7 +56,8 @@ public record ModuleConfig(
             ModuleConfig module,
             Location at) {}
 
-    /// Returns this module and all below it, parents first.
+    /// Returns this module and all modules that it calls directly or indirectly, with parents
+    /// before their children.
     public List<ModuleConfig> withDescendants() {
         List<ModuleConfig> all = new ArrayList<>(List.of(this));
         calls.values().forEach(call -> all.addAll(call.module().withDescendants()));

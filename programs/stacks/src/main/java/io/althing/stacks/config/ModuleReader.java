@@ -104,7 +104,8 @@ final class ModuleReader {
 
     private void settings(Block block) {
         BlockReader reader = reader(block.body());
-        // It names versions of another program. What this one does not understand, it refuses.
+        // Ignore required_version, because it refers to versions of Terraform. Unsupported features are rejected
+        // individually instead.
         reader.text("required_version");
         reader.blocks("required_providers", 0).forEach(each -> providers.require(each.body()));
         reader.blocks("backend", 1).stream().filter(_ -> prefix.isEmpty()).forEach(loader::useBackend);

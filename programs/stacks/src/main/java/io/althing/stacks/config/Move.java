@@ -14,12 +14,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A `moved` block. Its addresses are split at their dots.
+/// A `moved` block. Each address is stored as the list of its dot-separated parts.
 ///
-/// @param module the path of the module that has the block, without keys: it applies to each instance
-/// @param from relative to that module, like `to`
+/// @param module the path of the module that contains the block. It has no instance keys, because
+///     the block applies to every instance of the module
+/// @param from the old address, relative to that module
+/// @param to the new address, relative to that module
 public record Move(List<Call> module, List<Call> from, List<Call> to, Location at) {
-    /// Returns the move of a block; empty after an error was reported.
+    /// Parses a `moved` block. If the block is invalid, reports an error and returns empty.
     static Optional<Move> read(String prefix, BlockReader block, Location at, Diagnostics diagnostics) {
         List<Call> from = partsOf(block.required("from"));
         List<Call> to = partsOf(block.required("to"));
@@ -36,7 +38,8 @@ public record Move(List<Call> module, List<Call> from, List<Call> to, Location a
         return Optional.of(new Move(module, from, to, at));
     }
 
-    /// Returns no parts if the expression is not an address.
+    /// Splits an address expression into its parts. Returns an empty list if the expression is not
+    /// an address.
     private static List<Call> partsOf(Expr expression) {
         if (expression instanceof Expr.Variable variable) {
             return List.of(new Call(variable.name(), InstanceKey.NONE));
@@ -63,7 +66,8 @@ public record Move(List<Call> module, List<Call> from, List<Call> to, Location a
                 : Optional.empty();
     }
 
-    /// Returns `module`, or the type of a resource; empty for an invalid address.
+    /// Returns `module` for the address of a module, the type for the address of a resource, and an
+    /// empty string for an invalid address.
     private static String kindOf(List<Call> parts) {
         String shape = parts.stream()
                 .map(part -> part.name() + (part.key().equals(InstanceKey.NONE) ? "." : "[]."))

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The names by which one module refers to providers.
+/// Resolves the local names by which one module refers to providers, such as `aws.west`, to
+/// provider configurations.
 final class ProviderNames {
     private final ConfigLoader loader;
     private final Map<String, ProviderAddress> inherited;
@@ -23,7 +24,10 @@ final class ProviderNames {
     private final Diagnostics diagnostics;
     private final Map<String, String> sources = new HashMap<>();
 
-    /// @param inherited by `name` or `name.alias`
+    /// Creates the resolver for one module.
+    ///
+    /// @param inherited the provider configurations that the caller passes, keyed by `name` or
+    ///     `name.alias`
     ProviderNames(
             ConfigLoader loader, Map<String, ProviderAddress> inherited, boolean isRoot, Diagnostics diagnostics) {
         this.loader = loader;
@@ -97,7 +101,8 @@ final class ProviderNames {
         return own;
     }
 
-    /// Returns the configurations that a called module gets.
+    /// Returns the provider configurations to pass to a called module: the inherited ones without
+    /// an alias, and the entries of its `providers` argument.
     Map<String, ProviderAddress> passed(List<Expr.Item> items) {
         Map<String, ProviderAddress> passed = new HashMap<>(inherited);
         passed.keySet().removeIf(name -> name.contains("."));

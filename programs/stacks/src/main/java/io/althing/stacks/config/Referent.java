@@ -5,7 +5,7 @@ import io.althing.format.hcl.value.Type;
 import java.util.List;
 import java.util.Optional;
 
-/// What a reference in a module means.
+/// The target of a reference in a module, such as the variable that `var.name` refers to.
 public sealed interface Referent {
     record OfVariable(String name) implements Referent {}
 
@@ -13,7 +13,9 @@ public sealed interface Referent {
 
     record OfResource(ResourceConfig resource) implements Referent {}
 
-    /// @param output empty for the whole module
+    /// A reference to a module call or to one of its outputs.
+    ///
+    /// @param output the name of the output; empty if the reference is to the whole module
     record OfModule(ModuleConfig.Call call, Optional<String> output) implements Referent {}
 
     /// An attribute of `path` or `terraform`.

@@ -4,7 +4,7 @@ import io.althing.format.hcl.syntax.Expr;
 import java.util.List;
 import java.util.Set;
 
-/// How many instances a block has.
+/// Describes how a block is repeated: not at all, by `count`, or by `for_each`.
 public sealed interface Repetition {
     record Once() implements Repetition {}
 
@@ -20,7 +20,8 @@ public sealed interface Repetition {
         };
     }
 
-    /// Returns the names that the block's expressions may use because of this repetition.
+    /// Returns the names that this repetition makes available to the block's expressions: `count`,
+    /// `each`, or none.
     default Set<String> symbols() {
         return switch (this) {
             case Once _ -> Set.of();

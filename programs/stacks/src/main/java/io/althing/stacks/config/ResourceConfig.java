@@ -12,8 +12,9 @@ import java.util.List;
 
 /// A `resource` or `data` block.
 ///
-/// @param prefix of its module
-/// @param body without the arguments and blocks that are meant for the engine
+/// @param prefix the prefix of the module that contains the block, such as `module.net.`
+/// @param body the arguments and nested blocks for the provider, without meta-arguments such as
+///     `count` and `lifecycle`
 public record ResourceConfig(
         String prefix,
         boolean isData,
@@ -27,7 +28,7 @@ public record ResourceConfig(
         Location at) {
     /// A `lifecycle` block.
     ///
-    /// @param ignored paths of attributes
+    /// @param ignored the attribute paths that `ignore_changes` lists
     public record Lifecycle(
             boolean createsBeforeDestroy,
             boolean preventsDestroy,

@@ -9,12 +9,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// All `.tf` files of a stack.
+/// The parsed configuration from all `.tf` files of a stack.
 ///
-/// @param providers the `provider` blocks, by [ProviderAddress#normalized]
-/// @param versions the version constraints of providers, by normalized source
-/// @param fingerprint differs when any of the files does
-/// @param backendAddress of a `backend "http"` block, if it is written there
+/// @param providers the `provider` blocks, keyed by [ProviderAddress#normalized]
+/// @param versions the version constraints of providers, keyed by normalized source
+/// @param fingerprint a hash that changes when any of the files changes
+/// @param backendAddress the `address` argument of the `backend "http"` block, if there is one
 public record StackConfig(
         Path folder,
         ModuleConfig root,
@@ -22,7 +22,8 @@ public record StackConfig(
         Map<String, String> versions,
         String fingerprint,
         Optional<Attribute> backendAddress) {
-    /// Reads the folder and the local modules that it calls. What has errors is left out.
+    /// Loads the folder and the local modules that it calls. Invalid parts are reported to
+    /// `diagnostics` and omitted.
     public static StackConfig load(Path folder, Diagnostics diagnostics) {
         return new ConfigLoader(folder, diagnostics).load();
     }

@@ -1,4 +1,4 @@
-/// The configuration of a stack, as it is written in `.tf` files.
+/// Loads the `.tf` files of a stack into a configuration, and builds its dependency graph.
 @NullMarked
 package io.althing.stacks.config;
 

@@ -20,14 +20,16 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The steps of a plan, and their order.
+/// The steps that apply a plan, and the dependencies between them.
 ///
-/// The nodes of the configuration stay in the graph, and further ones stand before and behind the
-/// steps of each block, so that two blocks with many instances need few edges.
+/// The graph contains the nodes of the configuration, and adds marker nodes before and after the
+/// steps of each block. Dependencies connect these markers, so two blocks with many instances need
+/// only a few edges.
 final class ApplyGraph {
-    /// A step, and the change that it is part of.
+    /// A step, and the planned change that it belongs to.
     ///
-    /// @param deposed for the creation of a replacement: where the old object goes
+    /// @param deposed if the step creates a replacement before the old object is destroyed, the
+    ///     address to which the old object moves; otherwise null
     record Work(Step step, ResourceChange change, @Nullable ObjectAddress deposed) {}
 
     private static final String WRITING = " (start)";
@@ -94,8 +96,9 @@ final class ApplyGraph {
         return id;
     }
 
-    /// Returns what the changing blocks depend on: by the state and by the configuration, or by
-    /// one of them if they contradict each other.
+    /// Returns the dependencies of the blocks that change. It combines the dependencies in the
+    /// state with those in the configuration. If the combination has a cycle, it uses only the
+    /// state's, or only the configuration's if the state's have a cycle too.
     private DependencyGraph<String> order(ConfigGraph config) {
         DependencyGraph<String> both = new DependencyGraph<>();
         DependencyGraph<String> stored = new DependencyGraph<>();

@@ -4,17 +4,18 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Map;
 
-/// How an apply has ended. The state is saved in each case.
+/// The outcome of an apply. The engine saves the state whether or not the apply succeeds.
 ///
 /// @param summary one line with the numbers of added, changed and destroyed objects
-/// @param problems why it has failed, without sensitive values
-/// @param outputs as [StoredOutputs] reads them
+/// @param problems the reasons why the apply failed, without sensitive values; empty after a
+///     success
+/// @param outputs the outputs of the root module, in the form that [StoredOutputs] decodes
 public record ApplyResult(String summary, List<String> problems, Map<String, JsonObject> outputs) {
     public boolean succeeded() {
         return problems.isEmpty();
     }
 
-    /// The outputs may be sensitive.
+    /// Omits the outputs, because they may be sensitive.
     @Override
     public String toString() {
         return summary + " " + problems;

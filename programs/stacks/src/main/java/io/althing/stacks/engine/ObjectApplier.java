@@ -29,15 +29,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/// Executes single steps. Each call that changes something lies between two entries of the
-/// journal: its intent and its outcome. Several threads use it.
+/// Executes the individual steps of an apply. It writes a journal entry with the intent before each
+/// provider call that changes something, and an entry with the outcome after it. Thread-safe.
 final class ObjectApplier {
     private final StackContext context;
     private final Plan plan;
     private final WorkingState state;
     private final Evaluation evaluation;
 
-    /// Deletions come before most other steps, so their providers are configured as before.
+    /// Evaluates expressions against the state before the apply. Deletions run before most other
+    /// steps, so their providers are configured with these values.
     private final Evaluation before;
 
     private final Set<ResourceAddress> unknownCreations;
@@ -64,7 +65,8 @@ final class ObjectApplier {
         return evaluation;
     }
 
-    /// Returns the id that a step has left, if it may be shown.
+    /// Returns and forgets the `id` attribute of the object that a step has written. The result is
+    /// empty if there is no id or if it is sensitive.
     String idOf(ObjectAddress address) {
         return Objects.requireNonNullElse(ids.remove(address), "");
     }
@@ -77,7 +79,8 @@ final class ObjectApplier {
                 : requireNonNull(plan.refreshed().get(address)).provider();
     }
 
-    /// Checks the conditions that could not be decided in the plan.
+    /// Checks the conditions of a node that could not be checked during the plan because their
+    /// values were unknown.
     void settle(String node) {
         ResourceConfig resource = context.resource(node);
         if (resource == null) {
@@ -186,7 +189,8 @@ final class ObjectApplier {
         result(applied);
     }
 
-    /// Plans again, now that all values are known. The result must be what the user has approved.
+    /// Plans the object's change again, now that all values are known. Throws if the result differs
+    /// from the plan that the user has approved.
     private static ResourceDriver.Proposal propose(
             ApplyGraph.Work work, Stored prior, ResourceConfig resource, ResourceDriver driver, Value config) {
         ResourceDriver.Proposal proposal = driver.propose(prior, config, resource.lifecycle());

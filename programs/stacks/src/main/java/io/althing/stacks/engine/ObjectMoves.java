@@ -24,12 +24,14 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Finds the new addresses of stored objects, so that a change of an address destroys nothing. An
-/// object moves because of a `moved` block, or because its resource or module gains or loses `count`.
+/// Computes the new addresses of stored objects, so that changing an address does not destroy the
+/// object. An object moves because of a `moved` block, or because `count` was added to or removed
+/// from its resource or module.
 final class ObjectMoves {
     private final StackContext context;
 
-    /// The longest address first, so that a resource can leave a module that is also renamed.
+    /// The `moved` blocks, with the longest source address first. This order lets a resource move
+    /// out of a module that is renamed at the same time.
     private final List<Move> blocks;
 
     ObjectMoves(StackContext context) {
@@ -41,7 +43,7 @@ final class ObjectMoves {
                 .toList();
     }
 
-    /// Returns the new address by the old one, for the instances that move.
+    /// Returns a map from old to new address for the instances that move.
     ///
     /// @throws StackException if `moved` blocks give two objects the same address
     SortedMap<ResourceAddress, ResourceAddress> of(Set<ResourceAddress> stored) {
@@ -71,7 +73,8 @@ final class ObjectMoves {
         return blocks.stream().filter(move -> move.applyTo(address).isPresent()).findFirst();
     }
 
-    /// Follows a chain of blocks. Each applies at most once, so a cycle ends.
+    /// Applies `moved` blocks to an address until none matches. Each block is applied at most once,
+    /// so a cycle cannot loop forever.
     private ResourceAddress followBlocks(ResourceAddress origin) {
         List<Move> unused = new ArrayList<>(blocks);
         ResourceAddress address = origin;
@@ -95,7 +98,8 @@ final class ObjectMoves {
         return new ResourceAddress(path, address.isData(), address.type(), address.name(), key);
     }
 
-    /// `a` and `a[0]` are the same instance.
+    /// Returns the key that a stored instance has after `count` was added or removed: `a` becomes
+    /// `a[0]`, and `a[0]` becomes `a`.
     private static InstanceKey keyFor(Repetition repetition, InstanceKey stored) {
         InstanceKey first = new InstanceKey.Index(0);
         return switch (repetition) {
@@ -105,7 +109,8 @@ final class ObjectMoves {
         };
     }
 
-    /// Refuses an instance that each apply would create and the next plan would move away.
+    /// Throws if the configuration declares an instance at an address that a `moved` block moves
+    /// away from. Each apply would create that instance, and the next plan would move it again.
     void requireNotMoved(ResourceAddress declared) {
         if (firstFor(declared, blocks).orElse(null) instanceof Move move) {
             throw new StackException(move.at() + ": the configuration still declares " + declared
@@ -113,7 +118,8 @@ final class ObjectMoves {
         }
     }
 
-    /// Returns the objects at their new addresses. Their dependencies, which order deletions, follow.
+    /// Returns the objects at their new addresses. It also updates their stored dependencies, which
+    /// determine the order of deletions.
     static Map<ObjectAddress, StateObject> apply(
             Map<ResourceAddress, ResourceAddress> moves, Map<ObjectAddress, StateObject> objects) {
         Map<String, SortedSet<String>> blocksNow = new HashMap<>();

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/// Refreshes single objects and decides what to do with them. Several threads use it.
+/// Refreshes individual objects and plans the change of each. Thread-safe.
 final class ObjectPlanner {
     private final StackContext context;
     private final PlanOptions options;
@@ -36,7 +36,9 @@ final class ObjectPlanner {
     private final Map<ObjectAddress, ResourceChange> drift = new ConcurrentHashMap<>();
     private final Set<String> changingBlocks = ConcurrentHashMap.newKeySet();
 
-    /// @param objects the state, which this refreshes
+    /// Creates the planner for one plan.
+    ///
+    /// @param objects the objects of the state; the planner updates this map as it refreshes them
     ObjectPlanner(
             StackContext context,
             PlanOptions options,
@@ -78,6 +80,8 @@ final class ObjectPlanner {
         }
     }
 
+    /// Plans the change of one instance of a resource or data source.
+    ///
     /// @param dependencies the blocks that the instance depends on
     void plan(ResourceInstance instance, Set<String> dependencies) {
         ResourceConfig resource = instance.resource();

@@ -18,7 +18,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Walks the steps of a plan, tells the listeners, and saves the state however the walk ends.
+/// Executes the steps of a plan in dependency order and notifies the listeners. It saves the state
+/// at the end, even if steps have failed or the apply was interrupted.
 final class PlanApplier implements GraphWalk.Visitor<String> {
     private final StackContext context;
     private final Plan plan;
@@ -49,7 +50,7 @@ final class PlanApplier implements GraphWalk.Visitor<String> {
         if (plan.options().assumesNotCreated()) {
             state.assumeNotCreated();
         }
-        // The journal's entries build on the refreshed state.
+        // Save the refreshed state first, because the journal entries are replayed on top of it.
         state.reset(plan.refreshed());
         state.save(outputs);
         String digest = plan.digest();
@@ -92,7 +93,7 @@ final class PlanApplier implements GraphWalk.Visitor<String> {
             problems.add("the state could not be saved: " + Problems.describe(e)
                     + ". The next apply continues from the journal");
             try {
-                // A temporary file is readable only by its owner.
+                // The state may contain secrets. createTempFile creates a file that only its owner can read.
                 Path file = Files.createTempFile(context.configuration().folder(), "errored-", ".tfstate");
                 Files.write(file, state.next(outputs).toBytes());
                 problems.add(file + " has the state, with the ids of objects whose outcome the journal lacks");

@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The part of a stack that a plan covers: all of it, or its targets and what they need. To destroy
-/// a target, that is what depends on it.
+/// Selects the part of a stack that a plan covers. Without targets, that is the whole stack. A
+/// normal plan covers its targets and their dependencies. A destroy plan covers its targets and
+/// everything that depends on them.
 final class PlanSelection {
     private final StackContext context;
     private final List<List<ModulePath.Call>> targets;

@@ -32,7 +32,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/// Walks a configuration, and plans each of its instances and each object that is left over.
+/// Creates a plan. It walks the configuration in dependency order and plans each resource instance.
+/// It also plans the removal of stored objects that are no longer configured.
 final class Planner implements GraphWalk.Visitor<String> {
     private final StackContext context;
     private final PlanOptions options;
@@ -65,7 +66,8 @@ final class Planner implements GraphWalk.Visitor<String> {
         this.planner = new ObjectPlanner(context, options, objects, createdFirst);
     }
 
-    /// An object that may exist has no entry that could move, so the new address would get a second one.
+    /// Rejects the move of an instance whose creation has an unknown outcome. The object may exist
+    /// but has no state entry to move, so the apply would create a duplicate at the new address.
     private void requireKnownOutcomes() {
         var unknown = options.assumesNotCreated() ? Set.<ResourceAddress>of() : basis.unknownCreations();
         mover.of(unknown)
@@ -74,7 +76,8 @@ final class Planner implements GraphWalk.Visitor<String> {
                         + " the old configuration; if not, apply with --assume-not-created"));
     }
 
-    /// What such a block depends on must be treated alike, or the steps would form a cycle.
+    /// Returns the blocks that are replaced with `create_before_destroy`. The dependencies of such
+    /// a block are included too, because otherwise the steps would form a cycle.
     private Set<String> createdFirst() {
         Deque<String> open = new ArrayDeque<>();
         context.graph().resources().values().stream()
@@ -140,7 +143,7 @@ final class Planner implements GraphWalk.Visitor<String> {
     public List<GraphWalk.Task> tasksOf(String node) {
         ResourceConfig resource = context.resource(node);
         boolean isSelected = selection.nodes().contains(node);
-        // To destroy, only the configuration of providers is needed.
+        // A destroy plan evaluates only the nodes that the providers' configurations need.
         boolean isEvaluated = options.destroys()
                 ? providerInputs.contains(node) && (resource == null || resource.isData())
                 : isSelected;

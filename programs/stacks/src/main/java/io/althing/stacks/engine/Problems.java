@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the failures of a walk as lines for users. Several threads may use it.
+/// Collects the failures of a plan or apply as messages for users. Thread-safe.
 final class Problems {
     private final Set<String> lines = Collections.synchronizedSet(new LinkedHashSet<>());
 
-    /// Puts the file, line and address before the errors of `work`.
+    /// Wraps `work` so that its error messages begin with the file, line and address of the
+    /// resource.
     static Runnable about(@Nullable ResourceConfig resource, Object address, Runnable work) {
         return () -> {
             try {

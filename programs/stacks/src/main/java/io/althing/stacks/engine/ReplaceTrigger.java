@@ -19,7 +19,8 @@ import java.util.Optional;
 
 /// An element of `replace_triggered_by`.
 ///
-/// @param steps the key of an instance, if the resource has keys, and the path of an attribute
+/// @param steps the path after the resource's name: first the instance key, if the resource has
+///     keys, and then the path of an attribute
 record ReplaceTrigger(ResourceConfig resource, List<Value> steps) {
     static Optional<ReplaceTrigger> of(Expr expression, ResourceInstance user) {
         List<Value> steps = new ArrayList<>();

@@ -11,7 +11,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// One instance of a `resource` or `data` block, with what its expressions can see.
+/// One instance of a `resource` or `data` block, with the scope and the symbols (`count` or `each`)
+/// for evaluating its expressions.
 record ResourceInstance(
         ResourceConfig resource, ModuleScope scope, ResourceAddress address, Map<String, Value> symbols) {
     static Map<ResourceAddress, ResourceInstance> allOf(ResourceConfig resource, Evaluation evaluation) {
@@ -29,7 +30,7 @@ record ResourceInstance(
         return ObjectAddress.current(address);
     }
 
-    /// Checks the preconditions, and returns the configuration.
+    /// Checks the preconditions, and evaluates the block's body to an object of the given schema.
     Value decode(BlockSchema schema) {
         requireBefore();
         return scope.decode(resource.body(), schema, symbols);

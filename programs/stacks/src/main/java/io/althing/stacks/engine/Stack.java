@@ -41,12 +41,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// A folder of `.tf` files with its state: the entry to planning and applying.
+/// A folder of `.tf` files together with its state. This class is the entry point for planning and
+/// applying.
 ///
-/// One thread uses a stack; only [#stop] may be called from others. The methods throw
-/// [StackException] with all problems that they find, and pass on the exceptions of the backend.
+/// It is not thread-safe, except that any thread may call [#stop]. The methods throw a
+/// [StackException] that lists all problems found. Exceptions of the backend are passed on
+/// unchanged.
 public final class Stack implements AutoCloseable {
-    /// The lock of a stack, until it is closed.
+    /// A held lock on a stack. Closing it releases the lock.
     public interface Held extends AutoCloseable {
         @Override
         void close();
@@ -63,14 +65,16 @@ public final class Stack implements AutoCloseable {
         this.backend = backend;
     }
 
-    /// Reads and checks the configuration, and starts the programs of its providers.
+    /// Loads and validates the configuration, and starts the processes of its providers.
     public static Stack open(StackOptions options, StackBackend backend) {
         return openWith(options, backend, null);
     }
 
-    /// As [#open(StackOptions, StackBackend)].
+    /// Opens a stack like [#open(StackOptions, StackBackend)], with a client for Althing's built-in
+    /// provider.
     ///
-    /// @param client for Althing's own provider, which is built in, if its block has no settings
+    /// @param client the client that the built-in provider uses if its `provider` block has no
+    ///     settings
     public static Stack openWith(StackOptions options, StackBackend backend, @Nullable Althing client) {
         ProviderFinder finder = new ProviderFinder(options.pluginDirs(), options.folder());
         var timeouts = new PluginProvider.Timeouts(
@@ -92,7 +96,10 @@ public final class Stack implements AutoCloseable {
                                 }));
     }
 
-    /// @param providers makes a provider from its source and its version constraint, or ""
+    /// Opens a stack with a custom factory for providers.
+    ///
+    /// @param providers creates a provider from its source and its version constraint, which is
+    ///     empty if there is none
     public static Stack open(
             StackOptions options, StackBackend backend, BiFunction<String, String, Provider> providers) {
         Diagnostics errors = new Diagnostics();
@@ -121,9 +128,10 @@ public final class Stack implements AutoCloseable {
         return context.configuration();
     }
 
-    /// Takes the lock, so that a plan cannot become stale before it is applied.
+    /// Acquires the stack's lock, so that the state cannot change between a plan and its apply. If
+    /// this stack already holds the lock, the returned handle does nothing.
     ///
-    /// @param operation what others see as the reason
+    /// @param operation the reason for the lock, which other clients can see
     public Held lock(String operation) {
         if (writer != null) {
             return () -> {};
@@ -136,7 +144,7 @@ public final class Stack implements AutoCloseable {
         };
     }
 
-    /// Refreshes and plans. This writes nothing and needs no lock.
+    /// Refreshes the objects and creates a plan. This method writes nothing and needs no lock.
     public Plan plan(PlanOptions what) {
         JournaledState basis = JournaledState.of(backend.read());
         Path local = options.folder().resolve("terraform.tfstate");
@@ -147,7 +155,7 @@ public final class Stack implements AutoCloseable {
         return new Planner(context, what, basis).plan();
     }
 
-    /// Returns a plan in the form for a file, without sensitive variables.
+    /// Converts a plan to the form that is saved in a file. Sensitive variables are omitted.
     public SavedPlan save(Plan plan) {
         Map<String, String> variables = new HashMap<>(options.variables());
         variables
@@ -167,7 +175,10 @@ public final class Stack implements AutoCloseable {
                 plan.text());
     }
 
-    /// Plans again what was saved, and refuses if the result is another one.
+    /// Plans again with the options of a saved plan, and returns the new plan.
+    ///
+    /// @throws StackException if the files, the state or the planned changes differ from the saved
+    ///     plan
     public Plan restore(SavedPlan saved) {
         if (!saved.configuration().equals(configuration().fingerprint())) {
             throw stale("the .tf files have changed");
@@ -182,7 +193,9 @@ public final class Stack implements AutoCloseable {
         return plan;
     }
 
-    /// Applies a plan of this stack under the lock, unless the state has changed since.
+    /// Applies a plan of this stack while holding the lock.
+    ///
+    /// @throws StackException if the files or the state have changed since the plan was created
     public ApplyResult apply(Plan plan, ApplyListener listener) {
         try (Held _ = lock(plan.options().destroys() ? "destroy" : "apply")) {
             if (!plan.configuration().equals(configuration().fingerprint())) {
@@ -201,9 +214,10 @@ public final class Stack implements AutoCloseable {
         return new StackException("the plan is stale: " + cause + " since it was made; plan again");
     }
 
-    /// Adds an existing object to the state. This also settles a creation with an unknown outcome.
+    /// Imports an existing object into the state. If an earlier creation at this address has an
+    /// unknown outcome, the import resolves it.
     ///
-    /// @param id in the form that the provider documents for imports
+    /// @param id the object's id, in the form that the provider documents for imports
     public void importObject(String target, String id) {
         ResourceAddress address = ResourceAddress.parse(target);
         ResourceConfig resource = context.resource(address.block());
@@ -234,9 +248,10 @@ public final class Stack implements AutoCloseable {
         }
     }
 
-    /// Moves what the journal of an interrupted apply has recorded into the state.
+    /// Replays the journal of an interrupted apply and saves the result as the state.
     ///
-    /// @return the creations whose outcome is unknown; the journal stays while there are any
+    /// @return the addresses whose creation has an unknown outcome; the journal is kept as long as
+    ///     there are any
     public static List<ResourceAddress> recover(StackBackend backend, boolean assumesNotCreated) {
         try (StackBackend.Writer held = backend.lock("recover")) {
             JournaledState basis = JournaledState.of(backend.read());
@@ -249,12 +264,12 @@ public final class Stack implements AutoCloseable {
         }
     }
 
-    /// Lets the running steps finish and starts no others.
+    /// Stops a running plan or apply. Steps that have started finish, and no new steps start.
     public void stop() {
         context.stopped().set(true);
     }
 
-    /// Ends the programs of the providers.
+    /// Stops the processes of the providers.
     @Override
     public void close() {
         context.providers().close();

@@ -18,10 +18,10 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What planning and applying share.
+/// The configuration and services that both planning and applying use.
 ///
-/// @param inputs the variables of the root module
-/// @param stopped set when no further step may begin
+/// @param inputs the values of the root module's variables
+/// @param stopped becomes true when no further step may start
 record StackContext(
         StackConfig configuration,
         ConfigGraph graph,
@@ -46,7 +46,8 @@ record StackContext(
         return graph.resources().get(block);
     }
 
-    /// Returns the provider in the configuration, or else the one in the state.
+    /// Returns the provider that the configuration names for an object. If the object's block is no
+    /// longer configured, returns the provider recorded in the state.
     ProviderAddress providerOf(ObjectAddress address, StateObject object) {
         ResourceConfig resource = resource(address.resource().block());
         return resource == null ? object.provider() : resource.provider();

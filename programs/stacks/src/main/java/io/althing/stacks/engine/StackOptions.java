@@ -7,14 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Where a stack is, and how it is run.
+/// The location of a stack and the options for running it.
 ///
-/// @param pluginDirs folders with providers; searched before those that `tofu init` has installed
-/// @param variables as texts, like those of Terraform's `-var`
-/// @param environment for `TF_VAR_` variables
-/// @param parallelism its groups are the types of providers, such as `local`
-/// @param providerTimeout how long one call of a provider may take
-/// @param warnings gets the warnings of providers, from several threads
+/// @param pluginDirs folders with providers, which are searched before the providers that `tofu
+///     init` has installed
+/// @param variables values of variables as text, as for Terraform's `-var`
+/// @param environment the environment from which `TF_VAR_` variables are read
+/// @param parallelism the limits on concurrent steps. A group is a provider type, such as `local`
+/// @param providerTimeout how long one call to a provider may take
+/// @param warnings receives the warnings of providers, possibly from several threads
 public record StackOptions(
         Path folder,
         List<Path> pluginDirs,
@@ -47,7 +48,7 @@ public record StackOptions(
         return new StackOptions(folder, pluginDirs, given, files, environment, parallelism, providerTimeout, warnings);
     }
 
-    /// Variables and the environment may be sensitive.
+    /// Omits the variables and the environment, because they may be sensitive.
     @Override
     public String toString() {
         return "options for " + folder;

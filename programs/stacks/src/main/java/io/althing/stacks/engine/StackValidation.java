@@ -24,7 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Finds the errors that do not depend on variables or on the state, all in one pass.
+/// Validates a configuration without using the state or the values of variables, and reports all
+/// errors together.
 final class StackValidation {
     private final StackContext context;
     private final Diagnostics errors;
@@ -81,7 +82,8 @@ final class StackValidation {
         problems.throwIfAny();
     }
 
-    /// The evaluation follows references by recursion.
+    /// Evaluates a node. Evaluation is recursive, so a very long chain of references overflows the
+    /// stack; that is reported as an error for the user.
     private static void settle(Evaluation evaluation, String node) {
         try {
             evaluation.settle(node);

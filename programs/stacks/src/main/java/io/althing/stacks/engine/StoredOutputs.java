@@ -5,11 +5,11 @@ import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Value;
 import java.util.Map;
 
-/// The outputs of the root module, as a state has them.
+/// Converts the outputs of the root module between values and their JSON form in a state file.
 public final class StoredOutputs {
     private StoredOutputs() {}
 
-    /// Returns the value, marked if it is sensitive.
+    /// Decodes a stored output. The value is marked as sensitive if the output is.
     public static Value decode(JsonObject output) {
         return HclJson.decode(output.get("value"), HclJson.decodeType(output.get("type")))
                 .sensitiveIf(output.has("sensitive") && output.get("sensitive").getAsBoolean());

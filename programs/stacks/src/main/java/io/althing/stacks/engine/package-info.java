@@ -1,4 +1,4 @@
-/// Plans and applies a configuration. [Stack] is the entry.
+/// Plans and applies a configuration. [Stack] is the entry point.
 @NullMarked
 package io.althing.stacks.engine;
 

@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Nodes, and what each of them depends on. Nothing here is recursive, so chains may be long.
+/// A directed graph of nodes and their dependencies. No method is recursive, so long chains cannot
+/// overflow the stack.
 public final class DependencyGraph<N> {
     private final Map<N, Set<N>> dependencies = new LinkedHashMap<>();
 
@@ -20,7 +21,7 @@ public final class DependencyGraph<N> {
         dependencies.computeIfAbsent(node, _ -> new LinkedHashSet<>());
     }
 
-    /// Adds both nodes, and lets `node` come after `dependency`.
+    /// Records that `node` depends on `dependency`, and adds both nodes if they are missing.
     public void depend(N node, N dependency) {
         dependencies.computeIfAbsent(node, _ -> new LinkedHashSet<>()).add(dependency);
         add(dependency);
@@ -34,12 +35,13 @@ public final class DependencyGraph<N> {
         return Collections.unmodifiableSet(dependencies.getOrDefault(node, Set.of()));
     }
 
-    /// Returns all that `node` depends on, directly or not.
+    /// Returns all direct and indirect dependencies of `node`.
     public Set<N> allDependenciesOf(N node) {
         return reach(node, _ -> false);
     }
 
-    /// Returns the dependencies that are `wanted`, looking through those that are not.
+    /// Returns the nearest dependencies of `node` that match `wanted`. The search continues through
+    /// dependencies that do not match, and stops at those that do.
     public Set<N> nearest(N node, Predicate<N> wanted) {
         Set<N> found = reach(node, wanted);
         found.removeIf(wanted.negate());

@@ -13,17 +13,20 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the tasks of each node of a graph without cycles, after those of its dependencies.
+/// Runs the tasks of an acyclic graph in parallel. The tasks of a node start after all its
+/// dependencies have finished.
 ///
-/// A failure skips the dependants of its node and nothing else. All bookkeeping and all calls of
-/// the [Visitor] happen in the caller's thread; only tasks run in others.
+/// If a node fails, only the nodes that depend on it are skipped. Tasks run in other threads. All
+/// bookkeeping and all calls to the [Visitor] happen in the caller's thread.
 public final class GraphWalk<N> {
-    /// Work that counts against the total limit and that of its group. It fails by throwing.
+    /// A unit of work. While it runs, it counts against the total limit of parallelism and the
+    /// limit of its `group`. It reports a failure by throwing.
     public record Task(String group, Runnable work) {}
 
-    /// Supplies the tasks, and is told about failures.
+    /// Supplies the tasks of each node, and is notified of failed and skipped nodes.
     public interface Visitor<N> {
-        /// Called when all dependencies are done. The tasks of one node may run in parallel.
+        /// Returns the tasks of a node, which may run in parallel. It is called after all
+        /// dependencies of the node have finished.
         List<Task> tasksOf(N node);
 
         /// Called for each task that throws, and when [#tasksOf] throws.
@@ -31,7 +34,8 @@ public final class GraphWalk<N> {
 
         default void skipped(N node, N becauseOf) {}
 
-        /// Once this is true no further task starts, and the walk ends with those that run.
+        /// Returns whether the walk should stop. Once it returns true, no new task starts, and the
+        /// walk ends when the running tasks have finished.
         default boolean isStopped() {
             return false;
         }
@@ -68,9 +72,10 @@ public final class GraphWalk<N> {
         }
     }
 
-    /// Returns when no task runs any more. An interrupt stops the walk, but not its running tasks.
+    /// Walks the graph, and returns when no task is running any more. An interrupt prevents new
+    /// tasks from starting, but does not interrupt running tasks.
     ///
-    /// @return whether all nodes are done
+    /// @return whether all nodes have finished successfully
     public static <N> boolean run(DependencyGraph<N> graph, Parallelism limits, Visitor<N> visitor) {
         return new GraphWalk<>(graph, limits, visitor).run();
     }

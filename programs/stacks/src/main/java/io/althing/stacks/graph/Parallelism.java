@@ -2,10 +2,11 @@ package io.althing.stacks.graph;
 
 import java.util.Map;
 
-/// How many tasks may run at the same time.
+/// Limits on the number of tasks that run at the same time.
 ///
-/// @param total at least 1
-/// @param byGroup lower limits for groups of tasks, such as those of one provider; each at least 1
+/// @param total the limit for all tasks together; at least 1
+/// @param byGroup additional limits for groups of tasks, such as the tasks of one provider; each at
+///     least 1
 public record Parallelism(int total, Map<String, Integer> byGroup) {
     public static final Parallelism DEFAULT = new Parallelism(10, Map.of());
 

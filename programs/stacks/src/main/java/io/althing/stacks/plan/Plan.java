@@ -17,15 +17,15 @@ import java.util.stream.Stream;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
-/// What an apply would do, and the state that this was derived from.
+/// The changes that an apply would make, and the state from which they were computed.
 ///
-/// @param basis the state as it was read
-/// @param configuration the fingerprint of the files
+/// @param basis the stored state, before the refresh
+/// @param configuration the fingerprint of the `.tf` files
 /// @param refreshed the objects as their providers report them now
-/// @param moves the new address by the old one, for the instances that move in the state
-/// @param changes for each object that was considered, in the order of addresses
-/// @param drift what has changed outside since the last apply
-/// @param createdFirst the blocks whose objects are destroyed after their replacements exist
+/// @param moves a map from old to new address for the instances that move in the state
+/// @param changes one change for each object that was planned, including no-ops, sorted by address
+/// @param drift the changes that were made outside this stack since the last apply
+/// @param createdFirst the blocks whose objects are destroyed only after their replacements exist
 public record Plan(
         PlanOptions options,
         JournaledState basis,
@@ -38,7 +38,7 @@ public record Plan(
         Set<String> createdFirst) {
     private static final int DIGEST_ROUNDS = 20_000;
 
-    /// Returns the changes that do something.
+    /// Returns all changes except no-ops.
     public List<ResourceChange> pending() {
         return changes.stream()
                 .filter(change -> change.action() != PlannedAction.NO_OP)
@@ -49,12 +49,13 @@ public record Plan(
         return !pending().isEmpty() || !outputs.isEmpty() || !moves.isEmpty();
     }
 
-    /// Returns the addresses of the objects that were changed or deleted outside.
+    /// Returns the addresses of the objects that were changed or deleted outside this stack.
     public List<String> drifted() {
         return drift.stream().map(change -> change.address().toString()).toList();
     }
 
-    /// Returns the serial of the state; 0 if there is none yet.
+    /// Returns the serial number of the state that the plan is based on, or 0 if there is no state
+    /// yet.
     public long serial() {
         return basis.state().serial();
     }
@@ -69,14 +70,16 @@ public record Plan(
         return changes.stream().map(ResourceChange::action).filter(wanted).count();
     }
 
-    /// Returns the plan for people, without sensitive values.
+    /// Returns the plan as human-readable text, with sensitive values hidden.
     public String text() {
         return PlanText.of(this);
     }
 
-    /// Returns 64 hexadecimal digits that are equal for the same changes of the same state.
+    /// Returns a hash of the planned changes and their state, as 64 hexadecimal digits. Plans with
+    /// the same options, state and changes have the same digest.
     ///
-    /// They cover sensitive values too. If there are any, the hash is slow, which hampers guessing.
+    /// The hash also covers sensitive values. If there are any, it is deliberately slow, to make
+    /// guessing them harder.
     public String digest() {
         StringBuilder all = new StringBuilder(options.toString());
         pending()

@@ -2,13 +2,13 @@ package io.althing.stacks.plan;
 
 import java.util.List;
 
-/// What to plan.
+/// The options of a plan.
 ///
-/// @param targets addresses of resources or modules to which the plan is limited, with what they
-///     need; empty for all
-/// @param replacements addresses of resource instances to replace although they have not changed
-/// @param assumesNotCreated whether the user has checked that the creations with an unknown
-///     outcome have left nothing behind
+/// @param targets addresses of resources or modules that limit the plan to them and their
+///     dependencies; empty to plan everything
+/// @param replacements addresses of resource instances to replace even if they have not changed
+/// @param assumesNotCreated whether the user has confirmed that earlier creations with an unknown
+///     outcome created nothing
 public record PlanOptions(
         boolean destroys, List<String> targets, List<String> replacements, boolean assumesNotCreated) {
     public PlanOptions {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Writes a plan as Terraform does.
+/// Formats a plan as text, in the same style as Terraform.
 final class PlanText {
     private PlanText() {}
 
@@ -80,7 +80,8 @@ final class PlanText {
                 + diff.text() + "\n    }";
     }
 
-    /// `terraform_data` copies its input to its output without the marks.
+    /// Marks the output of a `terraform_data` object as sensitive if its input is. That resource
+    /// copies its input to its output, but loses the sensitive marks.
     private static Value withoutEcho(ResourceAddress address, Value object) {
         boolean echoes = address.type().equals("terraform_data")
                 && object.isPresent()

@@ -2,7 +2,7 @@ package io.althing.stacks.plan;
 
 import java.util.List;
 
-/// What a plan does with an object.
+/// The action that a plan takes for an object.
 public enum PlannedAction {
     NO_OP("", "", "no-op"),
     CREATE("+", "will be created", "create"),

@@ -5,12 +5,13 @@ import io.althing.stacks.state.ObjectAddress;
 import java.util.List;
 import java.util.Set;
 
-/// The change of one object. Sensitive parts of both values are marked.
+/// The planned change of one object. Sensitive parts of both values are marked.
 ///
-/// @param before a null value for an object that does not exist
-/// @param after a null value for an object that is destroyed; may have unknown parts
+/// @param before the current value; a null value if the object does not exist
+/// @param after the planned value, which may have unknown parts; a null value if the object is
+///     destroyed
 /// @param forcing the paths of the attributes that force a replacement
-/// @param reason a clause such as `because it is tainted`, or empty
+/// @param reason a clause that explains the change, such as `because it is tainted`, or empty
 public record ResourceChange(
         ObjectAddress address,
         PlannedAction action,

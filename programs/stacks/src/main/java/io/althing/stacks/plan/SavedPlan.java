@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A plan in a file. It holds no values of resources, only their digest: to apply it, the engine
-/// plans again, and refuses if the result differs. So it also notices changes made outside.
+/// A plan as it is saved in a file. It holds a digest of the changes instead of the resources'
+/// values. To apply it, the engine plans again and fails if the digest differs. This also detects
+/// objects that were changed outside the stack.
 ///
 /// @param state the fingerprint of the state
-/// @param variables what was given on the command line, except for sensitive variables
-/// @param variableFiles the paths that were given on the command line
-/// @param text for reviewers
+/// @param variables the variables that were given on the command line, except sensitive ones
+/// @param variableFiles the paths of the variable files that were given on the command line
+/// @param text the human-readable plan, for reviewers
 public record SavedPlan(
         PlanOptions options,
         String state,
@@ -45,7 +46,9 @@ public record SavedPlan(
         return gson.toJson(json) + "\n";
     }
 
-    /// @throws StackException if the text is not what [#toJson] writes
+    /// Parses the text of a plan file.
+    ///
+    /// @throws StackException if the text does not have the format that [#toJson] writes
     public static SavedPlan parse(String text) {
         try {
             Value json = HclJson.infer(HclJson.parse(text));

@@ -13,8 +13,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Writes the difference of two values line by line. What is marked as sensitive on either side is
-/// hidden on both.
+/// Formats the difference between two values as lines of a plan. If a part is sensitive in either
+/// value, it is hidden in both.
 final class ValueDiff {
     private static final int INDENT = 4;
     private static final Set<String> IDENTIFYING = Set.of("id", "name");
@@ -115,7 +115,8 @@ final class ValueDiff {
             hidden(indent, same, "element");
             return;
         }
-        // An element may have moved to a place where it has no mark.
+        // If either side has a sensitive part, hide all changed elements. A secret may have moved to a position
+        // that is not marked as sensitive.
         boolean hides =
                 before.isPresent() && after.isPresent() && (before.containsSensitive() || after.containsSensitive());
         if (isSet) {

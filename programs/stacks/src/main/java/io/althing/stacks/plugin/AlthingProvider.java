@@ -27,12 +27,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Manages a cluster's keys, users, roles, service instances, configuration, topics and groups.
+/// The Terraform provider that manages a cluster's keys, users, roles, service instances,
+/// configuration, topics and consumer groups.
 ///
-/// It never takes over an object that exists, since a later destroy would delete it: such an
-/// object must be imported. Each resource type but `althing_user` is also a data source.
+/// Creating a resource fails if the object already exists, because a later destroy would delete it.
+/// The user must import such an object instead. Every resource type except `althing_user` is also a
+/// data source.
 public final class AlthingProvider implements Provider {
-    /// The provider's address. No registry can have this host, so none can supply an impostor.
+    /// The provider's source address. No public registry can have this host name, so no registry
+    /// can supply a fake provider under this address.
     public static final String SOURCE = "althing.internal/althing/althing";
 
     private static final Map<String, ManagedKind> KINDS = Map.of(
@@ -55,16 +58,17 @@ public final class AlthingProvider implements Provider {
 
     private final @Nullable Althing shared;
 
-    // Both are guarded by this object.
+    // The monitor of this object guards the next two fields.
     @GuardedBy("this")
     private ProviderSettings settings = new ProviderSettings(Value.object(Map.of()));
 
     @GuardedBy("this")
     private @Nullable Althing own;
 
-    /// Makes the provider.
+    /// Creates the provider.
     ///
-    /// @param shared the client to use if the provider's block sets nothing; it is not closed
+    /// @param shared the client to use if the `provider` block has no settings; the provider does
+    ///     not close it
     public AlthingProvider(@Nullable Althing shared) {
         this.shared = shared;
     }
@@ -99,7 +103,8 @@ public final class AlthingProvider implements Provider {
         settings = new ProviderSettings(configuration.unmarked());
     }
 
-    /// Connects at first use, so that a plan without these resources needs no cluster.
+    /// Returns the client. It connects on first use, so that a plan without Althing resources needs
+    /// no cluster.
     private synchronized Althing client() {
         if (shared != null && settings.isEmpty()) {
             return shared;
@@ -150,7 +155,8 @@ public final class AlthingProvider implements Provider {
         }
         Value before = prior.value().unmarked();
         Value after = guarded(() -> complete(kind(type), configuration, true));
-        // The cluster can change a password, but not remove it.
+        // Removing an argument also forces a replacement, because the cluster can change a password but cannot
+        // remove it.
         List<List<Value>> replace = kind(type).arguments().stream()
                 .filter(argument ->
                         !before.isNull() && !before.get(argument.name()).equals(after.get(argument.name())))

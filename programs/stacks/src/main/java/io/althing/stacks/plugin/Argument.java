@@ -5,12 +5,13 @@ import io.althing.format.hcl.value.Value;
 import io.althing.stacks.provider.BlockSchema.Field;
 import io.althing.stacks.provider.BlockSchema.Flag;
 
-/// An argument of a resource.
+/// An argument of one of the provider's resource types.
 ///
-/// @param fallback the value if the configuration has none; a null value if there is no default
-/// @param fixed whether a change needs a new resource
+/// @param fallback the default that applies if the configuration omits the argument; a null value
+///     if there is no default
+/// @param fixed whether changing the argument forces the replacement of the resource
 record Argument(String name, Field field, Value fallback, boolean fixed) {
-    /// A required string that cannot change.
+    /// Returns a required string argument whose change forces a replacement.
     static Argument identity(String name, String description) {
         return required(name, Type.STRING, description).asFixed();
     }

@@ -11,7 +11,8 @@ import io.althing.format.hcl.value.Value;
 import java.util.List;
 import java.util.Optional;
 
-/// `althing_config`: the current release of a namespace, without inherited items and canaries.
+/// The resource type `althing_config`. It manages the current release of a configuration namespace,
+/// without inherited items and canary releases.
 final class ConfigKind implements ManagedKind {
     private static final String REASON = "Applied by the Terraform provider";
 

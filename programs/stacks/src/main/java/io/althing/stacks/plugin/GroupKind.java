@@ -9,7 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// `althing_consumer_group`.
+/// The resource type `althing_consumer_group`, which manages a consumer group and its retry
+/// settings.
 final class GroupKind implements ManagedKind {
     @Override
     public List<Argument> arguments() {

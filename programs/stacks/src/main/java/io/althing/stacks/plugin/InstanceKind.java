@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// `althing_service_instance`: an instance that stays registered without heartbeats.
+/// The resource type `althing_service_instance`, which manages a service instance that stays
+/// registered without heartbeats.
 final class InstanceKind implements ManagedKind {
     private static final int MAX_PORT = 65_535;
 
@@ -65,7 +66,7 @@ final class InstanceKind implements ManagedKind {
 
     @Override
     public void update(Althing althing, Value current, Value wanted) {
-        // An imported instance stays on its node.
+        // Keep the instance's current node, which an imported instance may have.
         althing.serviceAdmin()
                 .register(options(wanted)
                         .node(find(althing, current).map(ServiceInstance::node).orElse("")))

@@ -12,7 +12,7 @@ import io.althing.format.hcl.value.Value;
 import java.util.List;
 import java.util.Optional;
 
-/// `althing_key`.
+/// The resource type `althing_key`, which manages one key and its value.
 final class KeyKind implements ManagedKind {
     @Override
     public List<Argument> arguments() {

@@ -7,24 +7,29 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A type of resource. Each value is an object of its arguments, with the defaults filled in.
+/// Reads, creates, updates and deletes one type of resource in the cluster. Each [Value] is an
+/// object of the resource's arguments, with the defaults filled in.
 interface ManagedKind {
     List<Argument> arguments();
 
-    /// Returns the arguments that identify an object, in their order in its id.
+    /// Returns the names of the arguments that identify an object, in the order in which they
+    /// appear in its id.
     default List<String> identity() {
         return List.of("name");
     }
 
-    /// Checks a wholly known value.
+    /// Validates a value that has no unknown parts.
     ///
-    /// @throws IllegalArgumentException if the cluster would refuse it, or read it back otherwise
+    /// @throws IllegalArgumentException if the cluster would reject the value, or would return a
+    ///     different value when it is read
     void validate(Value wanted);
 
-    /// Returns `known` with what the cluster has now, or nothing if the object does not exist.
+    /// Reads the object, and returns `known` updated with the cluster's current values. The result
+    /// is empty if the object does not exist.
     Optional<Value> read(Althing althing, Value known);
 
-    /// Creates the object with one request, and returns what exists then. [#update] does the rest.
+    /// Creates the object with a single request, and returns its value after that request. If the
+    /// value still differs from `wanted`, the caller then calls [#update].
     Value create(Althing althing, Value wanted);
 
     void update(Althing althing, Value current, Value wanted);

@@ -13,10 +13,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 
-/// A self-signed certificate for `localhost`, for one run of the plugin.
+/// A self-signed certificate for `localhost`, created for one run of the plugin.
 ///
-/// The JDK cannot issue certificates, and a library that can would double the size of `ctl`. All
-/// but the key and the dates is constant, so the structure of RFC 5280, 4.1 is written directly.
+/// The JDK has no API to issue certificates, and a library for it would double the size of `ctl`.
+/// Everything except the key and the dates is constant, so this class writes the structure from RFC
+/// 5280, section 4.1, directly.
 record PluginCertificate(ByteString der, ByteString privateKey) {
     private static final int SEQUENCE = 0x30;
     private static final int BIT_STRING = 0x03;

@@ -14,11 +14,13 @@ import java.util.stream.Stream;
 
 /// Installs Althing's provider where Terraform and OpenTofu find it.
 public final class PluginInstaller {
-    /// The version that lock files name. It follows the provider's schema, not Althing's releases.
+    /// The provider's version, as it appears in lock files. It changes with the provider's schema,
+    /// not with Althing's releases.
     public static final String VERSION = "0.1.0";
 
-    /// The script is the same on every machine, so that its checksum in a lock file holds for a
-    /// whole team. What differs is in the launcher, outside the folder that the checksum covers.
+    /// The provider's executable, which only runs a launcher. It is identical on every machine, so
+    /// its checksum in a lock file is valid for a whole team. Machine-specific paths are in the
+    /// launcher, outside the folder that the checksum covers.
     private static final String SCRIPT = """
             #!/bin/sh
             exec "${ALTHING_PROVIDER_LAUNCHER:-$HOME/.terraform.d/althing-provider}"
@@ -26,7 +28,7 @@ public final class PluginInstaller {
 
     private PluginInstaller() {}
 
-    /// Returns where the provider looks for its launcher.
+    /// Returns the path of the launcher script that the installed provider runs.
     public static Path launcher(Map<String, String> environment) {
         String named = environment.getOrDefault("ALTHING_PROVIDER_LAUNCHER", "");
         return named.isEmpty()
@@ -37,13 +39,14 @@ public final class PluginInstaller {
                 : Path.of(named);
     }
 
-    /// Writes the provider into a plugin directory, and a launcher that starts this JVM with this
-    /// class path. Returns the provider's program.
+    /// Writes the provider's executable into a plugin directory, and writes a launcher that uses
+    /// the current Java installation and class path. Returns the path of the executable.
     public static Path install(Path pluginDirectory, Path launcher) throws IOException {
         String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .map(entry -> Path.of(entry).toAbsolutePath().toString())
                 .collect(Collectors.joining(File.pathSeparator));
-        // Ctrl-C reaches the whole process group, but the host must finish its running calls.
+        // The launcher ignores SIGINT. Ctrl-C reaches the whole process group, but Terraform still needs the
+        // provider to finish its running calls.
         write(
                 launcher,
                 "#!/bin/sh\ntrap '' INT\nexec "

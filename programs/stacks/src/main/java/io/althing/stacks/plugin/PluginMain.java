@@ -31,7 +31,7 @@ public final class PluginMain {
 
     private PluginMain() {}
 
-    /// Serves until the host asks for the end, or ends itself.
+    /// Serves the provider until the host (Terraform or OpenTofu) requests a shutdown or exits.
     public static void main(String[] arguments) throws IOException, GeneralSecurityException {
         Map<String, String> environment = System.getenv();
         if (!PluginProcess.COOKIE.getValue().equals(environment.get(PluginProcess.COOKIE.getKey()))) {
@@ -72,7 +72,7 @@ public final class PluginMain {
     }
 
     private static Server serve(Path socket, ServerCredentials credentials, Runnable end) throws IOException {
-        // The messages of Shutdown are empty, like those of StopProvider.
+        // Reuse the descriptor of StopProvider for Shutdown, because both have empty messages.
         var shutdown = ProviderGrpc.getStopProviderMethod().toBuilder()
                 .setFullMethodName("plugin.GRPCController/Shutdown")
                 .build();

@@ -24,7 +24,8 @@ import tfplugin6.Tfplugin6.ValidateDataResourceConfig;
 import tfplugin6.Tfplugin6.ValidateProviderConfig;
 import tfplugin6.Tfplugin6.ValidateResourceConfig;
 
-/// Serves Althing's provider, which has no private data, over plugin protocol 6.
+/// Serves Althing's provider over Terraform's plugin protocol 6. It ignores the protocol's private
+/// data, which this provider does not use.
 final class PluginService extends ProviderGrpc.ProviderImplBase {
     private final AlthingProvider provider;
 
@@ -160,13 +161,15 @@ final class PluginService extends ProviderGrpc.ProviderImplBase {
         send(out, answer.addAllDiagnostics(errors).build());
     }
 
-    /// Each request to the cluster ends within seconds, so there is nothing to interrupt.
+    /// Only acknowledges the request. Every request to the cluster ends within seconds, so nothing
+    /// needs to be interrupted.
     @Override
     public void stopProvider(StopProvider.Request request, StreamObserver<StopProvider.Response> out) {
         send(out, StopProvider.Response.getDefaultInstance());
     }
 
-    /// A data source has the type of the resource with its name.
+    /// Decodes the value of a resource or data source. A data source has the same value type as the
+    /// resource with the same name.
     private Value decode(String type, DynamicValue wire) {
         return WireValues.decode(wire, provider.schema().resource(type).type());
     }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The block `provider "althing"`.
+/// The connection settings from a `provider "althing"` block.
 record ProviderSettings(Value block) {
     static final BlockSchema SCHEMA = new BlockSchema(
             0,

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/// `althing_role`.
+/// The resource type `althing_role`, which manages a role and all its permissions.
 final class RoleKind implements ManagedKind {
     private static final BlockSchema PERMISSION = new BlockSchema(
             0,
@@ -53,7 +53,8 @@ final class RoleKind implements ManagedKind {
     @Override
     public Optional<Value> read(Althing althing, Value known) {
         String name = text(known, "name");
-        // A range has several spellings. Keeping the known one avoids a difference that is none.
+        // The same key range can be written in several ways. Keep the form in the state, so that the plan shows no
+        // false difference.
         Function<Permission, Value> spelling = permission -> known.get("permissions").parts().stream()
                 .filter(each -> permission(each).equals(permission))
                 .findFirst()
@@ -78,7 +79,8 @@ final class RoleKind implements ManagedKind {
         String name = text(wanted, "name");
         List<Permission> before = permissions(current);
         List<Permission> after = permissions(wanted);
-        // Granting first leaves no moment without access. A grant replaces one for the same keys.
+        // Grant before revoking, so that users never lose access in between. A grant replaces an earlier grant for
+        // the same keys.
         after.stream()
                 .filter(permission -> !before.contains(permission))
                 .forEach(permission -> althing.access().grant(name, permission).await());

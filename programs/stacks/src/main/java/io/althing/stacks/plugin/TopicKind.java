@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// `althing_topic`.
+/// The resource type `althing_topic`, which manages a message topic and its settings.
 final class TopicKind implements ManagedKind {
     @Override
     public List<Argument> arguments() {

@@ -11,7 +11,8 @@ import io.althing.stacks.provider.BlockSchema.Flag;
 import java.util.List;
 import java.util.Optional;
 
-/// `althing_user`. The cluster does not reveal a password, so the state's one counts as current.
+/// The resource type `althing_user`, which manages a user and its roles. The cluster never returns
+/// a password, so the password in the state is assumed to be current.
 final class UserKind implements ManagedKind {
     private static final Value NO_ROLES = Value.set(Type.STRING, List.of());
 
@@ -66,12 +67,12 @@ final class UserKind implements ManagedKind {
                 .filter(role -> !before.contains(role))
                 .forEach(role -> althing.access().grantRole(name, role).await());
         if (!after.containsAll(before)) {
-            // A role that was deleted in this apply is gone from the user already.
+            // Read the roles again, because a role that this apply has deleted was already removed from the user.
             althing.access().rolesOf(name).await().stream()
                     .filter(role -> !after.contains(role))
                     .forEach(role -> althing.access().revokeRole(name, role).await());
         }
-        // Last, because the provider may be logged in as this user.
+        // Change the password last, because the provider may be logged in as this user.
         if (!wanted.get("password").equals(current.get("password"))) {
             althing.access().changePassword(name, text(wanted, "password")).await();
         }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param version the version of a resource's schema; 0 for everything else
 public record BlockSchema(long version, Map<String, Field> attributes, Map<String, Nested> blocks) {
-    /// What a schema says about an attribute.
+    /// The properties that a schema can set on an attribute.
     public enum Flag {
         REQUIRED,
         OPTIONAL,
@@ -29,12 +29,13 @@ public record BlockSchema(long version, Map<String, Field> attributes, Map<Strin
         GROUP
     }
 
-    /// An attribute.
+    /// The schema of an attribute.
     ///
-    /// @param nested in protocol 6, the schema of an attribute that has attributes of its own
+    /// @param nested the schema of the attribute's own nested attributes, which only protocol 6
+    ///     supports; otherwise null
     public record Field(
             Type type, Set<Flag> flags, @Nullable Nested nested, String description) {
-        /// Makes an attribute without nested ones.
+        /// Creates an attribute that has no nested attributes.
         public static Field of(Type type, String description, Flag... flags) {
             return new Field(type, Set.of(flags), null, description);
         }
@@ -44,8 +45,8 @@ public record BlockSchema(long version, Map<String, Field> attributes, Map<Strin
             return flags.contains(flag);
         }
 
-        /// Returns the type to which a configured value is converted. In contrast to [#type],
-        /// nested attributes that are not required may be left out.
+        /// Returns the type to which a configured value is converted. Unlike [#type], this type
+        /// allows optional nested attributes to be omitted.
         public Type constraint() {
             if (nested == null) {
                 return type;

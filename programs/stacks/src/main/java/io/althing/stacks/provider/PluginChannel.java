@@ -22,7 +22,8 @@ import java.util.concurrent.TimeUnit;
 import tfplugin6.ProviderGrpc;
 import tfplugin6.Tfplugin6.StopProvider;
 
-/// Calls to a provider's process. Protocols 5 and 6 differ only in the names of their methods.
+/// Sends gRPC calls to a provider's process. It supports plugin protocols 5 and 6 by translating
+/// the method names.
 final class PluginChannel implements AutoCloseable {
     private static final int MAX_MESSAGE_BYTES = 256 << 20;
     private static final Duration PROBE_LIMIT = Duration.ofSeconds(30);
@@ -46,7 +47,8 @@ final class PluginChannel implements AutoCloseable {
     private final EventLoopGroup loop;
     private final ManagedChannel channel;
 
-    /// Without this, each remaining step would wait for its own time limit, under the lock.
+    /// Whether the provider has stopped responding. Later calls then fail at once. Otherwise each
+    /// remaining step would wait for its own timeout while the stack is locked.
     private volatile boolean isFrozen;
 
     PluginChannel(String name, PluginProcess process, PluginProcess.Handshake handshake) {
@@ -92,10 +94,12 @@ final class PluginChannel implements AutoCloseable {
         }
     }
 
-    /// Tells a slow call from a frozen process. A refusal is an answer too.
+    /// Returns whether the process responds to a probe, which distinguishes a slow call from a
+    /// frozen process. An error response also counts as a response.
     private boolean answers(Duration limit) {
         try {
-            // No provider has this method, so its server answers without the provider's code.
+            // No provider implements this method, so the gRPC server responds without running any of the provider's
+            // code.
             send(
                     ProviderGrpc.getStopProviderMethod(),
                     "althing.Probe/Probe",
@@ -119,7 +123,7 @@ final class PluginChannel implements AutoCloseable {
     @SuppressWarnings("FutureReturnValueIgnored") // Nothing can be done if closing fails.
     public void close() {
         try {
-            // The request is empty, like that of StopProvider.
+            // Reuse the request of StopProvider, because the request of Shutdown is empty too.
             send(
                     ProviderGrpc.getStopProviderMethod(),
                     "plugin.GRPCController/Shutdown",

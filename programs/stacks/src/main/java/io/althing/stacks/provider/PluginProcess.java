@@ -19,14 +19,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// The process of a provider, from its start through the handshake to its end.
+/// Starts the process of a provider, reads its handshake, and stops it.
 public final class PluginProcess implements AutoCloseable {
-    /// The variable by which a plugin knows that a host has started it, and its public value.
+    /// The name and value of the environment variable that tells a plugin that a host has started
+    /// it. The value is not a secret.
     public static final Map.Entry<String, String> COOKIE =
             Map.entry("TF_PLUGIN_MAGIC_COOKIE", "d602bf8f470bc67ca7faa0386276bbdd4330efaf76d1a219cb4d6991ca9872b2");
 
-    /// Providers ignore the end of their host. This shell sees its input close when the JVM ends,
-    /// even by `kill -9`, and then ends the provider.
+    /// A shell script that kills the provider when this JVM exits, because providers do not exit on
+    /// their own. The script notices that its standard input closes, which happens even after `kill
+    /// -9`.
     private static final String WATCHDOG = "trap '' INT TERM HUP; read -r line; kill -9 \"$1\"; rm -rf \"$2\"";
 
     private static final int MAX_LINE_BYTES = 4096;
@@ -37,7 +39,7 @@ public final class PluginProcess implements AutoCloseable {
     private final CompletableFuture<String> firstLine = new CompletableFuture<>();
     private final CompletableFuture<String> complaint = new CompletableFuture<>();
 
-    /// What a plugin announces.
+    /// The protocol version and socket that a plugin announces when it starts.
     record Handshake(int protocol, Path socket) {}
 
     PluginProcess(String name, Path program, Path directory) throws IOException {
@@ -55,7 +57,8 @@ public final class PluginProcess implements AutoCloseable {
                 "5,6",
                 "PLUGIN_UNIX_SOCKET_DIR",
                 sockets.toString()));
-        // Logs are discarded, because they contain configurations. Without them a provider is faster.
+        // Turn the provider's logs off. They are discarded anyway because they contain configuration values, and
+        // the provider is faster without them.
         Stream.of("", "_PROTO", "_FRAMEWORK", "_HELPER_SCHEMA", "_MUX")
                 .forEach(part -> environment.put("TF_LOG_SDK" + part, "off"));
         try {
@@ -74,7 +77,9 @@ public final class PluginProcess implements AutoCloseable {
                 .start(() -> drain(process.getErrorStream(), complaint, this::isSafeToShow));
     }
 
-    /// Before the handshake, a provider has seen no value. Go's own failures name none either.
+    /// Returns whether a line of the provider's error output cannot contain secrets. Before the
+    /// handshake, the provider has received no values. Crash messages of the Go runtime contain
+    /// none either.
     private boolean isSafeToShow(String line) {
         return (!firstLine.isDone() && !line.startsWith("{"))
                 || line.startsWith("panic: runtime error:")
@@ -96,7 +101,7 @@ public final class PluginProcess implements AutoCloseable {
                 }
             }
         } catch (IOException _) {
-            // The process has ended, which the calls to it report.
+            // The process has exited. The calls to the provider report that.
         } finally {
             first.complete("");
         }
@@ -113,7 +118,7 @@ public final class PluginProcess implements AutoCloseable {
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        // Once the provider is gone, its number may belong to another process.
+        // Stop the watchdog when the provider exits, because the provider's pid may be reused by another process.
         Background.logFailure(process.onExit().thenRun(watchdog::destroyForcibly));
         String line = firstLine
                 .copy()
@@ -136,7 +141,8 @@ public final class PluginProcess implements AutoCloseable {
         return new Handshake(Integer.parseInt(parts[1]), Path.of(parts[3]));
     }
 
-    /// Describes the end of the process, if it has ended or does so within two seconds.
+    /// Waits up to two seconds for the process to exit, and returns an error message with its exit
+    /// status. Returns empty if the process is still running.
     Optional<String> ending() {
         if (!awaitEnd(Duration.ofSeconds(2))) {
             return Optional.empty();

@@ -36,25 +36,27 @@ import tfplugin6.Tfplugin6.ValidateDataResourceConfig;
 import tfplugin6.Tfplugin6.ValidateProviderConfig;
 import tfplugin6.Tfplugin6.ValidateResourceConfig;
 
-/// A provider in a process of its own, which speaks Terraform's plugin protocol 5 or 6.
+/// A [Provider] that runs in its own process and speaks Terraform's plugin protocol 5 or 6.
 ///
-/// Strings that are marked as sensitive in an argument are removed from the provider's messages.
+/// Strings that are marked as sensitive in any argument are redacted from the provider's errors and
+/// warnings.
 public final class PluginProvider implements Provider {
-    /// The version of Terraform whose behaviour providers may expect.
+    /// The Terraform version that this engine reports to providers.
     private static final String TERRAFORM_VERSION = "1.10.0";
 
     private static final DynamicValue NO_META = WireValues.encode(Value.NULL, Type.DYNAMIC);
 
-    /// Shorter strings occur in any message by chance.
+    /// The shortest secret that is redacted. Shorter strings would match unrelated text in
+    /// messages.
     private static final int MIN_SECRET_CHARACTERS = 3;
 
-    /// How long a provider may take.
+    /// The timeouts for a provider.
     ///
-    /// @param start until its handshake, and for its schemas
-    /// @param call for each call that changes nothing
-    /// @param apply for each change
+    /// @param start the timeout for the handshake, and for reading the schemas
+    /// @param call the timeout for each call that changes nothing
+    /// @param apply the timeout for each call that changes an object
     public record Timeouts(Duration start, Duration call, Duration apply) {
-        /// One minute, five minutes, and two hours.
+        /// Allows one minute to start, five minutes for a call, and two hours for a change.
         public static final Timeouts DEFAULT =
                 new Timeouts(Duration.ofMinutes(1), Duration.ofMinutes(5), Duration.ofHours(2));
     }

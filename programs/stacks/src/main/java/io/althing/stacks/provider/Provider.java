@@ -4,31 +4,31 @@ import com.google.protobuf.ByteString;
 import io.althing.format.hcl.value.Value;
 import java.util.List;
 
-/// A provider of resources. All methods block, and several threads may call them at once.
+/// A Terraform provider, which reads and changes resources. All methods block and are thread-safe.
 ///
-/// Each configuration and state has the [BlockSchema#type] of its schema. Marks on arguments are
-/// ignored, and results have none. Each method but [#stop] and [#close] throws
-/// [ProviderException] if the provider reports an error, crashes or does not answer in time.
+/// Each configuration and state has the [BlockSchema#type] of its schema. Sensitive marks on
+/// arguments are ignored, and results have no marks. Every method except [#stop] and [#close]
+/// throws [ProviderException] if the provider reports an error, crashes or times out.
 public interface Provider extends AutoCloseable {
-    /// A resource as the state keeps it.
+    /// A resource as it is stored in the state.
     ///
-    /// @param value a null value if the resource does not exist
-    /// @param privateData the provider's own bytes, which only it reads
+    /// @param value the resource's attributes; a null value if the resource does not exist
+    /// @param privateData opaque bytes that only the provider interprets
     record Stored(Value value, ByteString privateData) {
-        /// Makes one without private data.
+        /// Creates a stored resource without private data.
         public Stored(Value value) {
             this(value, ByteString.EMPTY);
         }
     }
 
-    /// What a change will make of a resource.
+    /// The result of planning a change: the expected state of the resource.
     ///
-    /// @param requiresReplace the attributes whose change needs a new resource, each as the steps
-    ///     of its path: strings for names and keys, numbers for indexes
-    /// @param legacyTypeSystem whether the provider may deviate from the configuration and plan
+    /// @param requiresReplace the paths of the attributes whose change forces a replacement. In a
+    ///     path, strings are names or keys, and numbers are indexes
+    /// @param legacyTypeSystem whether the provider may deviate from the configuration and the plan
     record Planned(Stored state, List<List<Value>> requiresReplace, boolean legacyTypeSystem) {}
 
-    /// What a change made of a resource. The state must be kept even if there are errors.
+    /// The result of applying a change. The caller must store the state even if there are errors.
     record Applied(Stored state, List<String> errors, boolean legacyTypeSystem) {}
 
     /// Returns the schemas.
@@ -59,13 +59,14 @@ public interface Provider extends AutoCloseable {
     /// the provider reports are in the result; after an exception the outcome is unknown.
     Applied apply(String type, Value prior, Stored planned, Value configuration);
 
-    /// Returns the resource with this id, as far as needed to [#read] it.
+    /// Imports the resource with this id. The result may be incomplete, but has enough attributes
+    /// to pass it to [#read].
     Stored importResource(String type, String id);
 
     /// Reads a data source.
     Value readDataSource(String type, Value configuration);
 
-    /// Asks the provider to end the running calls soon.
+    /// Asks the provider to cancel its running calls.
     default void stop() {}
 
     /// Releases the provider, and ends its process if it has one.

@@ -1,8 +1,8 @@
 package io.althing.stacks.provider;
 
-/// A provider reported errors, crashed, did not answer in time, or could not be found.
+/// Thrown when a provider reports errors, crashes, times out, or cannot be found.
 public final class ProviderException extends RuntimeException {
-    /// Makes the exception.
+    /// Creates the exception with a message for users.
     public ProviderException(String message) {
         super(message);
     }

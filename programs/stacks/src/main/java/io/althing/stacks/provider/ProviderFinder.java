@@ -30,10 +30,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds the programs of providers on this machine. It downloads nothing.
+/// Finds installed provider executables on this machine. It downloads nothing.
 ///
-/// Each directory has Terraform's unpacked layout, `HOST/NAMESPACE/TYPE/VERSION/OS_ARCH/`. The
-/// public registries of Terraform and OpenTofu count as one, since they have the same providers.
+/// Each searched directory has Terraform's unpacked layout, `HOST/NAMESPACE/TYPE/VERSION/OS_ARCH/`.
+/// The public registries of Terraform and OpenTofu are treated as interchangeable, because they
+/// have the same providers.
 public final class ProviderFinder {
     private static final List<String> REGISTRIES = List.of("registry.terraform.io", "registry.opentofu.org");
     private static final String LOCK_FILE = ".terraform.lock.hcl";
@@ -46,8 +47,8 @@ public final class ProviderFinder {
     private final List<Path> directories = new ArrayList<>();
     private final Path stack;
 
-    /// Makes a finder that searches `pluginDirectories`, and then what `tofu init` has installed
-    /// for `stack`, `TF_PLUGIN_CACHE_DIR` and [#userDirectory].
+    /// Creates a finder that searches these places in order: `pluginDirectories`, the providers
+    /// that `tofu init` has installed for `stack`, `TF_PLUGIN_CACHE_DIR`, and [#userDirectory].
     public ProviderFinder(List<Path> pluginDirectories, Path stack) {
         this.stack = stack;
         directories.addAll(pluginDirectories);
@@ -70,11 +71,13 @@ public final class ProviderFinder {
                 + System.getProperty("os.arch").replace("x86_64", "amd64").replace("aarch64", "arm64");
     }
 
-    /// Returns the version that the stack's lock file selects, or else the newest that is allowed.
+    /// Finds a provider in the version that the stack's lock file selects. Without such an entry,
+    /// finds the newest installed version that the constraints allow.
     ///
-    /// @param source `[HOST/]NAMESPACE/TYPE`
-    /// @param constraints as for [VersionConstraint]
-    /// @throws ProviderException if none is installed, or it contradicts the lock file
+    /// @param source the provider's source, as `[HOST/]NAMESPACE/TYPE`
+    /// @param constraints the allowed versions, in the syntax of [VersionConstraint]
+    /// @throws ProviderException if no suitable version is installed, or if the constraints or the
+    ///     files contradict the lock file
     public Found find(String source, String constraints) {
         var constraint = new VersionConstraint(constraints);
         List<String> sources = aliases(source.toLowerCase(Locale.ROOT));
@@ -169,7 +172,8 @@ public final class ProviderFinder {
                 + directories.stream().map(Path::toString).collect(Collectors.joining(", ")) + ")");
     }
 
-    /// Only `h1` hashes describe unpacked files; the others describe archives.
+    /// Verifies a provider's files against the lock file. Only `h1` hashes are checked, because the
+    /// other hashes describe archives rather than unpacked files.
     private static void verify(Found found, Value hashes) throws IOException {
         List<String> accepted = hashes.parts().stream()
                 .map(Value::asString)

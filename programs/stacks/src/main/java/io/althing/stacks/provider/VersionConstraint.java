@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// A constraint on versions, such as `>= 3.2, != 3.4.0` or `~> 3.2`. The empty one allows every
-/// release. A pre-release is allowed only where it is named exactly.
+/// A constraint on versions, such as `>= 3.2, != 3.4.0` or `~> 3.2`. An empty constraint allows
+/// every release. A pre-release is allowed only if the constraint names it exactly.
 public record VersionConstraint(String text) {
     private static final String VERSION = "(\\d{1,9}(?:\\.\\d{1,9}){0,2})(-[\\w.-]+)?(?:\\+[\\w.-]+)?";
     private static final Pattern CLAUSE = Pattern.compile("\\s*(=|!=|>=|<=|>|<|~>|)\\s*v?" + VERSION + "\\s*");
@@ -26,7 +26,7 @@ public record VersionConstraint(String text) {
         }
     }
 
-    /// Returns whether `version` is a version and meets each clause.
+    /// Returns whether `version` is a valid version that satisfies this constraint.
     public boolean allows(String version) {
         if (!version.matches(VERSION)) {
             return false;

@@ -17,9 +17,10 @@ import java.util.stream.Collectors;
 import tfplugin6.Tfplugin6.GetProviderSchema;
 import tfplugin6.Tfplugin6.Schema;
 
-/// Schemas in the plugin protocol.
+/// Converts schemas to and from the messages of Terraform's plugin protocol.
 public final class WireSchemas {
-    /// Protocol 5 has `write_only` in the field in which protocol 6 has `nested_type`.
+    /// The protobuf field number of `write_only` in protocol 5. Protocol 6 uses the same number for
+    /// `nested_type`.
     private static final int WRITE_ONLY_IN_5 = 10;
 
     private WireSchemas() {}
@@ -84,7 +85,8 @@ public final class WireSchemas {
         return new Field(nested.around(nested.block().type()), flags, nested, wire.getDescription());
     }
 
-    /// Encodes schemas that have attributes only, for protocol 6.
+    /// Encodes a provider's schemas for protocol 6. Only attributes are encoded; nested blocks are
+    /// not supported.
     public static GetProviderSchema.Response encode(ProviderSchema schema) {
         return GetProviderSchema.Response.newBuilder()
                 .setProvider(encode(schema.provider()))

@@ -21,11 +21,12 @@ import org.msgpack.core.MessagePacker;
 import org.msgpack.core.MessageUnpacker;
 import tfplugin6.Tfplugin6.DynamicValue;
 
-/// Values in the plugin protocol: MessagePack that is read with the help of a schema's type.
+/// Converts values to and from the MessagePack encoding of Terraform's plugin protocol. Both
+/// directions need the value's type from the schema.
 public final class WireValues {
     private WireValues() {}
 
-    /// Encodes a value of `type`, without its marks.
+    /// Encodes a value of `type`. Sensitive marks are dropped.
     public static DynamicValue encode(Value value, Type type) {
         try (var out = MessagePack.newDefaultBufferPacker()) {
             write(out, Coercion.convert(value, type), type);

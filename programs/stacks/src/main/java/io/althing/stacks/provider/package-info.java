@@ -1,4 +1,4 @@
-/// What a provider does, and how the program of one is found, started and called.
+/// The interface of a provider, and the code that finds, starts and calls provider plugins.
 @NullMarked
 package io.althing.stacks.provider;
 

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// Combines a configuration with the prior value of its object, by Terraform's rules. No value
-/// here has marks.
+/// Merges a configuration with the prior value of its object, following Terraform's rules. All
+/// values passed to this class must be free of sensitive marks.
 final class Proposals {
     private Proposals() {}
 
@@ -51,7 +51,8 @@ final class Proposals {
                 entries.replaceAll((key, each) -> proposed(schema, prior.get(key), each));
                 yield config.withEntries(entries);
             }
-            // An element of a set is the same one if it differs only in computed attributes.
+            // Set elements have no keys, so match a prior element that differs from the configured one only in
+            // computed attributes.
             case SET ->
                 config.mapParts(each -> {
                     Optional<Value> same = unused.stream()
@@ -63,7 +64,8 @@ final class Proposals {
         };
     }
 
-    /// Returns the configuration as if the attributes of `ignore_changes` had not changed.
+    /// Returns the configuration with the prior values of the attributes that `ignore_changes`
+    /// lists.
     static Value ignoring(ResourceConfig.Lifecycle lifecycle, BlockSchema schema, Value prior, Value config) {
         if (lifecycle.ignoresAll()) {
             return computed(schema, prior, value -> Value.nullOf(value.type()));
@@ -78,7 +80,7 @@ final class Proposals {
                     .toList();
             Value old = ValuePaths.get(prior, path);
             if (!old.isNull()) {
-                // A key is kept even if the configuration has no map at all.
+                // Create an empty map if the configuration has none, so that the ignored key can be kept.
                 result = ValuePaths.change(
                         result,
                         path.subList(0, path.size() - 1),
@@ -91,7 +93,7 @@ final class Proposals {
         return result;
     }
 
-    /// Changes each computed attribute at any depth.
+    /// Applies `change` to every computed attribute, including nested ones.
     static Value computed(BlockSchema schema, Value object, UnaryOperator<Value> change) {
         if (!object.isPresent()) {
             return object;

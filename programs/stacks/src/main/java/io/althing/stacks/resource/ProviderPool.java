@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/// The providers of a stack. Each is started when it is first needed, and again for each further
-/// configuration, because a provider can be configured only once.
+/// Starts and caches the providers of a stack. A provider is started when it is first needed. Each
+/// additional configuration gets its own instance, because an instance can be configured only once.
 public final class ProviderPool implements AutoCloseable {
     private record Configured(ProviderAddress address, Value config) {}
 
@@ -47,7 +47,9 @@ public final class ProviderPool implements AutoCloseable {
     @GuardedBy("this")
     private final List<Provider> started = new ArrayList<>();
 
-    /// @param starter starts the provider with a source
+    /// Creates an empty pool.
+    ///
+    /// @param starter starts the provider for a given source address
     public ProviderPool(Function<String, Provider> starter) {
         this.starter = starter;
     }
@@ -77,7 +79,8 @@ public final class ProviderPool implements AutoCloseable {
         return isData ? schema(address).dataSource(type) : schema(address).resource(type);
     }
 
-    /// Lets the provider check a configuration, unless it has accepted an equal one.
+    /// Asks the provider to validate a resource's configuration, unless it has already accepted an
+    /// equal configuration.
     public void validate(ResourceConfig resource, Value config) {
         Validated key = new Validated(resource.provider().source(), resource.isData(), resource.type(), config);
         if (!validated.contains(key)) {
@@ -96,7 +99,9 @@ public final class ProviderPool implements AutoCloseable {
         }
     }
 
-    /// @param evaluation gives the configuration of the provider
+    /// Returns a driver for the resource's type, and configures the provider if necessary.
+    ///
+    /// @param evaluation evaluates the provider's configuration
     public ResourceDriver driver(ProviderAddress address, ResourceAddress resource, Evaluation evaluation) {
         BlockSchema own = schema(address).provider();
         Value config = SensitiveMarks.mark(evaluation.provider(address, own), new JsonArray(), own);

@@ -18,13 +18,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One type of resource or data source of a configured provider. Unlike [Provider], it keeps the
-/// marks of sensitive values, and keeps those values out of errors.
+/// Calls a configured provider for one type of resource or data source. Unlike [Provider], it
+/// preserves the marks on sensitive values, and redacts those values from errors.
 public final class ResourceDriver {
-    /// What a provider plans for an object.
+    /// The change that a provider has planned for an object.
     ///
-    /// @param config what the provider was given as configuration
-    /// @param forcing the changed attributes that need a new object
+    /// @param config the configuration that was sent to the provider
+    /// @param forcing the paths of the changed attributes that force a replacement
     public record Proposal(Stored planned, Value config, Set<List<Value>> forcing) {}
 
     private final Provider provider;
@@ -48,7 +48,8 @@ public final class ResourceDriver {
         return new Stored(Value.nullOf(schema.type()));
     }
 
-    /// Returns a stored value without asking the provider; unknown if it needs an upgrade.
+    /// Decodes a stored object without calling the provider. Returns an unknown value if the object
+    /// is null or has another schema version.
     public static Value peek(@Nullable StateObject object, BlockSchema schema) {
         return object == null || object.schemaVersion() != schema.version()
                 ? Value.unknown(schema.type())
@@ -56,7 +57,7 @@ public final class ResourceDriver {
                         HclJson.decode(object.attributes(), schema.type()), object.sensitivePaths(), schema);
     }
 
-    /// Returns a stored object in the provider's current schema.
+    /// Upgrades a stored object to the provider's current schema, and returns it.
     public Stored load(StateObject object) {
         if (object.schemaVersion() > schema.version()) {
             throw new ProviderException("a newer version of the provider has written this object; use that version");
@@ -67,7 +68,8 @@ public final class ResourceDriver {
                 SensitiveMarks.mark(value, object.sensitivePaths(), schema), ByteString.copyFrom(object.privateData()));
     }
 
-    /// Returns `base` with another value. Unknown parts, which a failed apply leaves, become null.
+    /// Returns a copy of `base` that holds the given value. A failed apply can leave unknown parts
+    /// in the value; they are stored as null.
     public StateObject store(StateObject base, Stored object) {
         Value value = known(object.value());
         return base.withValue(
@@ -98,7 +100,8 @@ public final class ResourceDriver {
                 .value();
     }
 
-    /// Returns what is known of a data source that cannot be read yet.
+    /// Returns the planned value of a data source that cannot be read yet: its configuration, with
+    /// the computed attributes unknown.
     public Value unreadData(Value config) {
         Value value = Proposals.computed(
                 schema, config.unmarked(), part -> part.isNull() ? Value.unknown(part.type()) : part);
@@ -130,12 +133,14 @@ public final class ResourceDriver {
         return new Proposal(marked(new Stored(after, answer.state().privateData()), config), given, forcing);
     }
 
-    /// Whether a change of the marks is all that could differ, and they are equal too.
+    /// Returns whether the same parts of both values are marked as sensitive. The values themselves
+    /// are not compared.
     public static boolean hasSameMarks(Value one, Value other) {
         return SensitiveMarks.of(one).equals(SensitiveMarks.of(other));
     }
 
-    /// Creates or updates. After an exception the outcome is unknown.
+    /// Creates or updates an object as proposed. If this method throws, it is unknown whether the
+    /// change took effect.
     public Provider.Applied apply(Stored prior, Proposal proposal) {
         Value planned = proposal.planned().value();
         Provider.Applied applied = call(

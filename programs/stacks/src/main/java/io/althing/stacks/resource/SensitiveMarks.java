@@ -13,13 +13,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Carries the marks of sensitive values past providers and state files, which drop them.
+/// Extracts and restores the marks that identify sensitive values. The marks are lost when a value
+/// is sent to a provider or encoded for a state file.
 final class SensitiveMarks {
     private static final int SECRET_CHARS_MIN = 3;
 
     private SensitiveMarks() {}
 
-    /// Returns the paths of the marked parts, as `sensitive_attributes` has them.
+    /// Returns the paths of the sensitive parts of a value, in the format of `sensitive_attributes`
+    /// in a state file.
     static JsonArray of(Value value) {
         JsonArray paths = new JsonArray();
         collect(value, new JsonArray(), paths);
@@ -53,7 +55,8 @@ final class SensitiveMarks {
         return longer;
     }
 
-    /// Marks the parts with these paths, and those that the schema calls sensitive.
+    /// Marks as sensitive the parts at the given paths, and the attributes that the schema declares
+    /// sensitive.
     static Value mark(Value value, JsonArray paths, BlockSchema schema) {
         Value marked = value;
         for (JsonElement path : paths) {
@@ -62,7 +65,7 @@ final class SensitiveMarks {
                 JsonElement key = step.getAsJsonObject().get("value");
                 steps.add(HclJson.decode(key, key.isJsonObject() ? Type.DYNAMIC : Type.STRING));
             }
-            // A path into a set ends at the set.
+            // Set elements cannot be addressed, so a path into a set marks the whole set.
             for (int length = 1; length < steps.size(); length++) {
                 if (ValuePaths.get(marked, steps.subList(0, length)).type() instanceof Type.SetOf) {
                     steps = steps.subList(0, length);
@@ -93,7 +96,7 @@ final class SensitiveMarks {
         return object.withEntries(parts);
     }
 
-    /// Removes the sensitive strings of the values from a provider's message, which may quote them.
+    /// Redacts the sensitive parts of `values` from a provider's message, which may quote them.
     static String scrub(String message, List<Value> values) {
         List<String> secrets = new ArrayList<>();
         values.forEach(value -> secrets(value, false, secrets));

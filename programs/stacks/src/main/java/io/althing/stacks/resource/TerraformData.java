@@ -47,7 +47,8 @@ final class TerraformData implements Provider {
     @Override
     public Value upgradeState(String type, long version, String json) {
         JsonObject stored = HclJson.parse(json).getAsJsonObject();
-        // Newer versions of Terraform have further attributes.
+        // Drop null attributes, because newer versions of Terraform store attributes that this schema does not
+        // have.
         stored.asMap().entrySet().removeIf(each -> each.getValue().isJsonNull());
         return HclJson.decode(stored, RESOURCE.type());
     }

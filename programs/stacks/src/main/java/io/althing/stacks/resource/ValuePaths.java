@@ -10,11 +10,13 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// Parts of values by path. A step is a string for an attribute or key, or a number for an index.
+/// Reads, changes and compares nested parts of values. In a path, a string selects an attribute or
+/// key, and a number selects an index.
 public final class ValuePaths {
     private ValuePaths() {}
 
-    /// Returns the part; null if it is absent, and unknown if something around it is unknown.
+    /// Returns the part at a path. The result is a null value if the part is absent, and an unknown
+    /// value if an enclosing value is unknown.
     public static Value get(Value whole, List<Value> path) {
         Value value = whole;
         for (Value step : path) {
@@ -26,15 +28,16 @@ public final class ValuePaths {
             } else if (isIndex(value, step)) {
                 value = value.elements().get(step.asInt());
             } else {
-                // An element of a set has no path of its own.
+                // Set elements cannot be addressed, so a path into a set returns the whole set.
                 return value.type() instanceof Type.SetOf ? value : Value.NULL;
             }
         }
         return value;
     }
 
-    /// Changes a part, if what is around it exists. A change to or from [Value#NULL] removes or
-    /// adds a key of a map.
+    /// Returns a copy of `whole` with the part at a path changed. Nothing changes if the enclosing
+    /// value does not exist. In a map, a change to [Value#NULL] removes the key, and a change from
+    /// it adds the key.
     static Value change(Value whole, List<Value> path, UnaryOperator<Value> change) {
         if (path.isEmpty()) {
             return change.apply(whole);
@@ -79,14 +82,15 @@ public final class ValuePaths {
                 && step.asLong() < value.elements().size();
     }
 
-    /// Whether two values are known to be equal, apart from marks and the types of null values.
+    /// Returns whether two values are fully known and equal. Sensitive marks and the types of null
+    /// values are ignored.
     public static boolean isSame(Value one, Value other) {
         return one.isWhollyKnown() && other.isWhollyKnown() && fits(one, other, false);
     }
 
-    /// Whether `actual` is what `expected` says, as far as that is known.
+    /// Returns whether `actual` matches `expected`. An unknown part of `expected` matches anything.
     ///
-    /// @param isLenient whether null equals an empty collection, which older providers mix up
+    /// @param isLenient whether null matches an empty collection; older providers confuse the two
     public static boolean fits(Value expected, Value actual, boolean isLenient) {
         if (!expected.isKnown() || !actual.isKnown()) {
             return !expected.isKnown();

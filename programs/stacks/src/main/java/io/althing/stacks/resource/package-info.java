@@ -1,4 +1,4 @@
-/// The life of one object: how it is read, planned, applied and stored through its provider.
+/// Reads, plans, applies and stores a single object through its provider.
 @NullMarked
 package io.althing.stacks.resource;
 

@@ -23,12 +23,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// The values of a configuration at one stage. Each is computed when it is first needed and then
-/// kept, so callers ask only for nodes whose dependencies are done. Several threads may use it.
+/// Evaluates the expressions of a configuration for one stage: validation, plan or apply. Each
+/// value is computed on first use and then cached, so callers must request a node only after its
+/// dependencies have finished. Thread-safe.
 public final class Evaluation {
-    /// When values are computed.
+    /// The stage of a run for which values are computed.
     public enum Stage {
-        /// Variables and resources are unknown, and each block has one instance.
+        /// Validation. The values of variables and resources are unknown, and each block has
+        /// exactly one instance.
         CHECK,
         PLAN,
         APPLY
@@ -44,8 +46,10 @@ public final class Evaluation {
     private final Map<String, Runnable> nodes = new LinkedHashMap<>();
     private final Map<ProviderAddress, Value> providers = new ConcurrentHashMap<>();
 
-    /// @param inputs the variables of the root module that were given
-    /// @param objects gives the value of a resource instance
+    /// Creates an evaluation with an empty cache.
+    ///
+    /// @param inputs the values that the user gave for the root module's variables
+    /// @param objects returns the value of a resource instance
     public Evaluation(
             StackConfig configuration,
             ConfigGraph graph,
@@ -106,7 +110,8 @@ public final class Evaluation {
         });
     }
 
-    /// Returns the errors of [Stage#CHECK]. The other stages throw [HclException] instead.
+    /// Returns the errors collected during [Stage#CHECK]. In the other stages, errors are thrown as
+    /// [HclException] instead.
     public Diagnostics errors() {
         return found;
     }
@@ -120,7 +125,9 @@ public final class Evaluation {
         return result;
     }
 
-    /// Unlike `computeIfAbsent`, this may recurse. All threads get the same result, also of `uuid()`.
+    /// Returns the cached value for a key, and computes it if it is missing. Unlike with
+    /// `computeIfAbsent`, the computation may use the map recursively. All threads get the same
+    /// value, even for a random function such as `uuid()`.
     static <K, V> V once(Map<K, V> known, K key, Supplier<V> compute) {
         V value = known.get(key);
         if (value == null) {

@@ -14,13 +14,14 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Expands `count` and `for_each`.
+/// Expands `count` and `for_each` to the instances of a block.
 final class InstanceKeys {
     private static final int COUNT_MAX = 100_000;
 
     private InstanceKeys() {}
 
-    /// Returns the symbols of each instance, in the order of the keys.
+    /// Returns the key of each instance, in order, with the value of `count` or `each` for that
+    /// instance.
     static Map<InstanceKey, Map<String, Value>> of(
             Repetition repetition, boolean isChecking, Diagnostics errors, BiFunction<Expr, Type, Value> evaluate) {
         for (Expr expression : repetition.expressions()) {
@@ -43,7 +44,7 @@ final class InstanceKeys {
         return unknown(repetition);
     }
 
-    /// Returns one instance that stands for any.
+    /// Returns a single placeholder instance whose `count` or `each` is unknown.
     static Map<InstanceKey, Map<String, Value>> unknown(Repetition repetition) {
         return Map.of(
                 InstanceKey.NONE,
@@ -54,7 +55,8 @@ final class InstanceKeys {
                 });
     }
 
-    /// Returns what a reference to the whole block gives.
+    /// Returns the value of a reference to the whole block: the single instance, a tuple for
+    /// `count`, or an object for `for_each`.
     static Value gather(Repetition repetition, Collection<InstanceKey> keys, Function<InstanceKey, Value> valueOf) {
         return switch (repetition) {
             case Repetition.Once _ -> valueOf.apply(InstanceKey.NONE);

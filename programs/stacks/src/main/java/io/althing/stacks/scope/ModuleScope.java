@@ -33,8 +33,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The values of one instance of a module. `symbols` are the names that only some expressions
-/// have: `count`, `each`, `self`, and the iterators of `dynamic` blocks.
+/// Evaluates expressions in one instance of a module, and caches its values. A `symbols` parameter
+/// holds the names that only some expressions can use: `count`, `each`, `self`, and the iterators
+/// of `dynamic` blocks.
 public final class ModuleScope {
     record Caller(ModuleScope scope, ModuleConfig.Call call, Map<String, Value> symbols) {}
 
@@ -61,7 +62,8 @@ public final class ModuleScope {
         return module;
     }
 
-    /// Returns the symbols of each instance of a resource.
+    /// Returns the key of each instance of a resource, with the value of `count` or `each` for that
+    /// instance.
     public Map<InstanceKey, Map<String, Value>> instances(ResourceConfig resource) {
         return Evaluation.once(instances, resource.localName(), () -> expand(resource.repetition()));
     }
@@ -86,7 +88,8 @@ public final class ModuleScope {
                 repetition, isChecking(), errors, (expression, type) -> evaluate(expression, type, Map.of(), errors)));
     }
 
-    /// Returns the object that a body describes, with the marks of its expressions.
+    /// Evaluates a block's body to an object of the given schema. Sensitive values keep their
+    /// marks.
     public Value decode(Body body, BlockSchema schema, Map<String, Value> symbols) {
         return evaluation.checked(errors -> new BodyDecoder(this, errors).decode(body, schema, symbols));
     }
@@ -189,7 +192,8 @@ public final class ModuleScope {
         });
     }
 
-    /// Evaluates only the outputs that the expression uses: the others may depend on its result.
+    /// Returns the value of a module call, with only the outputs that the expression `user` refers
+    /// to. The other outputs are not evaluated, because they may depend on that expression.
     private Value called(ModuleConfig.Call call, Expr user) {
         if (isChecking() && !(call.repetition() instanceof Repetition.Once)) {
             return Value.UNKNOWN;
@@ -273,7 +277,7 @@ public final class ModuleScope {
         public Value value(List<String> names) {
             List<Value> steps = names.stream().skip(1).map(Value::of).toList();
             return switch (Referent.of(new Reference(names.getFirst(), steps, user.at()), module)) {
-                // ConfigGraph has reported it.
+                // ConfigGraph has already reported the missing reference.
                 case Referent.Missing _ -> Value.UNKNOWN;
                 case Referent.Constant _ -> constants(names.getFirst());
                 case Referent.OfVariable(String name) -> variable(name);

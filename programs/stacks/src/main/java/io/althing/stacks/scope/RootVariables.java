@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 public final class RootVariables {
     private RootVariables() {}
 
-    /// Later sources win: `TF_VAR_` variables, `terraform.tfvars`, `*.auto.tfvars`, `files`, `given`.
+    /// Reads the variables from these sources, where a later source overrides an earlier one:
+    /// `TF_VAR_` environment variables, `terraform.tfvars`, `*.auto.tfvars`, `files`, and `given`.
     public static Map<String, Value> read(
             StackConfig configuration,
             Map<String, String> environment,
@@ -98,7 +99,7 @@ public final class RootVariables {
         if (variable.takesText()) {
             return Value.of(text);
         }
-        // The parser's messages can quote the text, which may be sensitive.
+        // Discard the parser's messages, because they can quote the text, which may be sensitive.
         Diagnostics hidden = new Diagnostics();
         Value value = Evaluator.constant(HclParser.parseExpression(variable.name(), text, hidden), hidden);
         if (hidden.hasErrors()) {

@@ -3,8 +3,8 @@ package io.althing.stacks.state;
 import com.google.gson.JsonPrimitive;
 import java.util.Comparator;
 
-/// Tells apart the instances of a resource or module with `count` or `for_each`. The text of a key
-/// is its form in an address.
+/// Identifies one instance of a resource or module that has `count` or `for_each`. `toString`
+/// returns the key as it is written in an address.
 public sealed interface InstanceKey {
     InstanceKey NONE = new None();
 
@@ -15,7 +15,7 @@ public sealed interface InstanceKey {
             })
             .thenComparing(key -> key instanceof Name(String name) ? name : "");
 
-    /// The only instance.
+    /// The key of the only instance of a block without `count` or `for_each`.
     record None() implements InstanceKey {
         @Override
         public String toString() {
@@ -23,7 +23,7 @@ public sealed interface InstanceKey {
         }
     }
 
-    /// From `count`.
+    /// The key of an instance of a block with `count`.
     record Index(int index) implements InstanceKey {
         @Override
         public String toString() {
@@ -31,7 +31,7 @@ public sealed interface InstanceKey {
         }
     }
 
-    /// From `for_each`.
+    /// The key of an instance of a block with `for_each`.
     record Name(String name) implements InstanceKey {
         @Override
         public String toString() {

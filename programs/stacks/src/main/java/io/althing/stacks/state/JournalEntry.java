@@ -7,29 +7,33 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What an apply records before and after each call that changes something.
+/// An entry of the journal. An apply writes one entry before and one after each provider call that
+/// changes something.
 ///
-/// @param serial of the state that the apply began with
-/// @param object for [Kind#CREATED], [Kind#STORED] and [Kind#REPLACED]
+/// @param serial the serial number of the state that the apply started from
+/// @param object the resulting object for [Kind#CREATED], [Kind#STORED] and [Kind#REPLACED];
+///     otherwise null
 public record JournalEntry(
         long serial,
         Kind kind,
         ObjectAddress address,
         @Nullable StateObject object) {
-    /// The names are stored.
+    /// The intent or outcome that an entry records. The names of the constants are stored, so do
+    /// not rename them.
     public enum Kind {
         CREATING,
         UPDATING,
         DELETING,
         /// The object was created or imported.
         CREATED,
-        /// The address has this object now.
+        /// The entry's object is now stored at the address, for example after an update.
         STORED,
-        /// The current object moves to this deposed address, and the given one becomes current.
+        /// A replacement was created. The entry's object becomes the current object, and the
+        /// previous object moves to the entry's deposed address.
         REPLACED,
-        /// The address has no object now.
+        /// The object at the address was deleted.
         REMOVED,
-        /// The creation has had no effect.
+        /// The creation failed and left no object behind.
         NOT_CREATED
     }
 
@@ -74,8 +78,9 @@ public record JournalEntry(
         }
     }
 
-    /// Updates the set of creations that have begun and have no outcome. An update or deletion
-    /// without an outcome needs no such care: its object is in the state, and a refresh finds out.
+    /// Updates the set of creations that have started but have no recorded outcome. Updates and
+    /// deletions need no tracking: their objects are in the state, so a refresh reveals their
+    /// outcome.
     void track(Set<ResourceAddress> unknown) {
         if (kind == Kind.CREATING) {
             unknown.add(address.resource());

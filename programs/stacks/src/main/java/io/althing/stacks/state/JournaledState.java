@@ -9,11 +9,12 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// A stored state with the outcomes in its journal applied.
+/// The result of replaying the journal on top of the stored state.
 ///
-/// @param unknownCreations creations that began and have no recorded outcome
-/// @param hasJournal whether an apply was interrupted, or left unknown creations
-/// @param fingerprint differs after each write of the state or the journal
+/// @param unknownCreations the instances whose creation has started but has no recorded outcome
+/// @param hasJournal whether the journal has entries, which remain after an interrupted apply or a
+///     creation with an unknown outcome
+/// @param fingerprint a hash that changes with each write to the state or the journal
 public record JournaledState(
         StateFile state, SortedSet<ResourceAddress> unknownCreations, boolean hasJournal, String fingerprint) {
     public static JournaledState of(StackBackend.Contents contents) {
@@ -27,7 +28,8 @@ public record JournaledState(
             JournalEntry entry = JournalEntry.parse(each);
             digest.update(each);
             entry.track(unknown);
-            // A journal outlives a write of the state while it names unknown creations.
+            // Skip entries that the state already includes. The journal is kept after a write of the state as long
+            // as it has creations with an unknown outcome.
             if (entry.serial() >= stored.serial()) {
                 entry.change(objects);
             }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// One instance of a module, such as `module.zone["a"].module.net`.
+/// The address of one instance of a module, such as `module.zone["a"].module.net`.
 public record ModulePath(List<Call> calls) {
     public static final ModulePath ROOT = new ModulePath(List.of());
 
@@ -25,12 +25,14 @@ public record ModulePath(List<Call> calls) {
         return new ModulePath(longer);
     }
 
-    /// Returns the path without keys, as the beginning of a block's name: `module.zone.`.
+    /// Returns the path without instance keys, as the prefix of a block name, such as
+    /// `module.zone.`.
     public String blockPrefix() {
         return calls.stream().map(call -> "module." + call.name() + ".").collect(Collectors.joining());
     }
 
-    /// Returns the path as the beginning of an address.
+    /// Returns the path with a trailing dot, as the prefix of an address. The root module's prefix
+    /// is empty.
     public String prefix() {
         return isRoot() ? "" : this + ".";
     }

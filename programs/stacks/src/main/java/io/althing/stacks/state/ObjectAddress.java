@@ -2,10 +2,11 @@ package io.althing.stacks.state;
 
 import java.util.Comparator;
 
-/// The current object of a resource instance, or a deposed one: an object that was replaced with
-/// `create_before_destroy` and is not destroyed yet.
+/// The address of the current object of a resource instance, or of a deposed object. A deposed
+/// object was replaced with `create_before_destroy` and is not destroyed yet.
 ///
-/// @param deposed eight hexadecimal digits; empty for the current object
+/// @param deposed the key of a deposed object, as eight hexadecimal digits; empty for the current
+///     object
 public record ObjectAddress(ResourceAddress resource, String deposed) implements Comparable<ObjectAddress> {
     private static final Comparator<ObjectAddress> ORDER =
             Comparator.comparing(ObjectAddress::resource).thenComparing(ObjectAddress::deposed);

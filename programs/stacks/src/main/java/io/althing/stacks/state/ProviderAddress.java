@@ -5,14 +5,15 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// One configuration of a provider. Its text is the form in state files.
+/// Identifies one configuration of a provider. `toString` returns the form that state files use.
 ///
-/// @param source `HOST/NAMESPACE/TYPE`
-/// @param alias empty for the default configuration
+/// @param source the provider's source, as `HOST/NAMESPACE/TYPE`
+/// @param alias the configuration's alias; empty for the default configuration
 public record ProviderAddress(String source, String alias) {
     public static final String BUILT_IN = "terraform.io/builtin/terraform";
 
-    /// OpenTofu reads this host in a state as its own, unless the configuration names it.
+    /// The registry for sources that name no host. OpenTofu treats this host in a state as its own
+    /// registry, unless the configuration names the host explicitly.
     private static final String DEFAULT_HOST = "registry.terraform.io/";
 
     private static final String OPENTOFU_HOST = "registry.opentofu.org/";
@@ -41,7 +42,8 @@ public record ProviderAddress(String source, String alias) {
         return source.substring(source.lastIndexOf('/') + 1);
     }
 
-    /// Returns an address that is equal for the same provider from either public registry.
+    /// Returns this address with OpenTofu's registry replaced by Terraform's, so that the same
+    /// provider from either registry compares equal.
     public ProviderAddress normalized() {
         return source.startsWith(OPENTOFU_HOST)
                 ? new ProviderAddress(DEFAULT_HOST + source.substring(OPENTOFU_HOST.length()), alias)

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// One instance of a resource or data source, such as `module.net.local_file.hosts[0]`.
+/// The address of one instance of a resource or data source, such as
+/// `module.net.local_file.hosts[0]`.
 public record ResourceAddress(ModulePath module, boolean isData, String type, String name, InstanceKey key)
         implements Comparable<ResourceAddress> {
     private static final Pattern PART =
@@ -21,7 +22,9 @@ public record ResourceAddress(ModulePath module, boolean isData, String type, St
             .thenComparing(ResourceAddress::name)
             .thenComparing(ResourceAddress::key, InstanceKey.ORDER);
 
-    /// @throws StackException if the text is no address of a resource
+    /// Parses the address of a resource instance.
+    ///
+    /// @throws StackException if the text is not such an address
     public static ResourceAddress parse(String text) {
         List<ModulePath.Call> parts = parts(text);
         ModulePath module = ModulePath.ROOT;
@@ -92,7 +95,8 @@ public record ResourceAddress(ModulePath module, boolean isData, String type, St
         return module.blockPrefix() + local();
     }
 
-    /// Whether this address is `target`, or lies within that resource or module.
+    /// Returns whether this address equals `target`, or belongs to the resource or module that
+    /// `target` names.
     public boolean isWithin(List<ModulePath.Call> target) {
         List<ModulePath.Call> own = parts(toString());
         for (int i = 0; i < target.size(); i++) {

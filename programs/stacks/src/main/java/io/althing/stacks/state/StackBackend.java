@@ -2,26 +2,27 @@ package io.althing.stacks.state;
 
 import java.util.List;
 
-/// Keeps the state, the lock and the journal of one stack. Each method returns when its effect is
-/// durable, and throws an unchecked exception otherwise.
+/// Stores the state, the lock and the journal of one stack. Each method returns only after its
+/// effect is durable, and throws an unchecked exception if it fails.
 public interface StackBackend {
     /// The stored state, and the journal entries that go with it.
     interface Contents {
-        /// Returns no bytes for a stack without a state.
+        /// Returns the state file, or an empty array if the stack has no state.
         byte[] state();
 
         List<byte[]> journal();
     }
 
-    /// The right to write. It also ends with the process that holds it.
+    /// Writes to a stack while holding its lock. The lock is released when the writer is closed or
+    /// its process dies.
     interface Writer extends AutoCloseable {
         /// Adds an entry to the journal. Several threads may call this at once.
         void append(byte[] entry);
 
-        /// Replaces the state and, if asked to, empties the journal in the same step.
+        /// Replaces the state. If `clearsJournal` is true, also empties the journal atomically.
         void write(byte[] state, boolean clearsJournal);
 
-        /// Returns what shows an apply to others.
+        /// Returns a listener that publishes the progress of an apply to other users.
         default ApplyListener listener() {
             return ApplyListener.NONE;
         }
@@ -32,6 +33,8 @@ public interface StackBackend {
 
     Contents read();
 
-    /// @param operation what others see as the reason for the lock
+    /// Acquires the stack's lock, and returns the writer that holds it.
+    ///
+    /// @param operation the reason for the lock, which other clients can see
     Writer lock(String operation);
 }

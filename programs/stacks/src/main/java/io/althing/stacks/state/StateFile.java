@@ -17,10 +17,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/// A state in Terraform's format 4.
+/// A state file in version 4 of Terraform's format.
 ///
-/// @param serial 0 for a state that was never written
-/// @param outputs by name, each with `value`, `type` and possibly `sensitive`
+/// @param serial the number that increases with each write; 0 for a state that was never written
+/// @param outputs the outputs by name, each with `value`, `type` and possibly `sensitive`
 public record StateFile(
         String lineage,
         long serial,
@@ -28,7 +28,8 @@ public record StateFile(
         SortedMap<ObjectAddress, StateObject> objects) {
     private static final int FORMAT = 4;
 
-    /// The last version that Terraform and OpenTofu have in common.
+    /// The `terraform_version` that is written to state files. It is the last version that
+    /// Terraform and OpenTofu have in common.
     private static final String WRITER_VERSION = "1.5.7";
 
     public StateFile {
@@ -40,7 +41,10 @@ public record StateFile(
         return new StateFile(UUID.randomUUID().toString(), 0, new TreeMap<>(), new TreeMap<>());
     }
 
-    /// @throws StackException if the bytes are no state that this engine can change without loss
+    /// Parses a state file.
+    ///
+    /// @throws StackException if the file is damaged, or if this engine cannot rewrite it without
+    ///     losing data
     public static StateFile parse(byte[] bytes) {
         try {
             JsonObject root = JsonParser.parseString(new String(bytes, StandardCharsets.UTF_8))
@@ -63,7 +67,7 @@ public record StateFile(
             return new StateFile(
                     field(root, "lineage").getAsString(), field(root, "serial").getAsLong(), outputs, objects);
         } catch (JsonParseException | IllegalStateException | UnsupportedOperationException | NumberFormatException e) {
-            // The parser's message can quote the state.
+            // Do not include the parser's message, because it can quote secrets from the state.
             throw new StackException("the state is damaged; restore an earlier version of it");
         }
     }
@@ -151,7 +155,7 @@ public record StateFile(
         return instance;
     }
 
-    /// The outputs may be sensitive.
+    /// Omits the outputs and objects, because they may be sensitive.
     @Override
     public String toString() {
         return "state " + lineage + " with serial " + serial;

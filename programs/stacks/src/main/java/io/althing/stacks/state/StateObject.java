@@ -7,10 +7,11 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 
-/// One object in a state.
+/// One object in a state file.
 ///
-/// @param json an element of `instances` without its keys; never changed. It is kept as JSON, so
-///     that fields of newer versions of Terraform survive.
+/// @param json an element of the file's `instances` array, without `index_key` and `deposed`. It
+///     must not be modified. It is kept as JSON so that fields from newer versions of Terraform are
+///     preserved
 public record StateObject(ProviderAddress provider, JsonObject json) {
     private static final String DEPENDENCIES = "dependencies";
     private static final String CREATE_FIRST = "create_before_destroy";
@@ -32,14 +33,14 @@ public record StateObject(ProviderAddress provider, JsonObject json) {
         return json.get("sensitive_attributes") instanceof JsonArray paths ? paths : new JsonArray();
     }
 
-    /// Returns what the provider keeps for itself.
+    /// Returns the opaque data that the provider has stored with the object.
     public byte[] privateData() {
         return json.has("private")
                 ? Base64.getDecoder().decode(json.get("private").getAsString())
                 : new byte[0];
     }
 
-    /// Whether the creation failed half way, so that the object must be replaced.
+    /// Returns whether the object's creation failed halfway, so that it must be replaced.
     public boolean isTainted() {
         return json.has("status") && json.get("status").getAsString().equals("tainted");
     }
@@ -98,7 +99,7 @@ public record StateObject(ProviderAddress provider, JsonObject json) {
         return copy;
     }
 
-    /// The attributes may be sensitive.
+    /// Omits the attributes, because they may be sensitive.
     @Override
     public String toString() {
         return "an object of " + provider;

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The state while it is changed under the lock. Each change is also written to the journal, so
-/// that [JournaledState] arrives at the same objects after a crash.
+/// The mutable state during an operation that holds the stack's lock. Changes to managed objects
+/// are also written to the journal, so that [JournaledState] can rebuild them after a crash.
 public final class WorkingState {
     private final StackBackend.Writer writer;
     // The monitor guards all fields below.
@@ -40,7 +40,8 @@ public final class WorkingState {
         objects.putAll(refreshed);
     }
 
-    /// Stores an object in memory only, for a change that can be repeated.
+    /// Stores an object in memory without a journal entry. This is for results that can be obtained
+    /// again, such as reading a data source.
     public synchronized void put(ObjectAddress address, StateObject object) {
         objects.put(address, object);
     }
@@ -53,7 +54,8 @@ public final class WorkingState {
         return List.copyOf(unknownCreations);
     }
 
-    /// Forgets the unknown creations, so that [#save] empties the journal.
+    /// Forgets the creations whose outcome is unknown, so that the next write of the state empties
+    /// the journal.
     public synchronized void assumeNotCreated() {
         unknownCreations.clear();
     }
@@ -62,14 +64,16 @@ public final class WorkingState {
         objects.keySet().removeIf(address -> address.resource().isData());
     }
 
-    /// Records what is about to be done. If this throws, it must not be done.
+    /// Writes the intent of a change to the journal. If this method throws, the caller must not
+    /// make the change.
     public void intend(JournalEntry.Kind kind, ObjectAddress address) {
         JournalEntry entry = entry(kind, address, null);
         writer.append(entry.toBytes());
         remember(entry);
     }
 
-    /// Records an outcome. It stays in memory even if this throws, so that [#save] can store it.
+    /// Applies the outcome of a change in memory and writes it to the journal. If the write fails,
+    /// the outcome stays in memory, so that [#save] can still store it.
     public void record(JournalEntry.Kind kind, ObjectAddress address, @Nullable StateObject object) {
         JournalEntry entry = entry(kind, address, object);
         remember(entry);
@@ -92,7 +96,8 @@ public final class WorkingState {
         return new StateFile(written.lineage(), written.serial() + 1, outputs, objects);
     }
 
-    /// Writes the state if it has changed. The journal is kept while it names unknown creations.
+    /// Writes the state if it has changed, and empties the journal. The journal is kept if it has
+    /// creations with an unknown outcome.
     public synchronized void save(SortedMap<String, JsonObject> outputs) {
         if (hasJournal || !objects.equals(written.objects()) || !outputs.equals(written.outputs())) {
             StateFile next = next(outputs);

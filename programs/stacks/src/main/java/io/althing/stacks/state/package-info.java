@@ -1,4 +1,5 @@
-/// Terraform's state format, the journal of an apply, and the place where both are kept.
+/// Terraform's state format, the journal of an apply, and the interface of the backend that stores
+/// both.
 @NullMarked
 package io.althing.stacks.state;
 
