@@ -29,8 +29,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// Clients of a user whose writes often exceed its stored bytes, and sometimes the budget of a
-/// command. The store notices both only after it has made changes, and must take those back.
+/// Tests the limits on writes. The clients act as one user whose writes often exceed the user's
+/// quota of stored bytes, and sometimes the work budget of one command. The store detects both
+/// cases only after it has changed keys, so it must roll those changes back.
 final class LimitWorkload implements Workload {
     private static final int FIRST_CLIENT = 901;
     private static final long PAUSE_NANOS_MAX = 300_000_000;
@@ -39,12 +40,13 @@ final class LimitWorkload implements Workload {
     private static final int KEYS = 6;
     private static final int VALUE_BYTES_MAX = 100;
 
-    /// What a user is charged for the memory of a key.
+    /// The bytes that each key adds to the user's quota, in addition to its name and value.
     private static final int KEY_BYTES = 96;
 
     private static final long STORED_BYTES_MAX = 300 + 4 * KEY_BYTES;
 
-    /// A put that keeps this value is short, but is charged for all of it.
+    /// The key that holds a large value. A put that keeps the existing value is a short request,
+    /// but the whole value counts against the work budget.
     private static final Bytes LARGE = Bytes.utf8("large");
 
     private static final int LARGE_BYTES = 32 << 10;
@@ -82,7 +84,7 @@ final class LimitWorkload implements Workload {
         }
     }
 
-    /// Runs a task with any member, unless the run ends.
+    /// Runs a task on a random member after a random pause. Does nothing if the run is ending.
     private void later(int client, RandomGenerator random, Consumer<SimMember> task) {
         context.recorder().after(client, random.nextLong(PAUSE_NANOS_MAX), () -> {
             if (!context.recorder().isClosed()) {
@@ -92,7 +94,8 @@ final class LimitWorkload implements Workload {
         });
     }
 
-    /// Repeats each step until it has a response. The last one stores the large value.
+    /// Runs the preparation steps from `step` on, and then starts the clients. A step is retried
+    /// until it gets a response. The last step stores the large value.
     private void prepare(int step, RandomGenerator random) {
         if (step > PREPARATION.size()) {
             for (int i = 0; i < context.conditions().limitedClients(); i++) {
@@ -171,7 +174,7 @@ final class LimitWorkload implements Workload {
         return writes.size();
     }
 
-    /// Returns the user's keys at each revision.
+    /// Returns the user's keys and their values at each revision.
     private TreeMap<Long, Map<String, String>> states() {
         TreeMap<Long, Map<String, String>> states = new TreeMap<>(Map.of(0L, Map.of()));
         Map<String, String> state = new HashMap<>();

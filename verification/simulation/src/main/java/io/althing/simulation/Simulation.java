@@ -49,13 +49,16 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Runs one script in three phases. First faults happen, and no invariant may be violated. Then a
-/// majority is healed and must serve again. In the end every member must serve and have the same
-/// state.
+/// Runs one script on a simulated cluster, in three phases:
+///
+/// 1. Faults are injected. No invariant may be violated.
+/// 2. A majority of the members is healed, and must serve requests again.
+/// 3. All members are healed. Every member must serve requests and reach the same state.
 public final class Simulation {
     private static final long SECOND = 1_000_000_000L;
 
-    /// Twenty election timeouts, and time for requests that wait for their deadline.
+    /// How long a healed cluster may take to serve again. This allows for twenty election timeouts,
+    /// and for requests that wait until their deadline.
     private static final long RECOVERY_NANOS = 40 * SECOND;
 
     private static final long LEASES_END_NANOS = 120 * SECOND;
@@ -79,7 +82,8 @@ public final class Simulation {
     /// The history of each state machine module's keyspace, by number.
     private final SortedMap<Integer, HistoryRecorder> moduleHistories = new TreeMap<>();
 
-    /// The last status of each member's consensus. A step of it makes another object.
+    /// The last observed Raft status of each member. Raft creates a new status object at each step,
+    /// so comparing identities detects a change.
     private final Map<MemberId, Raft.RaftStatus> observed = new HashMap<>();
 
     private final FaultInjector faultInjector;
@@ -113,7 +117,7 @@ public final class Simulation {
         this.faultInjector = new FaultInjector(scheduler, cluster, simulationScript, this::pauseClient);
     }
 
-    /// The entry point for code that another class loader calls.
+    /// Runs simulations for a caller in another class loader, such as the runner of patched code.
     public static final class IsolatedRunner implements SimulationRunner {
         @Override
         public String script(long seed) {
@@ -130,7 +134,8 @@ public final class Simulation {
         return new Simulation(simulationScript, traceListener, List.of()).run();
     }
 
-    /// Runs a script with clients of one more state machine module, which is on the class path.
+    /// Runs a script with additional clients for a state machine module. The module must be on the
+    /// class path.
     public static SimulationResult run(
             SimulationScript simulationScript, TraceListener traceListener, ModuleWorkload moduleWorkload) {
         return run(
@@ -139,7 +144,8 @@ public final class Simulation {
                 context -> new ModuleClients(context.scheduler(), context.recorder(), moduleWorkload, 101, 3)::start);
     }
 
-    /// Runs a script with the workload of one more feature, which is on the class path.
+    /// Runs a script with the additional workload of a feature. The feature must be on the class
+    /// path.
     public static SimulationResult run(
             SimulationScript simulationScript, TraceListener traceListener, FeatureSimulation feature) {
         return new Simulation(simulationScript, traceListener, List.of(feature)).run();
@@ -195,7 +201,7 @@ public final class Simulation {
         }
     }
 
-    /// Each state machine module checks its state on each member.
+    /// Lets every state machine module check its invariants on every running member.
     private void checkModules() {
         StateMachineModules modules = Features.stateMachines();
         for (SimMember member : cluster.up()) {
@@ -226,8 +232,8 @@ public final class Simulation {
         undecided = blind.undecided();
     }
 
-    /// Changes of clients' keys at each revision. Revisions that changed only keyspaces of modules
-    /// have an empty list.
+    /// Returns the changes of client keys at each revision. The list is empty for a revision that
+    /// changed only the keyspaces of modules.
     private SortedMap<Long, List<KeyEvent>> allRevisions() {
         SortedMap<Long, List<KeyEvent>> all = new TreeMap<>(keyHistory.history());
         for (HistoryRecorder module : moduleHistories.values()) {
@@ -263,7 +269,7 @@ public final class Simulation {
                 lockersCount == 0 ? (number - 1) % clients + 1 : clients + (number - 1) % lockersCount + 1, nanos);
     }
 
-    // Comparing the values takes longer than the checks.
+    // Statuses are compared by identity, because comparing their values would take longer than the checks.
     @SuppressWarnings("ReferenceEquality")
     private void afterEvent() {
         for (SimMember member : cluster.members()) {
@@ -293,8 +299,9 @@ public final class Simulation {
         return cluster.up().stream().map(each -> each.member().status()).toList();
     }
 
-    /// A majority follows one leader and has applied an entry after `knownIndex`. The leader may be
-    /// a member that was not healed: it stays the leader while it reaches a majority.
+    /// Returns whether a majority of the voters follows one leader and has applied an entry after
+    /// `knownIndex`. The leader may be a member that was not healed, because it stays the leader
+    /// while it reaches a majority.
     private boolean isMajorityServing(long knownIndex) {
         return cluster.leader().stream().anyMatch(leader -> {
             SortedSet<MemberId> voters = leader.configuration().voters();
@@ -307,7 +314,8 @@ public final class Simulation {
         });
     }
 
-    /// Every startable member runs and follows the same leader, which is a voter.
+    /// Returns whether every usable member of the configuration is running and follows the same
+    /// leader, and that leader is a voter.
     private boolean isEveryMemberServing() {
         List<SimMember> belonging = cluster.currentMembers();
         return !belonging.isEmpty()
@@ -321,9 +329,9 @@ public final class Simulation {
     }
 
     private boolean isIdleAndEqual() {
-        // Every workload is asked, because one may stop its clients when it finds its work done.
+        // Call isOver on every workload, without short-circuiting: a workload may stop its clients in that call.
         boolean isWorking = workloads.stream().filter(each -> !each.isOver()).count() > 0;
-        // Early, because the members wait longest for the end of leases.
+        // Check leases first, because waiting for them to expire takes most of this phase.
         if (isWorking || cluster.leader().stream().anyMatch(leader -> hasLeasesToAwait(leader.member()))) {
             return false;
         }
@@ -341,7 +349,8 @@ public final class Simulation {
                 && all.stream().noneMatch(Simulation::hasLeasesToAwait);
     }
 
-    /// A run does not wait for leases of an hour or more, which modules use as timers.
+    /// Returns whether the member has a lease that must expire before the run ends. Leases with a
+    /// TTL of an hour or more do not count, because modules use them as timers.
     private static boolean hasLeasesToAwait(Member member) {
         return member.store().leases().stream().anyMatch(lease -> lease.ttl().toHours() < 1);
     }

@@ -3,20 +3,25 @@ package io.althing.simulation;
 import io.althing.simulation.cluster.SimMember;
 import org.jspecify.annotations.Nullable;
 
-/// The simulated clients of one feature in one run, and the check of what they have seen.
+/// Simulates the clients of one feature during one run, and checks the responses that they
+/// received.
 public interface Workload extends SimMember.Provider {
-    /// Schedules the first requests. The members have started, and no time has passed.
+    /// Schedules the first requests. This is called after the members have started, before any
+    /// simulated time has passed.
     void start();
 
-    /// Begins the end of the run: all faults are healed, and the recorder is closed.
+    /// Notifies the workload that the run is ending: all faults are healed, and the request
+    /// recorder is closed.
     default void calm() {}
 
-    /// Returns whether all its work is done. This is called after each event that follows [#calm].
+    /// Returns whether the workload has finished all its work. This is called after each event that
+    /// follows [#calm].
     default boolean isOver() {
         return true;
     }
 
-    /// Returns the simulated time that its end may take, if that is more than two minutes.
+    /// Returns how much simulated time the workload may need after [#calm] to finish. The simulator
+    /// always allows at least two minutes.
     default long endNanos() {
         return 0;
     }
@@ -28,7 +33,8 @@ public interface Workload extends SimMember.Provider {
         return 0;
     }
 
-    /// Returns the number of its operations besides the calls that the recorder counts.
+    /// Returns the number of operations that the workload ran in addition to the calls that the
+    /// request recorder counts.
     default long requests() {
         return 0;
     }

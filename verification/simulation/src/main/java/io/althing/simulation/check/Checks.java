@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 public final class Checks {
     private Checks() {}
 
-    /// @throws AssertionError if the condition is false
+    /// Throws an [AssertionError] with the given message if the condition is false.
     public static void require(boolean condition, Supplier<String> message) {
         if (!condition) {
             throw new AssertionError(message.get());

@@ -17,25 +17,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Checks that no deadline ends early in real time, as long as no fault has set a wall clock.
+/// Checks that no deadline expires too early, measured in the simulator's true time. The check
+/// stops once a fault has changed a wall clock.
 ///
-/// Any committed entry could start a delay of any length with [EntryTime#after], and any later entry
-/// could end it. So this compares the times of the entries themselves, whatever their commands are.
-/// It reads the entries from the network, so it does not check a cluster of one member.
+/// Any committed entry could start a delay of any length with [EntryTime#after], and any later
+/// entry could end that delay. The check therefore compares the timestamps of the entries, and
+/// ignores their commands. It reads the entries from network messages, so it does not cover a
+/// cluster of one member.
 public final class DeadlineCheck implements SimNetwork.Observer {
-    /// The share by which the cluster's time may run faster while it follows a small difference.
+    /// The fraction by which the cluster's time may run fast while it corrects a small clock
+    /// difference.
     private static final double CORRECTION = 0.01;
 
-    /// For the rounding of clocks.
+    /// The tolerance for rounding errors of the clocks.
     private static final long SLACK_MILLIS = 10;
 
-    /// Of the entries that a leader appends within this time, only the first is kept as a start.
+    /// The sampling interval. Of the entries that a leader appends within one interval, only the
+    /// first is remembered as the possible start of a delay.
     private static final long SAMPLE_MILLIS = 100;
 
-    /// @param trueMillis when the leader appended the entry
+    /// The timestamp of one log entry.
+    ///
+    /// @param trueMillis the true time at which the leader appended the entry
     private record Stamp(long term, long trueMillis, EntryTime time) {}
 
-    /// What the leader of one term has appended and this check has not seen committed, by index.
+    /// The entries that the leader of one term has appended and that this check has not yet seen
+    /// committed, by index.
     private static final class Appended {
         /// The true time at which the leader's log reached each length.
         final TreeMap<Long, Long> trueMillis = new TreeMap<>();
@@ -104,7 +111,7 @@ public final class DeadlineCheck implements SimNetwork.Observer {
     }
 
     private void check(Stamp end) {
-        // Right clocks differ from each other, and a monotonic clock drifts away from them.
+        // Even correct wall clocks differ from each other, and a monotonic clock drifts away from them.
         double errorMillis = wallErrorMillisMax + 2 * clockDrift * (end.trueMillis - startMillis) + SLACK_MILLIS;
         for (Stamp start : starts) {
             long passedMillis = end.trueMillis - start.trueMillis;

@@ -17,8 +17,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/// Watches all keys of one kind on every member, from the first revision on. The events form the
-/// history that all responses are checked against. Every member must report the same events.
+/// Records the history of one keyspace by watching all its keys on every member, from the first
+/// revision on. Other checks compare responses with this history. Every member must report the same
+/// events.
 public final class HistoryRecorder {
     private static final int BYTES_MAX = 1 << 20;
     private static final KeyRange EVERYTHING = new KeyRange(Bytes.EMPTY, null);
@@ -44,8 +45,10 @@ public final class HistoryRecorder {
     private final Function<StoreView, List<KeyValue>> keys;
     private long observed;
 
-    /// @param hub the watches of these keys on a member
-    /// @param keys all current keys on a member
+    /// Creates a recorder for one keyspace.
+    ///
+    /// @param hub returns the watch hub of the keyspace on a member
+    /// @param keys returns all current keys of the keyspace on a member
     private HistoryRecorder(
             SimScheduler simScheduler, Function<StoreView, WatchHub> hub, Function<StoreView, List<KeyValue>> keys) {
         this.scheduler = simScheduler;
@@ -60,7 +63,7 @@ public final class HistoryRecorder {
                 store -> store.rangeWithoutValues(EVERYTHING).pairs());
     }
 
-    /// @param module the number of a state machine module
+    /// Creates a recorder for the keyspace of the state machine module with the given number.
     public static HistoryRecorder ofModule(SimScheduler simScheduler, int module) {
         return new HistoryRecorder(
                 simScheduler,
@@ -68,7 +71,8 @@ public final class HistoryRecorder {
                 store -> store.keys(module).range(EVERYTHING, Integer.MAX_VALUE));
     }
 
-    /// Call this after a member has run.
+    /// Records the member's new events and compares them with the history. Call this after the
+    /// member has run.
     public void observe(SimMember member) {
         MemberWatch memberWatch = memberWatches.get(member.id.value());
         if (memberWatch != null && memberWatch.life == member.incarnation()) {
@@ -81,7 +85,8 @@ public final class HistoryRecorder {
         checkKeys(member);
     }
 
-    /// A member starts with the keys that the history has at its revision, and no others.
+    /// Checks that a member that has just started has exactly the keys that the history has at its
+    /// revision.
     private void checkKeys(SimMember member) {
         StoreView store = member.member().store();
         KeyspaceReplay replay = new KeyspaceReplay();
@@ -157,22 +162,23 @@ public final class HistoryRecorder {
         });
     }
 
-    /// All events, by revision.
+    /// Returns all recorded events, by revision.
     public SortedMap<Long, List<KeyEvent>> history() {
         return history;
     }
 
-    /// When a member reported this revision first.
+    /// Returns the simulated time at which any member first reported the revision, or
+    /// `Long.MAX_VALUE` if none has.
     public long firstObservedNanos(long revision) {
         return firstTold.getOrDefault(revision, Long.MAX_VALUE);
     }
 
-    /// Returns a time of the cluster that is not before that of the log entry which made this revision.
+    /// Returns an upper bound for the cluster time of the log entry that created the revision.
     public long latestMillis(long revision) {
         return latestMillis.getOrDefault(revision, Long.MAX_VALUE);
     }
 
-    /// How many revisions all members have reported, counted per member.
+    /// Returns the number of reported revisions, summed over all members.
     public long observedRevisions() {
         return observed;
     }

@@ -18,20 +18,23 @@ import org.jspecify.annotations.Nullable;
 /// The values that one call read and wrote, by key and without revisions. Checkers that do not rely
 /// on revisions use it.
 final class KeyAccesses {
-    /// The value of a missing key.
+    /// The value that stands for a key that does not exist.
     static final String NOTHING = "";
 
     final RecordedCall recordedCall;
 
-    /// The value of each key before the first write of the call.
+    /// The values that the call read, by key. A read of a key that the call has already written is
+    /// left out.
     final Map<String, String> reads = new TreeMap<>();
 
-    /// The value of each key after the call.
+    /// The last value that the call wrote to each key.
     final Map<String, String> writes = new TreeMap<>();
 
     private final Set<String> keys;
 
-    /// @param keys all keys of the run
+    /// Extracts the reads and writes of a call.
+    ///
+    /// @param keys all keys that the run uses; other keys are ignored
     KeyAccesses(RecordedCall recordedCall, Set<String> keys) {
         this.recordedCall = recordedCall;
         this.keys = keys;
@@ -135,7 +138,8 @@ final class KeyAccesses {
         }
     }
 
-    /// Adds the writes of a call without a response: unconditional ones, or those of either branch.
+    /// Records the writes that a call without a response may have made. For a transaction, these
+    /// are the writes of both branches.
     private void perhapsDid(KeyOperation keyOperation) {
         switch (keyOperation) {
             case Command.Put put -> leave(put.key().toString(), put.value().toString());

@@ -13,7 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A view of the keys of coordination state at one revision, built by applying events.
+/// Rebuilds a keyspace from its recorded events, so that a check can read the keys as they were at
+/// some revision.
 public final class KeyspaceReplay implements KeyspaceView {
     private final TreeMap<Bytes, KeyValue> keys = new TreeMap<>();
 

@@ -10,10 +10,12 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.LongUnaryOperator;
 
-/// Checks leases and the locks built on them: no lease ends before its TTL, fencing tokens of a
-/// lock grow, and a resource that checks tokens loses no update.
+/// Checks leases and the locks that are built on them. No lease may expire before its TTL, the
+/// fencing tokens of a lock must increase, and a resource that checks tokens must not lose an
+/// update.
 public final class LeaseCheck {
-    /// Tolerance for the store's clocks beyond their drift: timers fire late, never early.
+    /// The tolerance for the store's clocks, in addition to their drift. It is small, because
+    /// timers may fire late but never early.
     private static final long SLACK_NANOS = 1_000_000L;
 
     private final SortedMap<Long, List<KeyEvent>> history;
@@ -25,7 +27,9 @@ public final class LeaseCheck {
         this(historyRecorder.history(), historyRecorder::firstObservedNanos, clockDrift);
     }
 
-    /// @param firstObservedNanos when a member reported a revision first
+    /// Creates a check for the given history.
+    ///
+    /// @param firstObservedNanos returns the time at which any member first reported a revision
     public LeaseCheck(
             SortedMap<Long, List<KeyEvent>> history, LongUnaryOperator firstObservedNanos, double clockDrift) {
         this.history = history;
@@ -37,6 +41,8 @@ public final class LeaseCheck {
         return checked;
     }
 
+    /// Checks the recorded leases, and the counters that their locks protect.
+    ///
     /// @throws AssertionError if a guarantee is violated
     public void check(List<RecordedLease> recordedLeases, List<ProtectedCounter> protectedCounters) {
         Map<String, RecordedLease> byValue = new HashMap<>();
@@ -81,7 +87,7 @@ public final class LeaseCheck {
     }
 
     private void checkLife(RecordedLease recordedLease, long livedNanos, String how) {
-        // With a fast clock less time passes than it shows.
+        // On a clock that runs fast, the TTL is over after less true time.
         long leastNanos = (long) (recordedLease.ttlNanos / (1 + clockDrift)) - SLACK_NANOS;
         Checks.require(
                 livedNanos >= leastNanos,

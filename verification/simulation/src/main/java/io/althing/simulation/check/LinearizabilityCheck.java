@@ -21,9 +21,11 @@ import org.jspecify.annotations.Nullable;
 public final class LinearizabilityCheck {
     private static final int STEPS_MAX = 100_000;
 
-    /// @param seen the value that it read; null if it only writes
-    /// @param left the value that it wrote; null if it only reads
-    /// @param returnNanos when it returned; `Long.MAX_VALUE` without a response
+    /// One call's access to one key.
+    ///
+    /// @param seen the value that the call read, or null if it only wrote
+    /// @param left the value that the call wrote, or null if it only read
+    /// @param returnNanos when the call returned, or `Long.MAX_VALUE` if it got no response
     private record Access(
             long callNanos,
             long returnNanos,
@@ -47,11 +49,13 @@ public final class LinearizabilityCheck {
         return checked;
     }
 
-    /// How many keys were skipped because their search took too long.
+    /// Returns the number of keys that were skipped because their search took too many steps.
     public long undecided() {
         return undecided;
     }
 
+    /// Checks the calls of every key.
+    ///
     /// @throws AssertionError if no order of calls explains the values of some key
     public void check() {
         Set<String> keys = KeyAccesses.keys(recordedCalls);
@@ -83,7 +87,8 @@ public final class LinearizabilityCheck {
         }
     }
 
-    /// Drops writes without a response whose value was never read: they need no explanation.
+    /// Removes the writes that got no response and whose value was never read. The search can
+    /// assume that they never took effect.
     private static List<Access> withoutUnseen(List<Access> accesses) {
         Set<String> seen = new HashSet<>();
         accesses.forEach(access -> {
@@ -112,7 +117,7 @@ public final class LinearizabilityCheck {
         private final List<Step> path = new ArrayList<>();
         private String value = KeyAccesses.NOTHING;
 
-        /// How many calls have a response and must be part of the order.
+        /// The number of calls that got a response. The order must contain all of them.
         private final long due;
 
         private long doneDue;
@@ -145,7 +150,9 @@ public final class LinearizabilityCheck {
             }
         }
 
-        /// The next call that may be appended: it began before every remaining call returned.
+        /// Returns the index of the next call, from `from` on, that can be appended to the order,
+        /// or -1 if there is none. The call must have begun before any remaining call returned, and
+        /// must agree with the current value.
         private int candidate(int from) {
             long firstReturn = Long.MAX_VALUE;
             for (int i = done.nextClearBit(0); i < accesses.size(); i = done.nextClearBit(i + 1)) {

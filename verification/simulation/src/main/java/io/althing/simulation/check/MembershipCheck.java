@@ -16,25 +16,33 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 
-/// Checks the membership over all runs of all members. Logs that end at the same entry have the
-/// same configuration in force (Raft §6). A leader changes it one step at a time, and only after
-/// committing an entry of its term. A member that is no voter never campaigns. A member that has
-/// learned a peer's directory id rejects that peer with any other directory. No member votes or
-/// acknowledges entries with two directories.
+/// Checks the rules of membership changes, across all members and their restarts:
+///
+/// - Members whose logs end at the same entry use the same configuration (Raft §6).
+/// - A leader changes the configuration one step at a time, and only after it has committed an
+///   entry of its term.
+/// - A member that is not a voter never campaigns.
+/// - A member that has learned the id of a peer's data directory rejects that peer with any other
+///   directory.
+/// - A member votes and acknowledges entries with only one data directory.
 public final class MembershipCheck implements SimNetwork.Observer {
     static final Configuration NO_MEMBERS = Configuration.of(List.of());
 
-    /// The configuration in force on a member.
+    /// The configuration that a member currently uses.
     ///
-    /// @param index where it was observed: its entry is at this index or before
+    /// @param index the member's last log index when the configuration was first observed; the
+    ///     configuration's entry is at or before this index
     private record ActiveConfiguration(Configuration configuration, long index) {}
 
     private record KnownPeer(MemberId one, MemberId other) {}
 
     private record LeaderTerm(MemberId leader, long term) {}
 
-    /// @param firstIndex of the first entry of its term that the leader has sent
-    /// @param changeIndex of the last membership change that it has sent; 0 for none
+    /// The progress of one leader in its term.
+    ///
+    /// @param firstIndex the index of the first entry of this term that the leader has sent
+    /// @param changeIndex the index of the last membership change that the leader has sent, or 0 if
+    ///     there is none
     private record Sent(long firstIndex, long changeIndex) {}
 
     private final Map<MemberId, ActiveConfiguration> active = new HashMap<>();
@@ -46,13 +54,14 @@ public final class MembershipCheck implements SimNetwork.Observer {
     private final Map<MemberId, LogPosition> ends = new HashMap<>();
     private final Map<LogPosition, Configuration> configurations = new HashMap<>();
     private final Map<KnownPeer, UUID> directories = new HashMap<>();
-    /// The directory with which each member connected last.
+    /// The id of the data directory with which each member last connected.
     private final Map<MemberId, UUID> connectedWith = new HashMap<>();
-    /// The directory with which each member voted or acknowledged entries first.
+    /// The id of the data directory with which each member first voted or acknowledged entries.
     private final Map<MemberId, UUID> promisedWith = new HashMap<>();
     private final Map<LeaderTerm, Sent> leaderTerms = new HashMap<>();
 
-    /// The configuration in force where a log ends; an empty one if none was observed there.
+    /// Returns the configuration of a log that ends at `last`, or an empty configuration if no such
+    /// log was observed.
     Configuration after(LogPosition last) {
         return configurations.getOrDefault(last, NO_MEMBERS);
     }
@@ -95,7 +104,8 @@ public final class MembershipCheck implements SimNetwork.Observer {
                         || inner instanceof RaftMessage.AppendReply reply && reply.isAccepted());
     }
 
-    /// Requires one membership change at a time, after an entry of the leader's term is committed.
+    /// Checks that the leader has committed its previous membership change and an entry of its term
+    /// before it sends another change. Returns the index of the latest change.
     private static long change(LeaderTerm leaderTerm, Sent sent, LogEntry logEntry, long commitIndex) {
         Checks.require(
                 logEntry.index() <= sent.changeIndex || commitIndex >= Math.max(sent.firstIndex, sent.changeIndex),
@@ -104,14 +114,16 @@ public final class MembershipCheck implements SimNetwork.Observer {
         return Math.max(sent.changeIndex, logEntry.index());
     }
 
-    /// Called when a member has started. It may have forgotten its peers if its disk was damaged.
+    /// Records that a member has started. If its disk was damaged, it may have forgotten the
+    /// directory ids of its peers.
     public void started(MemberId member, boolean isDamaged) {
         if (isDamaged) {
             directories.keySet().removeIf(each -> each.one.equals(member));
         }
     }
 
-    /// The configuration in force is the last one in the log, committed or not.
+    /// Checks a member's status. A member uses the last configuration in its log, whether that is
+    /// committed or not.
     public void observe(Raft.RaftStatus status) {
         ActiveConfiguration before = active.get(status.self());
         ActiveConfiguration current = before != null && before.configuration.equals(status.configuration())

@@ -12,12 +12,13 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// Checks what a leader decides by majority. An entry is committed only when it is durable on a
-/// majority of the voters, and on both majorities of a joint configuration. Two consecutive
-/// configurations have no majorities without a common member (Raft thesis §4).
+/// Checks the decisions that a leader bases on a majority. An entry may be committed only when it
+/// is durable on a majority of the voters, or on both majorities of a joint configuration. Any
+/// majorities of two consecutive configurations must share a member (Raft thesis §4).
 ///
-/// A violation rarely loses data: several members must fail before the entry reaches the others.
-/// So this compares each decision with the acknowledgements that members have sent.
+/// A violation rarely loses data, because several members must fail before the entry reaches the
+/// others. So this check does not wait for data loss: it compares each decision with the
+/// acknowledgements that members have sent.
 public final class QuorumCheck implements SimNetwork.Observer {
     private record MemberTerm(MemberId member, long term) {}
 
@@ -33,7 +34,8 @@ public final class QuorumCheck implements SimNetwork.Observer {
         }
     }
 
-    /// Call this after a member has run.
+    /// Checks a leader's commits and configuration changes since its previous status. Call this
+    /// after the member has run.
     public void observe(Raft.RaftStatus status) {
         Raft.RaftStatus before = last.put(status.self(), status);
         boolean hasLed = before != null && before.role() == RaftRole.LEADER && before.term() == status.term();

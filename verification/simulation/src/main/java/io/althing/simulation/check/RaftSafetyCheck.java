@@ -17,10 +17,12 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// Checks Raft's guarantees over all runs of all members. A member votes for one candidate per
-/// term, and a candidate votes for itself (Raft §5.2). A member keeps every entry that it has
-/// acknowledged until it sees a later term (§5.3). Leaders commit only entries of their own term by
-/// counting (§5.4.2), and are elected by a majority.
+/// Checks Raft's safety guarantees, across all members and their restarts:
+///
+/// - A member votes for one candidate per term, and a candidate votes for itself (Raft §5.2).
+/// - A member keeps every entry that it has acknowledged until it sees a later term (§5.3).
+/// - A leader counts replicas only to commit entries of its own term (§5.4.2).
+/// - A leader is elected by a majority.
 public final class RaftSafetyCheck implements SimNetwork.Observer {
     /// Founding members start in this term without an election.
     private static final long FOUNDING_TERM = 1;
@@ -33,7 +35,7 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
 
     private record Question(MemberId candidate, MemberId voter) {}
 
-    /// What a leader had committed when it was elected, and where the entries of its term begin.
+    /// The commit index of a leader at its election, and the index of the first entry of its term.
     private static final class TermStart {
         final long commitIndex;
         long firstIndex = Long.MAX_VALUE;
@@ -49,10 +51,11 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
     private final Map<LeaderTerm, TermStart> leaderTerms = new HashMap<>();
     private final Map<MemberId, Acknowledgement> acknowledged = new HashMap<>();
 
-    /// Members that may have lost entries with their disk.
+    /// The members that may have lost entries because their disk was damaged.
     private final Set<MemberId> damaged = new HashSet<>();
 
-    /// Terms with a candidate; all other members learn a term from messages.
+    /// The terms in which some member has campaigned. Only a candidate may start a term; all other
+    /// members learn it from messages.
     private final Set<Long> campaigned = new HashSet<>();
 
     /// The terms in which a candidate has requested a member's vote.
@@ -60,13 +63,16 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
 
     private final Set<Long> led = new HashSet<>();
 
-    /// Where each member's log ends, and where it ended when the member voted.
+    /// The position of the last log entry of each member. The next field has that position at the
+    /// time of each vote.
     private final Map<MemberId, LogPosition> ends = new HashMap<>();
 
     private final Map<Ballot, LogPosition> endsAtVote = new HashMap<>();
     private final MembershipCheck members;
 
-    /// @param members knows the voters of each configuration
+    /// Creates the check.
+    ///
+    /// @param members supplies the voters of each configuration
     public RaftSafetyCheck(MembershipCheck members) {
         this.members = members;
     }
@@ -100,15 +106,17 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
         }
     }
 
-    /// Responses that bind a member after a restart too, refusals included.
+    /// Returns whether the sender must still know the message's term after a restart. This holds
+    /// for append replies, and for vote requests and replies other than pre-votes. Rejections count
+    /// too.
     private static boolean isBinding(RaftMessage raftMessage) {
         return raftMessage instanceof RaftMessage.AppendReply
                 || raftMessage instanceof RaftMessage.VoteReply reply && !reply.isPreVote()
                 || raftMessage instanceof RaftMessage.VoteRequest request && !request.isPreVote();
     }
 
-    /// After a start a member must know the term, the vote and the entries that it acknowledged
-    /// before, unless its disk was damaged.
+    /// Checks that a restarted member still has its term, its vote and the entries that it
+    /// acknowledged. A member whose disk was damaged is exempt.
     public void started(Raft.RaftStatus status, boolean isDamaged) {
         MemberId member = status.self();
         if (isDamaged) {
@@ -132,9 +140,12 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
                 () -> "member " + member + " has acknowledged " + before + " and starts with " + status);
     }
 
-    /// Only candidates start new terms; pre-votes do not. A leader has an entry of its own term
-    /// from the start (§8). No snapshot removes entries that a member has acknowledged in this
-    /// term: the leader may have counted them.
+    /// Checks three rules on a member's status:
+    ///
+    /// - Only a candidate starts a new term; a pre-vote does not.
+    /// - A leader has an entry of its own term as soon as it is elected (§8).
+    /// - A member keeps the entries that it has acknowledged in this term, even when it installs a
+    ///   snapshot, because the leader may have counted them.
     public void observe(Raft.RaftStatus status) {
         ends.put(status.self(), status.last());
         Acknowledgement before = acknowledged.get(status.self());
@@ -155,9 +166,10 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
                 () -> "a leader has no entry of its term: " + status);
     }
 
-    /// A member that has voted for a candidate grants repeated requests too (§5.2), until there is
-    /// a leader or a snapshot advances its log. A response to a request of an earlier term also
-    /// carries this term and looks the same.
+    /// Checks a refused vote. A member that has voted for a candidate must also grant that
+    /// candidate's repeated requests (§5.2), until a leader exists or a snapshot advances the
+    /// member's log. The check is skipped if the candidate also asked in an earlier term, because
+    /// the refusal of that older request looks the same.
     private void refuse(MemberId voter, long term, MemberId candidate) {
         boolean isFirstQuestion = term
                 == asked.getOrDefault(new Question(candidate, voter), new TreeSet<>(Set.of(term)))
@@ -189,8 +201,8 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
         }
     }
 
-    /// Entries of earlier terms are committed by an entry of the leader's term, never by counting
-    /// (§5.4.2).
+    /// Checks a leader's append request. The leader must have won its election, and may commit
+    /// entries of earlier terms only by committing an entry of its own term (§5.4.2).
     private void lead(LeaderTerm leaderTerm, RaftMessage.AppendRequest request) {
         led.add(leaderTerm.term);
         TermStart termStart = leaderTerms.computeIfAbsent(leaderTerm, any -> {
@@ -210,7 +222,8 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
                         + " of an earlier term than " + leaderTerm.term + " by counting");
     }
 
-    /// A leader has the votes of a majority; under a joint configuration, of both majorities.
+    /// Checks that a majority of `voters` has voted for the leader. For a joint configuration, this
+    /// is called for both sets of voters.
     private void elected(LeaderTerm leaderTerm, SortedSet<MemberId> voters) {
         long given = voters.stream()
                 .filter(voter -> leaderTerm.leader.equals(votes.get(new Ballot(voter, leaderTerm.term))))
@@ -221,7 +234,7 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
                         + voters);
     }
 
-    /// A candidate of the next term must still have the entries that it acknowledged.
+    /// Checks that a candidate still has the entries that it acknowledged in the previous term.
     private void checkCandidateLog(MemberId candidate, long term, LogPosition last) {
         Acknowledgement before = acknowledged.get(candidate);
         Checks.require(

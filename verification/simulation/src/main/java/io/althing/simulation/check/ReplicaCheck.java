@@ -25,7 +25,8 @@ public final class ReplicaCheck {
         this.scheduler = simScheduler;
     }
 
-    /// Call this after a member has run. Returns whether its status has changed since the last call.
+    /// Checks a member after it has run. Returns whether its status has changed since the last
+    /// call.
     public boolean check(SimMember member) {
         MemberStatus status = member.member().status();
         long id = status.memberId();
@@ -62,7 +63,8 @@ public final class ReplicaCheck {
         return true;
     }
 
-    /// Compares what can change. Called after every event, and the method of the record is slow.
+    /// Compares the fields of two statuses that can change. This runs after every event, and the
+    /// record's own `equals` is too slow for that.
     private static boolean isSame(MemberStatus one, MemberStatus other) {
         return one.appliedIndex() == other.appliedIndex()
                 && one.stateHash() == other.stateHash()
@@ -84,7 +86,7 @@ public final class ReplicaCheck {
         scheduler.trace(TraceKind.MEMBER, "m" + id, what);
     }
 
-    /// How many states were compared.
+    /// Returns the number of states that were compared.
     public long checked() {
         return checked;
     }

@@ -32,7 +32,9 @@ public final class RevisionCheck {
         this(history, recordedCalls, 1);
     }
 
-    /// @param since the revision before the first one of the history, when there were no keys
+    /// Creates a check for a history that starts after a given revision.
+    ///
+    /// @param since the revision just before the history starts; no keys existed at that revision
     public RevisionCheck(SortedMap<Long, List<KeyEvent>> history, List<RecordedCall> recordedCalls, long since) {
         this.history = history;
         this.recordedCalls = recordedCalls;
@@ -40,6 +42,8 @@ public final class RevisionCheck {
         this.lastRevision = since;
     }
 
+    /// Checks all recorded calls.
+    ///
     /// @throws AssertionError if a response contradicts the history
     public void check() {
         history.forEach((revision, keyEvents) -> {
@@ -105,7 +109,8 @@ public final class RevisionCheck {
                 answers.add(answer(recordedCall, commandResult));
             }
         }
-        // Among responses with one revision the change comes first: it describes the state before.
+        // Of the responses with the same revision, check the write first: it is replayed on the state before that
+        // revision.
         answers.sort(Comparator.comparingLong(Answer::revision).thenComparing(answer -> !answer.isChange));
         long at = since;
         for (Answer answer : answers) {
@@ -188,7 +193,7 @@ public final class RevisionCheck {
                 happened.equals(due), () -> "did " + happened + " instead of " + due + ": " + answer.recordedCall);
     }
 
-    /// Compares two results, except for the revisions within a transaction.
+    /// Returns whether two results are equal, ignoring the revisions in their headers.
     private static boolean same(CommandResult expected, CommandResult actual) {
         return switch (expected) {
             case CommandResult.Put(var revision, var previous) ->

@@ -18,7 +18,7 @@ public final class SerializabilityCheck {
     private final List<KeyAccesses> nodes = new ArrayList<>();
     private final List<TreeSet<Integer>> edges = new ArrayList<>();
 
-    /// The writer of each key and value.
+    /// The node of the call that wrote each pair of key and value.
     private final Map<String, Integer> writers = new HashMap<>();
 
     private final Map<String, Integer> overwriters = new HashMap<>();
@@ -41,7 +41,9 @@ public final class SerializabilityCheck {
         return checked;
     }
 
-    /// @throws AssertionError if there is a cycle, or a value that no call wrote
+    /// Builds the dependency graph and checks it.
+    ///
+    /// @throws AssertionError if there is a cycle, or a call read a value that no call wrote
     public void check() {
         for (int i = 0; i < nodes.size(); i++) {
             remember(i);
@@ -104,8 +106,8 @@ public final class SerializabilityCheck {
         }
     }
 
-    /// Adds the order in real time. Each response has a node of its own: its call points to it, and
-    /// it points to the calls that began later.
+    /// Adds edges for the real-time order of calls. Each response gets an extra node. The call
+    /// points to that node, and the node leads to all calls that began after the response.
     private void linkTime() {
         List<Integer> byReturn = new ArrayList<>();
         List<Integer> byCall = new ArrayList<>();
@@ -138,7 +140,8 @@ public final class SerializabilityCheck {
         }
     }
 
-    /// Removes nodes without incoming edges until none are left, or only cycles.
+    /// Throws an [AssertionError] if the graph has a cycle. It repeatedly removes nodes without
+    /// incoming edges; if any node remains, there is a cycle.
     private void findCycle() {
         int[] incoming = new int[edges.size()];
         edges.forEach(targets -> targets.forEach(target -> incoming[target]++));
@@ -182,7 +185,8 @@ public final class SerializabilityCheck {
                 .toList();
     }
 
-    /// Every remaining node has a remaining predecessor.
+    /// Returns a predecessor of `node` that [#findCycle] has not removed. Every remaining node has
+    /// one.
     private int previous(int node, int[] incoming) {
         for (int i = 0; i < incoming.length; i++) {
             if (incoming[i] > 0 && edges.get(i).contains(node)) {

@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The specification of the store as simply as possible: a sorted map without history.
+/// A minimal reference model of the store: a sorted map without history. Checks compare the real
+/// store's responses with it.
 final class StoreModel {
     private final TreeMap<Bytes, KeyValue> state = new TreeMap<>();
 
@@ -47,7 +48,7 @@ final class StoreModel {
         }
     }
 
-    /// Returns the events of the last command in order. They are not applied.
+    /// Returns the events of the last command, in order. They have not been applied to this model.
     List<KeyEvent> events() {
         return List.copyOf(keyEvents);
     }
@@ -91,7 +92,8 @@ final class StoreModel {
         return new CommandResult.Put(revision, before);
     }
 
-    /// Of several changes of a key in one revision only the last is visible.
+    /// Records an event, and drops any earlier event of the same key. Only the last change of a key
+    /// in a revision is visible.
     private void happens(KeyEvent keyEvent) {
         keyEvents.removeIf(each -> each.pair().key().equals(keyEvent.pair().key()));
         keyEvents.add(keyEvent);
@@ -106,7 +108,8 @@ final class StoreModel {
         return new CommandResult.Deleted(revision, gone.size(), gone);
     }
 
-    /// All conditions, nested ones too, refer to the state before the transaction.
+    /// Chooses the branch of the transaction and of its nested transactions. All conditions are
+    /// evaluated on the state before the outermost transaction.
     private void choose(Command.Transaction transaction, Map<Command.Transaction, Boolean> branches) {
         boolean holds = transaction.keyConditions().stream().allMatch(this::holds);
         branches.put(transaction, holds);

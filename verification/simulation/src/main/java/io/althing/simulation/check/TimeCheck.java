@@ -4,14 +4,19 @@ import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
 import org.jspecify.annotations.Nullable;
 
-/// Compares the cluster's time with the true time of the simulator. The checks of features prove that
-/// nothing is deleted, rolled back or delivered early by the cluster's time; this one makes that a
-/// statement about the true time. A run is shorter than the hold of a jump.
+/// Compares the cluster's time with the simulator's true time. The checks of features use the
+/// cluster's time to verify that nothing is deleted, rolled back or delivered early. This check
+/// extends their result to the true time.
+///
+/// The cluster follows a large jump of the wall clocks only after a waiting period, called a hold.
+/// A run is shorter than that period.
 public final class TimeCheck {
-    /// For the differences that the cluster corrects without a hold.
+    /// The tolerance for small clock differences, which the cluster corrects without a waiting
+    /// period.
     private static final long SLACK_MILLIS = 2_000;
 
-    /// The share by which such a correction changes the speed of the cluster's time, rounded up.
+    /// The fraction by which correcting a small clock difference changes the speed of the cluster's
+    /// time, rounded up.
     private static final double CORRECTION = 0.15;
 
     private final SimScheduler scheduler;
@@ -19,7 +24,8 @@ public final class TimeCheck {
     private final long startMillis;
     private final long wallErrorMillisMax;
 
-    /// When the current leader was first seen to write a time in its term.
+    /// The true time and the cluster's time when the leader of a term was first observed to advance
+    /// the applied time.
     private record Start(long term, long trueMillis, long clusterMillis) {}
 
     private @Nullable Start start;

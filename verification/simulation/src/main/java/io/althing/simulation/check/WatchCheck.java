@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the events of every watcher: they match its filter and arrive in order, once and in whole
-/// revisions; none is before the start revision, none is missing, and previous values are right.
+/// Checks the events that every watcher received. The events must match the watcher's filter, and
+/// arrive in order, exactly once and in whole revisions. No event may precede the start revision or
+/// be missing, and previous values must be correct.
 public final class WatchCheck {
     private final SortedMap<Long, List<KeyEvent>> history;
     private long checked;
@@ -25,6 +26,8 @@ public final class WatchCheck {
         return checked;
     }
 
+    /// Checks all recorded watches.
+    ///
     /// @throws AssertionError if a watcher received other events than the history has
     public void check(List<RecordedWatch> recordedWatches) {
         Map<Bytes, KeyValue> state = new HashMap<>();
@@ -85,7 +88,8 @@ public final class WatchCheck {
                                 .subList(all, recordedWatch.events().size()));
     }
 
-    /// The previous value may have been compacted; apart from that it must be right.
+    /// Checks the previous value in an event. It may be absent, because it may have been compacted.
+    /// If it is present, it must be correct.
     private static void checkPrevious(RecordedWatch recordedWatch, KeyEvent received, @Nullable KeyValue was) {
         KeyValue previous = received.previous();
         Checks.require(

@@ -3,12 +3,13 @@ package io.althing.simulation.cluster;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/// Sets the wall clocks of machines.
+/// Injects faults that set the wall clock of a simulated machine to a wrong time.
 final class ClockFaults {
     private ClockFaults() {}
 
-    /// Returns whether the clock was set. A cluster without a time must believe its majority, so until it
-    /// has one, only one clock of several is wrong.
+    /// Changes the error of the victim's wall clock, and returns whether it did so. A new cluster
+    /// must trust the clocks of its majority. So until the cluster has committed a time, at most
+    /// one clock is made wrong, and none in a cluster of one member.
     ///
     /// @param amount see [io.althing.simulation.script.SimFaultKind#CLOCK_JUMP]
     static boolean jump(SimCluster cluster, SimMember victim, long amount, Consumer<String> trace) {

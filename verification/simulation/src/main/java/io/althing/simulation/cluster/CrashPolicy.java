@@ -2,16 +2,16 @@ package io.althing.simulation.cluster;
 
 import java.util.random.RandomGenerator;
 
-/// What a crash leaves of writes that were not synced.
+/// Selects which unsynced writes survive a simulated crash.
 public enum CrashPolicy {
     NONE,
     ALL,
-    /// The process ends, but the machine keeps running: all writes stay readable, none becomes
-    /// durable.
+    /// Only the process crashes, and the machine keeps running. All writes stay readable, but the
+    /// crash makes none of them durable.
     PROCESS,
-    /// The first writes survive, up to a random one.
+    /// The writes survive in order, up to a randomly chosen write. All later writes are lost.
     PREFIX,
-    /// Any sectors of any writes survive.
+    /// Each sector of each write survives or is lost at random.
     SECTORS;
 
     /// Returns a random policy for a loss of power.

@@ -54,13 +54,14 @@ public final class FaultInjector {
         }
     }
 
-    /// Stops all faults and heals a random majority: its machines run, its links work, and it can
-    /// elect a leader. The other machines and links stay as they are.
+    /// Stops injecting faults and heals a random majority, so that it can elect a leader: its
+    /// machines are started and the links between them work. The other machines and links stay as
+    /// they are.
     public void healMajority(RandomGenerator random) {
         isStopped = true;
         List<SimMember> core = new ArrayList<>(cluster.usableMembers());
         core.removeIf(each -> each.disk.isDamaged());
-        // In smaller configurations each of these members may be needed.
+        // After a membership change the configuration may be smaller, so each of these members may be needed.
         int spare = changes.hasAny() ? 0 : core.size() - (cluster.size() / 2 + 1);
         for (int left = random.nextInt(spare + 1); left > 0; left--) {
             core.remove(random.nextInt(core.size()));
@@ -159,7 +160,7 @@ public final class FaultInjector {
         return false;
     }
 
-    /// Every other crash is followed by a quick restart.
+    /// Crashes the victim. For half of the values of `amount`, the victim restarts soon afterwards.
     private void crash(SimMember victim, long amount) {
         victim.crash(policy(amount));
         long rest = amount / CrashPolicy.values().length;
@@ -180,8 +181,9 @@ public final class FaultInjector {
         });
     }
 
-    /// Up to all other members lose their power at the same moment. They must still know the
-    /// directory of the wiped member, which restarts soon.
+    /// Wipes the victim's disk and restarts the victim soon. At the same moment, between one and
+    /// all of the other members lose power. They must still remember the victim's old directory id
+    /// afterwards.
     private boolean wipe(SimMember victim, long amount) {
         victim.wipe();
         for (int next = 1; next <= 1 + amount % (cluster.size() - 1); next++) {
@@ -240,7 +242,8 @@ public final class FaultInjector {
         return true;
     }
 
-    /// In one of four restarts the power fails again during recovery.
+    /// Restarts a member that is down, and returns whether it tried. In one of four restarts, the
+    /// power fails again during recovery.
     private boolean restart(SimMember victim, long amount) {
         if (victim.isUp() || victim.isUnusable()) {
             return false;
@@ -316,7 +319,8 @@ public final class FaultInjector {
         boolean isDone();
     }
 
-    /// Damages a machine's data, once all others know its directory.
+    /// Crashes the victim and damages its data, and returns whether data was damaged. Does nothing
+    /// unless all other members know the victim's directory id and a majority stays undamaged.
     private boolean destroy(SimMember victim, Destruction destruction) {
         if (isTooMuch() || !isIntact(victim)) {
             return false;
@@ -339,8 +343,8 @@ public final class FaultInjector {
                 .allMatch(each -> cluster.network.knows(each.id, victim.id));
     }
 
-    /// With an odd amount a second transfer to another member follows at once, so two members may
-    /// believe that they are the target.
+    /// Requests a leadership transfer. If `amount` is odd, a second transfer to another member
+    /// follows at once, so that two members may both believe that they are the target.
     private boolean transfer(SimMember leader, SimMember to, long amount) {
         handOver(leader, to);
         if (amount % 2 == 1) {

@@ -12,18 +12,20 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// Changes the membership. Some changes go to the consensus core directly, so the configuration
-/// differs from the members in the replicated state until the leader corrects it. Others are
-/// requests as clients make them.
+/// Injects membership changes. Some changes are sent like a client's request. Others go directly to
+/// Raft, so that Raft's configuration differs from the member list in the replicated state until
+/// the leader corrects it.
 final class MembershipFaults {
     private static final long MILLI = 1_000_000L;
 
     private static final long LOOK_NANOS = 100 * MILLI;
 
-    /// Ids above those of the founding members.
+    /// Members that join during a run get ids above this value, which exceeds the ids of the
+    /// founding members.
     private static final long FIRST_JOINED = 10;
 
-    /// Ids above those of all machines.
+    /// Members that are added but never start get ids above this value, which exceeds the ids of
+    /// all machines.
     private static final long FIRST_INVITED = 100;
 
     private final SimScheduler scheduler;
@@ -42,12 +44,14 @@ final class MembershipFaults {
         this.isResting = isResting;
     }
 
-    /// Whether any change was requested.
+    /// Returns whether a replacement or a direct change of Raft's configuration was requested in
+    /// this run.
     boolean hasAny() {
         return hasAny;
     }
 
-    /// Requests a change, sometimes while another one is in progress.
+    /// Requests a membership change that `amount` selects, and returns whether it did so. Sometimes
+    /// a second change follows while the first is in progress.
     boolean ask(SimMember leader, SimMember victim, long amount) {
         if (amount / 4 % 2 == 0) {
             int life = leader.incarnation();
@@ -95,7 +99,7 @@ final class MembershipFaults {
                 ? new MembershipChange.Replace(old.id.value(), id.value(), SimCluster.urls(id))
                 : new MembershipChange.Add(id.value(), SimCluster.urls(id), false, 1);
         if (isOneStep) {
-            // It may be removed even if no response arrives.
+            // The old member may be removed even if no response arrives.
             old.expectRemoval();
         }
         asked.attempt(() -> asked.member().changeMembers(Caller.ANONYMOUS, change, outcome -> {
@@ -112,7 +116,8 @@ final class MembershipFaults {
         return true;
     }
 
-    /// Polls until the new member votes or the faults end.
+    /// Polls until the new member is a voter, and then calls `next` with the leader. Polling stops
+    /// when fault injection ends.
     private void onceVoting(MemberId id, Consumer<SimMember> next) {
         scheduler.after(LOOK_NANOS, () -> {
             if (isResting.getAsBoolean()) {

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Partitions of the network. Each method adds to the links that are cut already, and returns
-/// whether it cut any.
+/// Injects network partitions. Each method cuts links in addition to those that are already cut,
+/// and returns whether it cut any.
 public final class NetworkPartitions {
     private final SimCluster cluster;
     private final Consumer<String> news;

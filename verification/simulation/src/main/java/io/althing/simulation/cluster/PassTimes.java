@@ -7,7 +7,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
-/// Notes when the passes of one member's controllers begin. Each begins with [Controller#waitMillis].
+/// Records when each controller of one member began its current pass. A pass begins with a call of
+/// [Controller#waitMillis].
 final class PassTimes {
     private final SimScheduler scheduler;
     private final Map<String, Long> beganNanos = new TreeMap<>();

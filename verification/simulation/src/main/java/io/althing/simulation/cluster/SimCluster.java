@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/// All machines of a run.
+/// The simulated cluster of one run: its machines and the network between them.
 public final class SimCluster {
     private static final int RECORD_BYTES_MAX = 1 << 20;
     private static final long SNAPSHOT_BYTES_PER_SECOND = 256 << 10;
@@ -40,8 +40,8 @@ public final class SimCluster {
     }
 
     private SimMember machine(MemberId id, boolean isFounder, List<MemberId> members) {
-        // Some machines start with an older version and are upgraded at a restart. The versions
-        // differ only in their levels, which exist only here.
+        // Some machines start with an older version and are upgraded when they restart. The two versions differ
+        // only in their feature levels, which exist only in the simulator.
         boolean isOldFirst =
                 isFounder && scheduler.randomness().of("versions", id.value()).nextInt(3) == 0;
         return new SimMember(
@@ -89,7 +89,7 @@ public final class SimCluster {
         return List.of("http://127.0.0.1:" + (1000 + id.value()));
     }
 
-    /// Adds a machine for a member that was added to the cluster.
+    /// Creates the machine for a member that was added to the cluster. The machine is not started.
     SimMember join(MemberId id) {
         List<MemberId> ids = new ArrayList<>();
         members.stream().filter(each -> !each.isRemovalExpected()).forEach(each -> ids.add(each.id));
@@ -104,17 +104,18 @@ public final class SimCluster {
         providers.add(provider);
     }
 
-    /// All machines, removed and unusable ones too.
+    /// Returns all machines, including removed and unusable ones.
     public List<SimMember> members() {
         return members;
     }
 
-    /// @param number from 1 on; it wraps around
+    /// Returns the machine with the given number. Numbers start at 1, and wrap around after the
+    /// last machine.
     public SimMember member(int number) {
         return members.get(Math.floorMod(number - 1, members.size()));
     }
 
-    /// The number of machines.
+    /// Returns the number of founding members. Machines that joined later are not counted.
     public int size() {
         return simConditions.members();
     }
@@ -123,14 +124,16 @@ public final class SimCluster {
         return members.stream().filter(SimMember::isUp).toList();
     }
 
-    /// The member that considers itself the leader; of several the one with the latest term.
+    /// Returns the member that considers itself the leader. If several do, returns the one with the
+    /// highest term.
     public Optional<SimMember> leader() {
         return up().stream()
                 .filter(each -> each.member().status().leaderId() == each.id.value())
                 .max(Comparator.comparingLong(each -> each.member().status().term()));
     }
 
-    /// The time of the last log entry that any member has applied; 0 if it has none.
+    /// Returns the latest cluster time that any running member has applied, or 0 if there is none
+    /// yet.
     public long timeMillis() {
         return up().stream()
                 .mapToLong(each -> each.member().store().applied().timeMillis())
@@ -146,7 +149,8 @@ public final class SimCluster {
         member.start(new SimMember.StartConditions(1 + drift, diskNanos, simConditions.controllers()));
     }
 
-    /// All running or startable members of the leader's configuration; empty without a leader.
+    /// Returns the usable members of the leader's configuration, whether they are running or not.
+    /// The list is empty if there is no leader.
     public List<SimMember> currentMembers() {
         return leader().map(leader -> leader.configuration().members())
                 .map(members -> usableMembers().stream()
@@ -155,7 +159,7 @@ public final class SimCluster {
                 .orElse(List.of());
     }
 
-    /// All machines that were neither removed nor damaged beyond use.
+    /// Returns all machines that were neither removed nor damaged beyond use.
     public List<SimMember> usableMembers() {
         return members.stream().filter(each -> !each.isUnusable()).toList();
     }

@@ -14,14 +14,16 @@ import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// The disk of one machine. It outlasts the member's process; each process uses a [#mount] of its
-/// own.
+/// Simulates the disk of one machine. The disk survives restarts of the member's process, and each
+/// process accesses it through a new [#mount].
 ///
-/// The sync of a file makes its content durable, the sync of a directory its names, and neither
-/// does the other. After a crash a [CrashPolicy] selects what else survives. Of the names that were
-/// not synced a prefix survives, as in the journal of a file system.
+/// Syncing a file makes only its content durable. Syncing a directory makes only its file names
+/// durable. In a crash, a [CrashPolicy] selects which unsynced changes survive. Unsynced changes of
+/// names survive in order up to some point, as in a journaling file system.
 public final class SimDisk {
-    /// @param gone a name that disappears with the change, as in a rename
+    /// A creation, deletion or renaming of a file.
+    ///
+    /// @param gone the old name in a renaming, otherwise null
     private record NameChange(
             Path directory,
             Path name,
@@ -50,23 +52,25 @@ public final class SimDisk {
         return mount;
     }
 
-    /// Loses power at the given operation from now.
+    /// Schedules a power loss: the given number of disk operations still run, and the power fails
+    /// at the next one.
     public void losePowerAfter(int operations) {
         operationsToPowerLoss = operations;
     }
 
-    /// Loses power instead of the given sync from now.
+    /// Schedules a power loss: the given number of file syncs still run, and the power fails just
+    /// before the next one.
     public void losePowerAtSync(int syncs) {
         syncsToPowerLoss = syncs;
     }
 
-    /// Loses power instead of the next sync that covers several writes: the second write may
-    /// survive without the first.
+    /// Schedules a power loss just before the next sync that covers several writes. A later write
+    /// may then survive without an earlier one.
     public void losePowerAtCrowdedSync() {
         losesPowerWhenCrowded = true;
     }
 
-    /// The next sync of a file fails, and what it should have made durable is lost.
+    /// Makes the next sync of a file fail. The writes that this sync covers never become durable.
     public void failNextSync() {
         failsNextSync = true;
     }
@@ -85,17 +89,19 @@ public final class SimDisk {
         isFull = false;
     }
 
-    /// Whether an operation on this disk has failed, so that the process may end itself.
+    /// Returns whether a disk operation of the current process has failed. The process is then
+    /// allowed to halt.
     public boolean hasFailed() {
         return mount.hasFailed;
     }
 
-    /// Whether the disk was damaged in a way that a member must notice, so that it may end itself.
+    /// Returns whether the disk was damaged in a way that a member must detect. The member is then
+    /// allowed to stop or to refuse to start.
     public boolean isDamaged() {
         return isDamaged;
     }
 
-    /// Drops what the policy does not keep.
+    /// Simulates a crash. The policy selects which unsynced changes survive.
     public void crash(CrashPolicy policy) {
         clearFaults();
         if (policy == CrashPolicy.PROCESS) {
@@ -141,8 +147,8 @@ public final class SimDisk {
         mount = new Mount();
     }
 
-    /// Damages a journal file well before its end: nothing can prove the last write. Returns
-    /// whether there was such a file.
+    /// Damages a random journal file, and returns whether it did so. The last synced write is
+    /// spared, because recovery cannot tell damage there from an incomplete write.
     public boolean damage(BiPredicate<SimFile, RandomGenerator> how) {
         List<SimFile> candidates = names.entrySet().stream()
                 .filter(entry -> entry.getKey().toString().endsWith(".journal"))

@@ -7,19 +7,23 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
-/// The content of one file: as the process reads it, and as it is on the disk.
+/// Simulates one file. It keeps two versions of the content: the one that the process reads, and
+/// the one that is durable on the disk.
 public final class SimFile {
     static final int SECTOR_BYTES = 512;
 
-    /// @param zeros the number of zeros to write instead of bytes, for preallocated space
-    /// @param truncatedTo the new size; -1 if this is a write
+    /// A write or truncation that has not been synced.
+    ///
+    /// @param zeros the number of zeros to write instead of `bytes`, for preallocated space
+    /// @param truncatedTo the new size of the file, or -1 if this is a write
     private record Pending(int position, byte[] bytes, int zeros, long truncatedTo) {
         int end() {
             return position + bytes.length + zeros;
         }
     }
 
-    /// A growing array of bytes. What was never written is zero and uses no memory.
+    /// A growable byte array. Space at the end that was never written reads as zeros and uses no
+    /// memory.
     private static final class Image {
         private byte[] bytes = {};
         private int size;
@@ -76,7 +80,7 @@ public final class SimFile {
     private final List<Pending> pending = new ArrayList<>();
     private int provenBytes;
 
-    /// Where the content that the last sync made durable begins.
+    /// The lowest position of the data that the last sync made durable.
     private int lastSyncFrom;
 
     private final TreeSet<Integer> unreadable = new TreeSet<>();
@@ -134,19 +138,20 @@ public final class SimFile {
         pending.clear();
     }
 
-    /// Whether the file was synced before and has several writes that were not.
+    /// Returns whether the file has durable content and more than one unsynced write of data.
     boolean isCrowded() {
         return durable.size > 0
                 && pending.stream().filter(change -> change.bytes.length > 0).count() > 1;
     }
 
-    /// A failed sync: the page cache drops the writes in the end, though reads still return them
-    /// (as on ext4, XFS and Btrfs).
+    /// Simulates a failed sync. The unsynced writes never become durable, although reads still
+    /// return them, as on ext4, XFS and Btrfs.
     void forgetPending() {
         pending.clear();
     }
 
-    /// Keeps the durable content and what the policy selects of the rest.
+    /// Simulates a crash. The durable content survives, and the policy selects which unsynced
+    /// writes survive too.
     void crash(CrashPolicy policy, RandomGenerator random) {
         int kept = policy == CrashPolicy.PREFIX ? random.nextInt(pending.size() + 1) : 0;
         for (int i = 0; i < pending.size(); i++) {
@@ -184,8 +189,9 @@ public final class SimFile {
         }
     }
 
-    /// Determines up to which position damage must be detected. In the newest file no later batch
-    /// proves what the last sync made durable.
+    /// Computes the position up to which recovery must detect damage. In the newest journal file
+    /// this excludes the last synced write, because no later batch proves that this write was
+    /// complete.
     void markProven(boolean isNewest) {
         int last = durable.bytes.length;
         while (last > 0 && durable.bytes[last - 1] == 0) {

@@ -23,8 +23,10 @@ final class SimLinkFaults {
         }
     }
 
-    /// @param isBefore whether the action runs before the message is sent
-    /// @param passing how many messages are sent before the action runs
+    /// An action that runs when a member sends a message of one kind.
+    ///
+    /// @param isBefore whether the action runs before the message is sent, rather than after
+    /// @param passing how many messages of this kind pass before the one that triggers the action
     private record SendHook(MessageKind kind, boolean isBefore, int passing, Runnable action) {}
 
     private record Loss(MessageKind kind, long untilNanos) {}
@@ -52,12 +54,12 @@ final class SimLinkFaults {
         clogged.merge(new DirectedLink(from, to), scheduler.nowNanos() + nanos, Math::max);
     }
 
-    /// The earliest time at which a message that is sent now may start.
+    /// Returns the earliest time at which a message that is sent now can enter the link.
     long startNanos(MemberId from, MemberId to) {
         return Math.max(scheduler.nowNanos(), clogged.getOrDefault(new DirectedLink(from, to), 0L));
     }
 
-    /// Loses the messages of one kind that `from` sends, for a while.
+    /// Drops all messages of one kind that `from` sends during the next `nanos`.
     void lose(MemberId from, MessageKind kind, long nanos) {
         losses.put(from, new Loss(kind, scheduler.nowNanos() + nanos));
     }
@@ -72,12 +74,13 @@ final class SimLinkFaults {
         sendHooks.put(from, new SendHook(kind, false, 0, action));
     }
 
-    /// Runs an action right before `from` sends a message of a kind, after `passing` others.
+    /// Lets `passing` messages of a kind from `from` pass, and runs an action right before the next
+    /// one is sent.
     void whenSending(MemberId from, MessageKind kind, int passing, Runnable action) {
         sendHooks.put(from, new SendHook(kind, true, passing, action));
     }
 
-    /// Runs the action that waits for this message.
+    /// Triggers the action that is registered for this sender and kind of message, if there is one.
     void sending(MemberId from, PeerMessage message) {
         SendHook hook = sendHooks.get(from);
         if (hook == null || !hook.kind.matches(message)) {
@@ -93,7 +96,7 @@ final class SimLinkFaults {
         }
     }
 
-    /// Ends all faults; actions that wait for a message stay.
+    /// Ends all faults of links. Actions that wait for a message stay registered.
     void heal() {
         losses.clear();
         cut.clear();

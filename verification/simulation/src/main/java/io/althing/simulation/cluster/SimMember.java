@@ -21,8 +21,8 @@ import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// One machine of the cluster. Its disk stays; each start runs a new process with the production
-/// code of a member.
+/// Simulates one machine of the cluster. Each start runs a new process with the production code of
+/// a member. The disk survives restarts.
 public final class SimMember {
     /// Thrown by the simulated halt: production code must not continue after it.
     private static final class Halted extends Error {
@@ -33,22 +33,24 @@ public final class SimMember {
         }
     }
 
-    /// What differs between two runs of the process.
+    /// The conditions that are chosen anew for each start of the process.
     ///
-    /// @param clockRate how fast its clock runs
+    /// @param clockRate the speed of the process's clock, where 1 is the true speed
     /// @param diskNanos the longest duration of a disk operation
-    /// @param controllers whether it runs the controllers of features
+    /// @param controllers whether the process runs the controllers of features
     public record StartConditions(double clockRate, long diskNanos, boolean controllers) {}
 
     /// Supplies simulated I/O to the production code of a member.
     public interface Provider {
-        /// Returns whether this run does without the controllers of a feature. Even idle ones shift all events,
-        /// so a new feature leaves them out of the runs that do not use it.
+        /// Returns whether the feature's controllers are disabled in this run. Even idle
+        /// controllers change the timing of all events, so a new feature should disable them in
+        /// runs that do not use it.
         default boolean leavesOut(String feature) {
             return false;
         }
 
-        /// Returns its implementation of a type for the current run of a member's process, or null.
+        /// Returns this provider's implementation of `type` for the member's current process, or
+        /// null if it has none.
         <T> @Nullable T provide(Class<T> type, SimMember member);
     }
 
@@ -69,13 +71,16 @@ public final class SimMember {
     private boolean isLeaving;
     private long wallErrorMillis;
 
-    /// What a fault has added to the wall clock.
+    /// The error that a fault has added to the wall clock.
     long wallJumpMillis;
 
-    /// Why this machine is not usable any more, or null. A cluster survives the loss of a minority.
+    /// The reason why this machine can no longer be started, or null if it is usable.
     private @Nullable String outOfOrder;
 
-    /// @param options of each run, from 1 on
+    /// Creates a machine that is not running yet.
+    ///
+    /// @param options returns the member's options for each start of the process; starts are
+    ///     numbered from 1
     public SimMember(
             SimScheduler simScheduler,
             SimNetwork network,
@@ -100,12 +105,12 @@ public final class SimMember {
         return outOfOrder != null;
     }
 
-    /// Lets the member end when it finds itself removed.
+    /// Marks the member as being removed, so that it may stop without failing the run.
     void expectRemoval() {
         isLeaving = true;
     }
 
-    /// Called when the removal has failed.
+    /// Reverts [#expectRemoval] after the removal has failed.
     void cancelRemoval() {
         isLeaving = false;
     }
@@ -114,19 +119,21 @@ public final class SimMember {
         return isLeaving;
     }
 
-    /// Whether it has started since the last call.
+    /// Returns whether the member has started since the last call of this method.
     public boolean takeHasStarted() {
         boolean has = hasStarted;
         hasStarted = false;
         return has;
     }
 
-    /// Whether it is up and has executed anything since the last call.
+    /// Returns whether the member is up and has executed a task since the last call of this method.
     public boolean takeHasRun() {
         return simProcess != null && node != null && simProcess.takeHasRun();
     }
 
-    /// @throws IllegalStateException if it is down
+    /// Returns the running production member.
+    ///
+    /// @throws IllegalStateException if the member is down
     public RunningMember member() {
         RunningMember running = node;
         if (running == null) {
@@ -135,12 +142,12 @@ public final class SimMember {
         return running;
     }
 
-    /// The configuration in force on this member, which must be up.
+    /// Returns the Raft configuration that this member currently uses. The member must be up.
     public Configuration configuration() {
         return member().control().consensus().configuration();
     }
 
-    /// The number of this run of its process.
+    /// Returns how many times the process has been started, which identifies the current process.
     public int incarnation() {
         return lives;
     }
@@ -201,7 +208,8 @@ public final class SimMember {
         return passTimes.beganNanos(controller);
     }
 
-    /// Throws in an event of its own, because a future would swallow the error here.
+    /// Fails the run because a controller has thrown. The error is thrown in a separate event,
+    /// because a future would swallow it here.
     private void failRun(String controller, Throwable defect) {
         scheduler.after(0, () -> {
             throw new AssertionError("controller " + controller + " of member " + id + " failed: " + defect, defect);
@@ -239,12 +247,13 @@ public final class SimMember {
         return null;
     }
 
-    /// The time since 1970 by the clock of this machine.
+    /// Returns the time of this machine's wall clock, in milliseconds since 1970.
     public long wallMillis() {
         return scheduler.nowMillis() + wallErrorMillis + wallJumpMillis;
     }
 
-    /// Ends the process in the middle of any task.
+    /// Crashes the process at once, even in the middle of a task. The policy selects which unsynced
+    /// writes survive.
     public void crash(CrashPolicy policy) {
         stop("crashes, keeping " + policy);
         disk.crash(policy);
@@ -266,8 +275,8 @@ public final class SimMember {
         scheduler.trace(TraceKind.MEMBER, "m" + id.value(), what);
     }
 
-    /// Starts each member on the other's disk, where it must refuse to serve, then gives back the
-    /// right disks. Both members are down before and after.
+    /// Starts this member and `other` on each other's disks, where both must refuse to start. Then
+    /// swaps the disks back. Both members are down before and after the call.
     void startOnSwappedDisks(SimMember other, StartConditions startConditions) {
         disk.swap(other.disk);
         for (SimMember each : List.of(this, other)) {
@@ -319,11 +328,11 @@ public final class SimMember {
         @Override
         public void failed(Throwable failure) {
             if (failure instanceof Halted halted && halted.getCause() == null) {
-                // The peers have rejected it.
+                // The member stops because its peers have rejected it.
                 outOfOrder = halted.getMessage();
                 stop("stops: " + halted.getMessage());
             } else if (disk.hasFailed()) {
-                // As required: after a failed sync the content of the disk is unknown.
+                // Halting is the correct reaction, because after a failed sync the content of the disk is unknown.
                 crash(CrashPolicy.PROCESS);
             } else {
                 throw new AssertionError("member " + id + " failed: " + failure, failure);

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimNetwork {
     private static final long REDIAL_NANOS = 100_000_000L;
 
-    /// The largest delay of repeated messages, much longer than any timeout.
+    /// The longest delay of a duplicated message. It is much longer than the election timeout.
     private static final long LATE_NANOS = 4_000_000_000L;
 
     private final SimScheduler scheduler;
@@ -60,13 +60,14 @@ public final class SimNetwork {
     public interface Observer {
         void sent(MemberId from, MemberId to, PeerMessage message);
 
-        /// `one` has learned the directory id of `other`.
+        /// Called when member `one` has learned the id of the data directory of member `other`.
         default void peerLearned(MemberId one, MemberId other, UUID directory) {}
 
         default void admitted(MemberId by, MemberId dialler, UUID directory) {}
     }
 
-    /// Whether `one` knows the directory id of `other`, durably.
+    /// Returns whether member `one` has durably stored the id of the data directory of member
+    /// `other`.
     public boolean knows(MemberId one, MemberId other) {
         Socket socket = sockets.get(one);
         return socket != null && socket.book.directories().containsKey(other);
@@ -84,14 +85,16 @@ public final class SimNetwork {
         return lost;
     }
 
-    /// Returns the network for one run of a member's process.
+    /// Creates the network endpoint for a new process of a member. It replaces the endpoint of the
+    /// previous process.
     public PeerNetwork socket(MemberId self, SimProcess simProcess) {
         Socket socket = new Socket(self, simProcess);
         sockets.put(self, socket);
         return socket;
     }
 
-    /// Decodes the messages of a member. Remembers the beginning of an incomplete one.
+    /// Decodes the byte stream of one member into messages. An incomplete message is buffered until
+    /// the rest arrives.
     private static final class FrameReader {
         private final List<PeerMessage> messages = new ArrayList<>(1);
         private final EmbeddedChannel channel;
@@ -112,7 +115,8 @@ public final class SimNetwork {
         final MemberId to;
         boolean isUp;
 
-        /// The peer was removed: never connect again.
+        /// Whether the peer was removed from the cluster. The connection is then never opened
+        /// again.
         boolean isDropped;
 
         @Nullable
@@ -120,7 +124,8 @@ public final class SimNetwork {
 
         long lastArrivalNanos;
 
-        /// Incremented when the connection breaks; older messages never arrive.
+        /// A counter that is incremented when the connection breaks. Ordered messages that were
+        /// sent before then never arrive complete.
         int epoch;
 
         Connection(MemberId to) {
@@ -150,7 +155,7 @@ public final class SimNetwork {
             connections.values().forEach(this::dial);
         }
 
-        /// Addresses are never reused here, so no other cluster is found.
+        /// Reports no other clusters, because the simulator never reuses an address.
         @Override
         public void findClusters(List<String> urls, Consumer<Map<String, Long>> clusters) {
             clusters.accept(Map.of());
@@ -187,8 +192,9 @@ public final class SimNetwork {
             }
         }
 
-        /// The target has learned that this member was removed, or had another directory. As a real member, it
-        /// closes the connection, and gives the reason at the next attempt.
+        /// Breaks the connection to `target` if the target has learned that this member was removed
+        /// or had another data directory. Like a real member, the target gives the reason only at
+        /// the next attempt to connect.
         private void disconnectIfRefused(Socket target) {
             Connection connection = connections.get(target.self);
             if (connection != null && connection.isUp && refusal(target.book) != null) {
@@ -253,7 +259,7 @@ public final class SimNetwork {
                 connection.target = null;
                 connection.epoch++;
                 tell(listener -> listener.disconnected(connection.to, false));
-                // The peer may seem to be down although it is up.
+                // Sometimes report the peer as down, even if it is up.
                 if (random.nextBoolean()) {
                     tell(listener -> listener.peerDown(connection.to));
                 }
@@ -297,8 +303,9 @@ public final class SimNetwork {
             }
         }
 
-        /// Clock reports draw no random numbers, so that they do not shift the events of committed
-        /// scripts. They are late when their link is clogged or their receiver is paused.
+        /// Delivers a clock query or report. This draws no random numbers, so that it does not
+        /// change the events of the checked-in scripts. The message is late only if its link is
+        /// clogged or its receiver is paused.
         private void report(@Nullable Socket target, PeerMessage message) {
             if (target != null) {
                 long atNanos = faults.startNanos(self, target.self) + conditions.latencyNanos();
@@ -307,7 +314,8 @@ public final class SimNetwork {
             }
         }
 
-        /// Vote requests are rare, so each is repeated: a second one may cause a second vote.
+        /// Returns how many duplicates of the message to send. Vote requests are rare, so in a run
+        /// with duplicates every one is repeated, to provoke a second vote.
         private int copies(PeerMessage message) {
             if (!(message instanceof PeerMessage.Consensus) || conditions.repeat() == 0) {
                 return 0;
@@ -325,12 +333,12 @@ public final class SimNetwork {
             int epoch = connection.epoch;
             scheduler.after(atNanos - scheduler.nowNanos(), () -> {
                 if (isFree) {
-                    // A late message may reach the next run of the process.
+                    // A late message may reach the receiver's next process, after a restart.
                     receive(frameReader, bytes, sockets.getOrDefault(target.self, target));
                 } else if (epoch == connection.epoch) {
                     receive(frameReader, bytes, target);
                 } else {
-                    // A message of a broken connection arrives up to a random byte.
+                    // The connection has broken, so only a random prefix of the message arrives.
                     ByteBuf part = bytes.slice(0, random.nextInt(bytes.readableBytes()));
                     receive(new FrameReader(self), part, target);
                 }

@@ -7,15 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// One run of a member's process: its clock, and executors that run its tasks one after another.
-/// After a crash none of its tasks run.
+/// Simulates a member's process from its start to its crash. It provides the process's clock, and
+/// executors that run its tasks one after another. After a crash, none of its tasks run.
 public final class SimProcess {
-    /// Called when the process ends by itself.
+    /// Receives the events that end the process from within one of its tasks.
     public interface ExitHandler {
-        /// The machine lost its power in the middle of a task.
+        /// Called when the machine has lost power in the middle of a task.
         void lostPower();
 
-        /// A task failed.
+        /// Called when a task has thrown an exception.
         void failed(Throwable failure);
     }
 
@@ -35,12 +35,15 @@ public final class SimProcess {
     private final List<Runnable> heldTimers = new ArrayList<>();
     private final List<Runnable> unread = new ArrayList<>();
 
-    /// Until when the tasks of some executors take long.
+    /// A period during which the tasks of some executors are slow.
     private static final class SlowPhase {
         long untilNanos;
     }
 
-    /// @param clockRate how fast this member's clock runs; 1 for virtual time
+    /// Creates a process.
+    ///
+    /// @param clockRate the speed of the process's clock, where 1 is the speed of the simulator's
+    ///     time
     public SimProcess(SimScheduler simScheduler, RandomGenerator random, double clockRate, ExitHandler exitHandler) {
         this.scheduler = simScheduler;
         this.random = random;
@@ -53,7 +56,7 @@ public final class SimProcess {
         return isOver;
     }
 
-    /// Whether any task has run since the last call.
+    /// Returns whether any task has run since the last call of this method.
     public boolean takeHasRun() {
         boolean has = hasRun;
         hasRun = false;
@@ -71,8 +74,8 @@ public final class SimProcess {
         return () -> (long) (scheduler.nowNanos() * clockRate) + clockOffsetNanos;
     }
 
-    /// Stops the whole process for a while. Time and its clock continue. Afterwards it runs all
-    /// waiting tasks, with expired timers at random positions among them.
+    /// Pauses the whole process for `nanos`. Its clock keeps running. When the process resumes, it
+    /// runs all waiting tasks, with the expired timers at random positions among them.
     public void pause(long nanos) {
         boolean isPausedAlready = pausedUntilNanos > scheduler.nowNanos();
         pausedUntilNanos = Math.max(pausedUntilNanos, scheduler.nowNanos() + nanos);
@@ -81,12 +84,12 @@ public final class SimProcess {
         }
     }
 
-    /// Makes disk operations take up to a fifth of a second for a while.
+    /// Makes each disk operation take up to 200 ms, during the next `nanos`.
     public void slowDisk(long nanos) {
         slow(slowDisk, nanos);
     }
 
-    /// Makes tasks of the lease timers take up to a fifth of a second for a while.
+    /// Makes each task of the lease timers take up to 200 ms, during the next `nanos`.
     public void slowLeases(long nanos) {
         slow(slowLeases, nanos);
     }
@@ -190,7 +193,8 @@ public final class SimProcess {
         }
     }
 
-    /// Handles a message on the thread of the network. A paused process does that when it resumes.
+    /// Runs the handler of a received message at once, as the network thread would. If the process
+    /// is paused, the handler runs when it resumes.
     void read(Runnable handler) {
         if (pausedUntilNanos > scheduler.nowNanos()) {
             unread.add(handler);

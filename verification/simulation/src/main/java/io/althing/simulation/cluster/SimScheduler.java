@@ -8,15 +8,15 @@ import java.util.function.BooleanSupplier;
 /// The event queue of a run in virtual time. Events run one after another, and the same seed gives
 /// the same run.
 public final class SimScheduler {
-    /// How many events run between two checks of the end condition.
+    /// The virtual time between two checks of the end condition.
     private static final long LOOK_EVERY_NANOS = 10_000_000L;
 
-    /// Like the time since 1970, it is far from 0.
+    /// The true wall-clock time at the start of a run. Like a real timestamp, it is far from 0.
     private static final long FIRST_MILLIS = 1_000_000_000;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /// How far the wall clocks of two members can be apart, in one run of four each.
+    /// The possible bounds for the error of wall clocks. Each run chooses one of them at random.
     private static final long[] WALL_ERRORS_MILLIS = {1, 50, 5_000, 3_600_000};
 
     private record Event(long atNanos, long sequence, Runnable action) implements Comparable<Event> {
@@ -44,17 +44,19 @@ public final class SimScheduler {
         return nowNanos;
     }
 
-    /// The time since 1970, as a clock without an error shows it.
+    /// Returns the true wall-clock time, in milliseconds since 1970.
     public long nowMillis() {
         return FIRST_MILLIS + nowNanos / NANOS_PER_MILLI;
     }
 
-    /// By how much the wall clock of a member is ahead in one run of its process.
+    /// Returns how far a member's wall clock is ahead of the true time. The error is chosen anew
+    /// for each start (`run`) of the member's process.
     long wallErrorMillis(long member, int run) {
         return randomness.of("wall clocks of " + member, run).nextLong(wallErrorMillisMax());
     }
 
-    /// By how much a wall clock that no fault has set can be ahead.
+    /// Returns the bound on how far a wall clock can be ahead of the true time, unless a fault has
+    /// changed that clock.
     public long wallErrorMillisMax() {
         return WALL_ERRORS_MILLIS[randomness.of("wall clocks", 0).nextInt(WALL_ERRORS_MILLIS.length)];
     }
@@ -67,9 +69,10 @@ public final class SimScheduler {
         events.add(new Event(nowNanos + Math.max(0, delayNanos), ++sequence, action));
     }
 
-    /// Runs events until the condition holds or `limitNanos` have passed. Returns whether it holds.
+    /// Runs events until the condition `until` holds or `limitNanos` have passed. Returns whether
+    /// the condition holds.
     ///
-    /// @param afterEach called after every event
+    /// @param afterEach an action that runs after every event
     public boolean run(long limitNanos, Runnable afterEach, BooleanSupplier until) {
         long endNanos = nowNanos + limitNanos;
         long lookedNanos = Long.MIN_VALUE;
@@ -99,14 +102,14 @@ public final class SimScheduler {
         traceListener.onEvent(nowNanos, traceKind, who, what);
     }
 
-    /// Like [#trace], but only for the hash.
+    /// Adds a value to the hash that identifies the run, without adding a line to the trace.
     public void traceFact(long fact) {
         traceHash = (traceHash ^ fact ^ nowNanos) * 0x9E3779B97F4A7C15L;
         traceHash ^= traceHash >>> 31;
     }
 
-    /// Like [#trace], but only for the listener. Tracing must not change a run, so call this only
-    /// with text that is expensive to build.
+    /// Adds a line to the trace without changing the hash. Use this for text that is expensive to
+    /// build and is built only when tracing is on, because the hash must not depend on tracing.
     public void traceDetail(TraceListener.TraceKind traceKind, String who, String what) {
         traceListener.onEvent(nowNanos, traceKind, who, what);
     }
@@ -119,7 +122,7 @@ public final class SimScheduler {
         return eventCount;
     }
 
-    /// A hash over the trace: two runs of one seed have the same.
+    /// Returns the hash of the trace so far. Two runs of the same script have the same hash.
     public long traceHash() {
         return traceHash;
     }

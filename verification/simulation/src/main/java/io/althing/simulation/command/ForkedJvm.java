@@ -7,18 +7,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Runs seeds in another JVM, whose identity hash codes and hash salts differ.
+/// Runs seeds in a second JVM, to verify that runs are deterministic. Identity hash codes and the
+/// iteration order of immutable sets and maps differ there.
 public final class ForkedJvm {
     private ForkedJvm() {}
 
-    /// Returns the hashes of the seeds' traces, in hexadecimal.
+    /// Runs the seeds in a new JVM, and returns the hashes of their traces in hexadecimal.
     ///
-    /// @throws IOException also if the other JVM fails; the message contains its output
+    /// @throws IOException if the JVM cannot be started or does not print one line for each seed
     public static List<String> hashes(List<Long> seeds, Path sources) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
-        // Another one than here, and faster for a few seeds.
+        // Use only the first tier of the JIT compiler. That differs from this JVM, and is faster for a few seeds.
         command.add("-XX:TieredStopAtLevel=1");
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.althing.simulation.Main"));
         String list = seeds.stream().map(String::valueOf).collect(Collectors.joining(","));

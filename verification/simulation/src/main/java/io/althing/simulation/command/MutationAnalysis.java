@@ -13,14 +13,19 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Measures whether the simulator finds bugs: compiles one deliberate bug at a time into production
-/// code and counts the seeds until a run fails. A bug that a [RegressionScript] names runs with that
-/// script first. A bug that names a test is left to that test, because seeds may need minutes for it.
+/// Measures whether the simulator finds bugs. It compiles one mutant (a deliberate bug) at a time
+/// into the production code, and counts the seeds until a run fails.
+///
+/// If a [RegressionScript] names the mutant, that script runs first. A mutant that names a test is
+/// skipped, because that test covers it and seeds may need minutes to find it.
 final class MutationAnalysis {
-    /// @param seeds how many were run, 0 if it was left to its test; the
-    ///     last one failed unless `failure` is null
-    /// @param script the name of the script that they ran with; null if each seed generated its own
-    /// @param failure how the last run failed; null if all passed
+    /// The outcome of the search for one mutant.
+    ///
+    /// @param seeds the number of seeds that were run, or 0 if the mutant was skipped; the last
+    ///     seed failed unless `failure` is null
+    /// @param script the name of the regression script that the seeds ran with, or null if each
+    ///     seed generated its own script
+    /// @param failure the failure of the last run, or null if all runs passed
     record MutantResult(
             Patch mutant,
             long seeds,
@@ -30,7 +35,7 @@ final class MutationAnalysis {
             return seeds == 0;
         }
 
-        /// Names the run that failed.
+        /// Returns the name of the script, or the seed, that found the mutant.
         String foundBy() {
             return script == null ? "seed " + seeds : script;
         }
@@ -48,8 +53,8 @@ final class MutationAnalysis {
         this.seedsMax = seedsMax;
     }
 
-    /// Analyzes all mutants whose name contains `part`, in the order of their list. One whose whole name
-    /// is `part` runs even if it names a test.
+    /// Analyzes all mutants whose name contains `part`, and returns the results in the order of the
+    /// mutant list. A mutant whose whole name is `part` is run even if it names a test.
     List<MutantResult> run(String part, Consumer<MutantResult> news) {
         List<Patch> mutants = PatchFile.of(Patch.Kind.MUTANT).stream()
                 .filter(mutant -> mutant.name().contains(part))

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/// Runs many seeds on several threads. The threads share no classes, hence no state.
+/// Runs many seeds on several threads. Each thread loads its own copy of the classes, so the runs
+/// share no static state.
 public final class ParallelRunner {
     private final PatchCompiler patchCompiler;
     private final int threads;
@@ -20,9 +21,9 @@ public final class ParallelRunner {
         this.threads = threads;
     }
 
-    /// Runs `count` seeds, beginning with `from`.
+    /// Runs `count` consecutive seeds, beginning with `from`, and returns their totals.
     ///
-    /// @param progress receives the totals so far, every five seconds
+    /// @param progress receives the totals so far, about every five seconds
     RunStatistics.Totals run(long from, long count, Consumer<RunStatistics.Totals> progress) {
         RunStatistics runStatistics = new RunStatistics();
         AtomicLong next = new AtomicLong(from);

@@ -10,16 +10,17 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/// A script of the source tree that shows a fixed bug, or a deliberate bug that few seeds show.
+/// A checked-in script that reproduces a fixed bug, or a mutant (a deliberate bug) that few seeds
+/// find.
 ///
-/// @param name of its file
+/// @param name the name of the script's file
 record RegressionScript(String name, String text) {
     private static final String FOLDER = "verification/simulation/src/test/scripts";
     private static final int VARIANTS = 40;
     private static final Pattern SEED = Pattern.compile("(?m)^seed (\\d+)$");
     private static final Pattern MUTANT = Pattern.compile("With the mutant (\\S+) it fails");
 
-    /// Returns all of them, by name.
+    /// Reads all regression scripts, sorted by name.
     ///
     /// @param sources the root of the source tree
     static List<RegressionScript> all(Path sources) throws IOException {
@@ -32,13 +33,14 @@ record RegressionScript(String name, String text) {
         return scripts;
     }
 
-    /// The names of the mutants with which its comment says that it fails.
+    /// Returns the names of the mutants that make this script fail, according to the script's
+    /// comment.
     List<String> mutants() {
         return MUTANT.matcher(text).results().map(found -> found.group(1)).toList();
     }
 
-    /// The script with its own seed, and with the next ones: a change of the program can shift the events of a
-    /// script, so that a bug shows only with another seed.
+    /// Returns copies of the script with its own seed and with the following seeds. A change of the
+    /// code can shift the timing of events, so that the bug appears only with another seed.
     List<String> variants() {
         Matcher seed = SEED.matcher(text);
         if (!seed.find()) {

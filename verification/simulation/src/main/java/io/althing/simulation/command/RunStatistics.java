@@ -4,7 +4,7 @@ import io.althing.simulation.run.SimulationResult;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Sums up the results of many runs. All worker threads share it.
+/// Adds up the results of many runs. Thread-safe.
 final class RunStatistics {
     private final SortedMap<Long, SimulationResult> failures = new TreeMap<>();
     private final SortedMap<String, Long> faults = new TreeMap<>();
@@ -46,7 +46,10 @@ final class RunStatistics {
                 new TreeMap<>(marks));
     }
 
-    /// @param marks counts by name, without those never reached
+    /// A snapshot of the totals of all runs so far.
+    ///
+    /// @param marks how often each rare state was reached, by name; states that were never reached
+    ///     are absent
     record Totals(
             long seeds,
             SortedMap<Long, SimulationResult> failures,

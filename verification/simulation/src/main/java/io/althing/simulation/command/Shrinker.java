@@ -9,16 +9,19 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Reduces a failing script as long as it fails in the same way: first it ends earlier, then faults
-/// are removed by halves, quarters and so on (Zeller's delta debugging), then conditions are
-/// simplified one by one.
+/// Reduces a failing script to a smaller one that fails in the same way. It repeats three steps:
 ///
-/// It works on the text: a condition is a line, a fault is a line that begins with `at`.
+/// 1. End the phase with faults earlier.
+/// 2. Remove half of the faults, then a quarter, and so on (Zeller's delta debugging).
+/// 3. Simplify the conditions one by one.
+///
+/// It works on the text of the script, in which each condition and each fault is one line. The line
+/// of a fault begins with `at`.
 public final class Shrinker {
     private static final int RUNS_MAX = 600;
     private static final int LIKENESS_CHARS = 24;
 
-    /// Simpler conditions, the simplest first.
+    /// The condition lines that the shrinker tries, one at a time, in place of the script's own.
     private static final List<String> SIMPLER = List.of(
             "lockers 0",
             "watchers 0",
@@ -34,7 +37,7 @@ public final class Shrinker {
             "link-reorder 0.0",
             "link-reset 0.0");
 
-    /// @param conditions lines, as are the faults
+    /// The lines of a script, split into conditions and faults.
     private record Lines(List<String> conditions, List<String> faults) {
         static Lines of(String script) {
             List<String> lines = script.lines()
@@ -94,7 +97,8 @@ public final class Shrinker {
         return Optional.of(simulationRunner.run(shrinker.best.text(), TraceListener.NONE));
     }
 
-    /// Two failures are alike when their messages begin alike, numbers aside.
+    /// Returns the start of a failure message without its digits. Two failures count as the same if
+    /// these texts are equal.
     private static String withoutNumbers(String failure) {
         String text = failure.replaceAll("[0-9]+", "");
         return text.substring(0, Math.min(LIKENESS_CHARS, text.length()));

@@ -33,13 +33,16 @@ public final class SimulationCommand {
         this(out, PatchCompiler::new);
     }
 
-    /// @param compilers from the root of the source tree
+    /// Creates the command.
+    ///
+    /// @param compilers creates a patch compiler, given the root of the source tree
     SimulationCommand(PrintStream out, Function<Path, PatchCompiler> compilers) {
         this.out = out;
         this.compilers = compilers;
     }
 
-    /// @return 0 if all runs pass, 1 if one fails, 2 for wrong arguments
+    /// Runs the command, and returns its exit status: 0 if all runs pass, 1 if a run fails or a
+    /// mutant is not found, and 2 if the arguments are wrong or a file cannot be read or written.
     public int run(List<String> arguments) {
         try {
             SimulationOptions simulationOptions = SimulationOptions.parse(arguments);
@@ -225,7 +228,8 @@ public final class SimulationCommand {
         out.printf(Locale.ROOT, "%-40s %s%n", mutantResult.mutant().name(), outcome);
     }
 
-    /// Runs some seeds again in another JVM; returns how many.
+    /// Runs a sample of the seeds both here and in another JVM, and checks that their traces are
+    /// equal. Returns the size of the sample.
     private int repeat(SimulationRunner simulationRunner, SimulationOptions simulationOptions) throws IOException {
         List<Long> seeds = LongStream.range(0, Math.min(REPEATED, simulationOptions.seeds))
                 .map(i -> simulationOptions.from

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The parsed arguments of `./althing sim`.
 final class SimulationOptions {
-    /// One seed to run, or -1.
+    /// The single seed to run, or -1 if none was given.
     long seed = -1;
 
     /// A script to run instead of a seed.
@@ -25,14 +25,15 @@ final class SimulationOptions {
     boolean isColoured = isTerminal() && System.getenv("NO_COLOR") == null;
     boolean isShrunk;
 
-    /// Seeds to run only for the hash of their trace.
+    /// The seeds whose trace hashes are to be printed (`--hash`).
     List<Long> hashed = List.of();
 
-    /// The part of the names of mutants to run; null for none.
+    /// Selects the mutants to analyze: those whose name contains this text. If it is null, no
+    /// mutants are analyzed.
     @Nullable
     String mutants;
 
-    /// The mutant to run with.
+    /// The name of the mutant to compile into a single run, or null.
     @Nullable
     String mutant;
 
@@ -66,6 +67,8 @@ final class SimulationOptions {
         return console != null && console.isTerminal();
     }
 
+    /// Parses the arguments.
+    ///
     /// @throws IllegalArgumentException if the arguments are wrong; the message names the problem
     static SimulationOptions parse(List<String> arguments) {
         SimulationOptions simulationOptions = new SimulationOptions();

@@ -1,5 +1,5 @@
-/// The command `./althing sim`: runs many seeds or mutants, shrinks a failing script, writes the
-/// report.
+/// Implements the command `./althing sim`. It runs many seeds, tests the simulator with mutants
+/// (deliberate bugs), shrinks a failing script, and writes the reliability report.
 @NullMarked
 package io.althing.simulation.command;
 

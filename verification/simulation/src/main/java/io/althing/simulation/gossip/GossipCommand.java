@@ -15,7 +15,7 @@ public final class GossipCommand {
     private static final int ACCURACY_AGENTS = 128;
     private static final long ACCURACY_SECONDS = 300;
 
-    /// Without the changes that Lifeguard made.
+    /// The options of plain SWIM, with the improvements of Lifeguard turned off.
     private static final GossipOptions SWIM = withLifeguard(1, 1);
 
     private final PrintStream out;
@@ -42,8 +42,11 @@ public final class GossipCommand {
                 lan.packetBytesMax());
     }
 
-    /// @param arguments numbers of agents
-    /// @return 0, or 2 for wrong arguments
+    /// Runs the measurements and prints their results.
+    ///
+    /// @param arguments the numbers of agents to simulate; 100, 1,000 and 10,000 if the list is
+    ///     empty
+    /// @return 0, or 2 if the arguments are wrong
     public int run(List<String> arguments) {
         List<Integer> sizes;
         try {
@@ -89,7 +92,7 @@ public final class GossipCommand {
         long joinNanos = simulated.nowNanos();
         simulated.join();
         simulated.run(TimeUnit.SECONDS.toNanos(10));
-        // The new agent itself learns of all others.
+        // Skip the first events, in which the new agent itself learns of all other agents.
         List<Long> joined =
                 measured.joinedNanos().stream().sorted().skip(agents).toList();
         out.printf(
@@ -114,8 +117,9 @@ public final class GossipCommand {
                 measured.recordedNanos().size());
     }
 
-    /// When an epidemic has reached all but one of the agents (Bailey's formula, SWIM §4.1): each
-    /// interval, an agent that knows tells `fanout` others.
+    /// Returns the expected time until an update has reached all but one of the agents (Bailey's
+    /// formula for epidemics, SWIM §4.1). In each interval, every agent that has the update sends
+    /// it to `fanout` others.
     private static double disseminationSeconds(int agents, GossipOptions options) {
         double intervals = 2 * Math.log(agents) / options.gossipFanout();
         return intervals * options.gossipIntervalNanos() / SECOND;

@@ -1,11 +1,11 @@
 package io.althing.simulation.gossip;
 
-/// What the simulated network and machines do to agents.
+/// The packet loss and the pauses that simulated agents suffer.
 ///
-/// @param loss the part of all packets that are lost
-/// @param slowAgents how many agents have phases in which they process nothing
-/// @param pauseNanos length of such a phase
-/// @param activeNanos time between two of them
+/// @param loss the fraction of packets that are lost, from 0 to 1
+/// @param slowAgents the number of agents that pause regularly; a paused agent processes nothing
+/// @param pauseNanos the length of each pause
+/// @param activeNanos the time between two pauses
 public record GossipConditions(double loss, int slowAgents, long pauseNanos, long activeNanos) {
     public static final GossipConditions GOOD = new GossipConditions(0, 0, 0, 1);
 
@@ -17,9 +17,11 @@ public record GossipConditions(double loss, int slowAgents, long pauseNanos, lon
         return agent < slowAgents;
     }
 
-    /// When an agent processes something that reaches it now.
+    /// Returns the time at which an agent processes an input that arrives at `nowNanos`. If the
+    /// agent is paused, that is the end of its pause.
     ///
-    /// @param agent its number; the slow ones are first, each with a phase of its own
+    /// @param agent the agent's number; the slow agents have the lowest numbers, and their pauses
+    ///     are staggered
     long processedNanos(int agent, long nowNanos) {
         if (!isSlow(agent)) {
             return nowNanos;

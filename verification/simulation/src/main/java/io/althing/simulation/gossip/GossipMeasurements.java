@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// What simulated agents sent, and when they noticed something.
+/// Counts the traffic of simulated agents, and records when they noticed joins and failures.
 public final class GossipMeasurements {
     private long packets;
     private long packetBytes;
@@ -29,13 +29,15 @@ public final class GossipMeasurements {
 
     void exchanged(AgentTable one, AgentTable other) {
         exchanges++;
-        // All records have nearly the same length.
+        // Estimate the size from one record, because all records have nearly the same length.
         exchangeBytes += (long) (one.size() + other.size())
                 * GossipCodec.sizeBytes(one.iterator().next());
     }
 
-    /// @param isSlow a slow agent may be taken for failed; a healthy one must not, when a slow one
-    ///     judges it
+    /// Records that some agent has noticed a new status of `agent`.
+    ///
+    /// @param isSlow whether `agent` is one of the slow agents; declaring a slow agent failed does
+    ///     not count as a false positive
     void changed(long nowNanos, Agent agent, boolean isStopped, boolean isSlow) {
         if (agent.status() == AgentStatus.ALIVE) {
             joinedNanos.add(nowNanos);
@@ -69,32 +71,32 @@ public final class GossipMeasurements {
         return exchangeBytes;
     }
 
-    /// When the first agent suspected a stopped one, or -1.
+    /// Returns the time at which a stopped agent was first suspected, or -1 if none was.
     public long firstSuspectedNanos() {
         return firstSuspectedNanos;
     }
 
-    /// When each agent learned that a stopped one failed.
+    /// Returns the times at which agents learned that a stopped agent has failed.
     public List<Long> failedNanos() {
         return failedNanos;
     }
 
-    /// When each agent learned of one that joined or came back.
+    /// Returns the times at which agents learned that an agent has joined or is alive again.
     public List<Long> joinedNanos() {
         return joinedNanos;
     }
 
-    /// When a witness had a failure recorded.
+    /// Returns the times at which an agent asked the registry to record a failure.
     public List<Long> recordedNanos() {
         return recordedNanos;
     }
 
-    /// How often a healthy agent was taken for failed.
+    /// Returns how often a healthy agent was wrongly declared failed.
     public int falselyFailed() {
         return falselyFailed.size();
     }
 
-    /// How many of these failures reached the registry.
+    /// Returns how many wrong failures of healthy agents were reported to the registry.
     public long falseRecords() {
         return falseRecords;
     }

@@ -16,7 +16,8 @@ import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/// Agents and the network between them. The same seed gives the same run.
+/// Simulates gossiping agents and the network between them, in virtual time. The same seed produces
+/// the same run.
 public final class SimulatedAgents {
     private static final long LATENCY_MIN_NANOS = 200_000;
     private static final long LATENCY_SPREAD_NANOS = 1_000_000;
@@ -31,7 +32,7 @@ public final class SimulatedAgents {
     private long nowNanos;
     private long lastEvent;
 
-    /// @param input a tick if it is one
+    /// An input, such as a packet or a timer tick, that is scheduled for one agent.
     private record Event(long atNanos, long number, int agent, GossipInput input) implements Comparable<Event> {
         @Override
         public int compareTo(Event other) {
@@ -69,7 +70,8 @@ public final class SimulatedAgents {
         return "host-" + agent;
     }
 
-    /// Of the length of real ones. The first part is the number of the agent.
+    /// Returns an address that is about as long as a real one. Its first part is the number of the
+    /// agent.
     private static String address(int agent) {
         return agent + ".0.0.1:8301";
     }
@@ -94,19 +96,19 @@ public final class SimulatedAgents {
         return nowNanos;
     }
 
-    /// Starts an agent that knows only one other.
+    /// Starts a new agent that joins through agent 0, and returns its number.
     public int join() {
         int agent = start(AgentTable.EMPTY);
         exchange(agent, address(0));
         return agent;
     }
 
-    /// Ends an agent without a message.
+    /// Stops an agent as if it had crashed: the others are not notified.
     public void stop(int agent) {
         nodes.get(agent).isStopped = true;
     }
 
-    /// How many running agents have this opinion of an agent.
+    /// Returns how many running agents believe that `agent` has one of the given statuses.
     public int count(int agent, AgentStatus... statuses) {
         List<AgentStatus> wanted = List.of(statuses);
         int count = 0;
@@ -194,7 +196,8 @@ public final class SimulatedAgents {
         }
     }
 
-    /// Both sides read their tables at once. A connection needs two round trips, and loses nothing.
+    /// Simulates the exchange of full agent tables over a connection. Both tables are read at this
+    /// moment. The exchange takes two round trips and is never lost.
     private void exchange(int from, String to) {
         Node other = nodes.get(numberOf(to));
         if (other.isStopped) {

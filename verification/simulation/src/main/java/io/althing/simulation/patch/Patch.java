@@ -3,10 +3,12 @@ package io.althing.simulation.patch;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A change of production source code that only some simulated runs contain.
+/// A change of production source code that is compiled in only for simulated runs.
 ///
-/// @param description what it breaks, does or means, in one line
-/// @param test the test that proves that a mutant is noticed; empty if scripts and seeds have to
+/// @param description one line that says what a mutant breaks, what a chance does, or what a mark
+///     means
+/// @param test the test that detects this mutant; empty if the simulator's scripts and seeds must
+///     find it
 public record Patch(Kind kind, String name, String description, String test, List<Hunk> hunks) {
     public Patch {
         hunks = List.copyOf(hunks);
@@ -21,8 +23,11 @@ public record Patch(Kind kind, String name, String description, String test, Lis
         MARK
     }
 
-    /// Replaces lines by others. White space and line breaks are ignored, so formatting does not
-    /// matter. The lines must occur exactly once; after the line `after`, if there is one.
+    /// Replaces the lines `old` of a source file with the lines `fresh`. Matching ignores white
+    /// space and line breaks, so formatting does not matter.
+    ///
+    /// If `after` is empty, the old lines must occur exactly once. Otherwise the line `after` must
+    /// occur exactly once, and the first match behind it is replaced.
     public record Hunk(String file, String after, List<String> old, List<String> fresh) {
         private record LineRange(int from, int to) {}
 
@@ -66,7 +71,8 @@ public record Patch(Kind kind, String name, String description, String test, Lis
             return found;
         }
 
-        /// Returns the index after the last matching line, or -1.
+        /// Matches `text` against the lines that start at index `from`. Returns the index after the
+        /// last matching line, or -1 if they do not match.
         private static int endOfMatch(List<String> lines, int from, String text) {
             int matched = 0;
             for (int i = from; i < lines.size(); i++) {

@@ -31,10 +31,11 @@ public final class PatchCompiler {
     private final Map<String, byte[]> instrumentedClasses;
     private final Map<Integer, SimulationRunner> runners = new HashMap<>();
 
-    /// Compiles all chances and marks.
+    /// Compiles the production source with all patches of the kinds chance and mark.
     ///
     /// @param sources the root of the source tree
-    /// @throws IllegalArgumentException if a patch does not fit the source; the message names it
+    /// @throws IllegalArgumentException if a patch does not match the source; the message names the
+    ///     patch
     public PatchCompiler(Path sources) {
         this.sources = sources;
         for (Patch.Kind kind : List.of(Patch.Kind.MARK, Patch.Kind.CHANCE)) {
@@ -43,14 +44,15 @@ public final class PatchCompiler {
         this.instrumentedClasses = compile(instrumented);
     }
 
-    /// Returns the runner for production code with chances and marks, for one thread at a time. It is
-    /// always the same, because the JVM compiles the classes of each runner again.
+    /// Returns the runner for the production code with chances and marks. Only one thread at a time
+    /// may use it. The runner is cached, because each new runner loads and JIT-compiles all classes
+    /// again.
     public SimulationRunner runner() {
         return runner(0);
     }
 
-    /// Returns one of several such runners. They have different classes, so each may run on a thread
-    /// of its own.
+    /// Returns the cached runner with the given number. Each runner has its own copy of the
+    /// classes, so different runners may run in parallel.
     public synchronized SimulationRunner runner(int number) {
         return runners.computeIfAbsent(number, _ -> load(instrumentedClasses));
     }
@@ -71,10 +73,11 @@ public final class PatchCompiler {
         return compile(files);
     }
 
-    /// Checks that deliberate bugs fit the source and compile. Those that change different lines are
-    /// compiled together.
+    /// Checks that the mutants match the source and compile. To save time, mutants that change
+    /// different lines are compiled together.
     ///
-    /// @throws IllegalArgumentException if one does not; the message names it or shows its lines
+    /// @throws IllegalArgumentException if a mutant does not match or compile; the message names it
+    ///     or shows its lines
     public void check(List<Patch> mutants) {
         List<Patch> left = mutants;
         while (!left.isEmpty()) {
@@ -111,7 +114,8 @@ public final class PatchCompiler {
         }
     }
 
-    /// A mutant may have changed the lines that a chance refers to.
+    /// Applies those hunks of a chance that still match. A mutant may have changed the lines that
+    /// the chance refers to.
     private static void applyWherePossible(Patch chance, Map<String, String> files) {
         for (Patch.Hunk hunk : chance.hunks()) {
             String source = files.get(hunk.file());

@@ -39,8 +39,8 @@ public final class PatchFile {
 
     private PatchFile() {}
 
-    /// Returns the patches of one kind: those of the core, then those of each feature, which are
-    /// resources of the package `io.althing.feature.NAME.simulation`.
+    /// Returns all patches of one kind: first those of the core, then those of each feature. A
+    /// feature's patches are resources of the package `io.althing.feature.NAME.simulation`.
     public static List<Patch> of(Patch.Kind kind) {
         String resource = kind.name().toLowerCase(Locale.ROOT) + "s.txt";
         List<Patch> all = new ArrayList<>(read(resource));
@@ -61,7 +61,9 @@ public final class PatchFile {
         }
     }
 
-    /// @throws IllegalArgumentException if a line is not valid; the message shows it
+    /// Parses the text of a patch file.
+    ///
+    /// @throws IllegalArgumentException if a line is not valid; the message shows the line
     public static List<Patch> parse(String text) {
         PatchFile file = new PatchFile();
         text.lines().filter(line -> !line.startsWith("#")).forEach(file::take);

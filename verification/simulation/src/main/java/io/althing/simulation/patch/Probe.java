@@ -5,21 +5,25 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/// Called by patched production code: counts marks and decides on chances. Its state is static, so
-/// only one run at a time may use it; parallel runs load their own classes.
+/// The hooks that patched production code calls, to count rare states (marks) and to decide whether
+/// to take a rare branch (chances). The state is static, so only one run at a time may use it.
+/// Parallel runs load their own copies of this class.
 public final class Probe {
-    // Iterated only in the order of names, as hash order may differ between JVMs.
+    // Iterate these maps only in the order of their keys, because hash order may differ between JVMs.
     private static final HashMap<String, Long> MARKS = new HashMap<>();
     private static final HashMap<String, Boolean> CHANCES = new HashMap<>();
 
-    /// Off until a run begins.
+    /// The probability that controls chances; see [#begin]. It is 0 until a run begins.
     private static double share;
 
     private static RandomGenerator random = RandomGenerator.getDefault();
 
     private Probe() {}
 
-    /// @param share of all chances that this run enables, and how often it takes them
+    /// Resets the probe for a new run.
+    ///
+    /// @param share the probability that a chance is enabled in this run, and also the probability
+    ///     that an enabled chance is taken each time
     public static void begin(RandomGenerator own, double share) {
         MARKS.clear();
         CHANCES.clear();
@@ -27,7 +31,7 @@ public final class Probe {
         Probe.share = share;
     }
 
-    /// Stops taking chances: the recovery phase begins.
+    /// Disables all chances. This is called when the recovery phase of a run begins.
     public static void disableChances() {
         share = 0;
     }
@@ -37,7 +41,7 @@ public final class Probe {
         MARKS.merge(name, 1L, Long::sum);
     }
 
-    /// Whether to take the rare branch this time.
+    /// Returns whether the patched code should take the named rare branch this time.
     public static boolean chance(String name) {
         if (share == 0) {
             return false;

@@ -6,7 +6,7 @@ public interface TraceListener {
     enum TraceKind {
         /// Injected faults: crashes, partitions, pauses.
         FAULT,
-        /// A member starts, stops, leads, follows.
+        /// A change of a member's state: it starts, stops, becomes the leader or follows a leader.
         MEMBER,
         /// Requests and responses of clients.
         CLIENT,
@@ -27,7 +27,8 @@ public interface TraceListener {
 
     void onEvent(long atNanos, TraceKind traceKind, String who, String what);
 
-    /// Whether detailed events are worth formatting.
+    /// Returns whether this listener uses the events. If it does not, callers skip formatting
+    /// detailed events.
     default boolean isEnabled() {
         return true;
     }

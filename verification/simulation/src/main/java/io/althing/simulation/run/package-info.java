@@ -1,5 +1,5 @@
-/// One simulated run and its result: the types that the class loaders of the command and of patched
-/// code share.
+/// The interface for running one simulation, and its result. These are the only types of the
+/// project that the command shares with patched code, which has its own class loader.
 @NullMarked
 package io.althing.simulation.run;
 

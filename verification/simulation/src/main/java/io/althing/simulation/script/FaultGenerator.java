@@ -11,10 +11,12 @@ final class FaultGenerator {
     private static final long MILLI = 1_000_000;
     private static final int AMOUNT_MAX = 1 << 20;
 
-    /// The amount of a crash after which the disk keeps everything and the member restarts at once.
+    /// The value of [ScheduledFault#amount] for a crash in which all unsynced writes survive and
+    /// the member restarts at once.
     private static final long KEEP_ALL_AND_RESTART = 1;
 
-    /// Faults that cause one election after the other.
+    /// The faults of an election storm, which cause one election after another. A kind that is
+    /// listed several times is chosen more often.
     private static final List<SimFaultKind> STORM = List.of(
             SimFaultKind.ISOLATE_LEADER,
             SimFaultKind.ISOLATE_LEADER,
@@ -50,7 +52,8 @@ final class FaultGenerator {
         return List.copyOf(faultGenerator.scheduledFaults);
     }
 
-    /// The script of a new cluster in which one member loses its disk at once.
+    /// Returns the faults for a run in which one member of a new cluster loses its disk right after
+    /// its first acknowledgement.
     static List<ScheduledFault> drawEarlyWipe(RandomGenerator random, SimConditions simConditions) {
         int member = random.nextInt(simConditions.members()) + 1;
         long restartMillis = random.nextLong(500);
@@ -68,8 +71,8 @@ final class FaultGenerator {
         boolean hasSwizzle = random.nextInt(4) == 0;
         while (atNanos < simConditions.safetyNanos()) {
             SimFaultKind simFaultKind = repertoire.get(random.nextInt(repertoire.size()));
-            // Leaders fail twice: other members may depend on entries that they have not made
-            // durable yet.
+            // Target the leader (member 0) more often, because other members may depend on entries that it has not
+            // made durable yet.
             add(
                     atNanos,
                     simFaultKind,
@@ -85,7 +88,7 @@ final class FaultGenerator {
             lostMembershipChange();
         }
         if (repertoire.contains(SimFaultKind.WIPE)) {
-            // As soon as all members have learned each other's directories.
+            // Add an early wipe, about when all members have learned each other's directory ids.
             add(random.nextLong(300, 2_000) * MILLI, SimFaultKind.WIPE, random.nextInt(simConditions.members()) + 1);
         }
         if (hasRollingRestart) {
@@ -94,7 +97,7 @@ final class FaultGenerator {
         if (hasSwizzle) {
             swizzle();
         }
-        // Drawn last, so that older seeds keep their other faults.
+        // These faults are drawn last, so that adding them did not change the other faults of existing seeds.
         if (random.nextInt(4) == 0) {
             slowLeases();
         }
@@ -103,8 +106,9 @@ final class FaultGenerator {
         }
     }
 
-    /// Lets wall clocks jump by up to ten days, half of them back again. The first may be wrong from the
-    /// start, and some jumps hit all members at once.
+    /// Adds faults that make wall clocks jump by one to ten days. About half of the jumps are
+    /// reverted later. The first jump may happen at the very start, and some jumps affect all
+    /// members at once.
     private void clockJumps() {
         long atNanos = random.nextBoolean() ? 0 : random.nextLong(simConditions.safetyNanos());
         while (atNanos < simConditions.safetyNanos()) {
@@ -124,7 +128,8 @@ final class FaultGenerator {
 
     private List<SimFaultKind> repertoire() {
         List<SimFaultKind> drawn = new ArrayList<>();
-        // A configuration with the fewest voters does not survive the loss of a disk.
+        // A run has either disk damage or membership changes, because a shrunken configuration may not survive the
+        // loss of a disk.
         boolean hasDamage = random.nextInt(5) < 2;
         for (SimFaultKind simFaultKind : SimFaultKind.values()) {
             boolean isExcluded = simFaultKind == SimFaultKind.RESTART
@@ -153,9 +158,10 @@ final class FaultGenerator {
         long amount = switch (simFaultKind) {
             case PAUSE, PAUSE_CLIENT -> random.nextLong(100, random.nextInt(3) == 0 ? 9_000 : 4_000);
             case FULL_DISK, SLOW_DISK, SLOW_LEASES -> random.nextLong(100, 5_000);
-            // Half of them happen when votes are sent.
+            // At least half of these crashes happen when a vote is sent.
             case CRASH_ON_SEND -> onSend(1);
-            // Others when entries are sent, most often the first of a new leader.
+            // At least half of these isolations happen when entries are sent, most often the first entries of a new
+            // leader.
             case ISOLATE_ON_SEND -> onSend(2);
             case LOSE_KIND -> random.nextLong(100, 3_000) * 8 + random.nextInt(8);
             case CLOG -> random.nextLong(100, 4_000) * 8 + random.nextInt(simConditions.members());
@@ -179,8 +185,9 @@ final class FaultGenerator {
         }
     }
 
-    /// An isolated leader receives a membership change, appends it, crashes, and restarts in a
-    /// cluster that never received it. Later all members restart from what is durable.
+    /// Adds faults in which an isolated leader appends a membership change, crashes, and rejoins a
+    /// cluster that never received the change. Later, all members crash and restart one after
+    /// another.
     private void lostMembershipChange() {
         long electionNanos = simConditions.electionMillis() * MILLI;
         long atNanos = random.nextLong(simConditions.safetyNanos());
@@ -201,7 +208,7 @@ final class FaultGenerator {
         return random.nextInt(AMOUNT_MAX) / 8 * 8L + kind;
     }
 
-    /// Slows the lease timers of whichever member leads, from time to time.
+    /// Adds faults that slow the lease timers of the current leader from time to time.
     private void slowLeases() {
         for (long atNanos = random.nextLong(4_000) * MILLI;
                 atNanos < simConditions.safetyNanos();

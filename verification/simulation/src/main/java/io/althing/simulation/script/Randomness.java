@@ -3,9 +3,9 @@ package io.althing.simulation.script;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
-/// The randomness of one run, with a generator for each concern. So removing one fault does not
-/// change the random numbers of the others, which lets [io.althing.simulation] shrink a failing
-/// script.
+/// Derives all random numbers of one run from its seed, with a separate generator for each purpose.
+/// Removing one fault therefore does not change the random numbers of the others, which makes it
+/// possible to shrink a failing script.
 public final class Randomness {
     private static final RandomGeneratorFactory<RandomGenerator> FACTORY =
             RandomGeneratorFactory.of("L64X128MixRandom");
@@ -17,7 +17,8 @@ public final class Randomness {
         this.seed = seed;
     }
 
-    /// Returns the generator of one concern of one thing; the same names give the same draws.
+    /// Returns a new generator for a purpose, such as "disk", and a number, such as a member's id.
+    /// The same arguments produce the same sequence.
     public RandomGenerator of(String concern, long number) {
         long mixed = seed * GOLDEN;
         for (int i = 0; i < concern.length(); i++) {

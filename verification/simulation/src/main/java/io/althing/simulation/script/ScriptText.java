@@ -11,10 +11,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Scripts as text: lines `name value` for conditions, and lines `at <nanoseconds> <fault> <member>
-/// <amount>` for faults. Lines that begin with `#` are comments.
+/// Formats and parses scripts. A condition is a line `name value`, and a fault is a line `at
+/// <nanoseconds> <fault> <member> <amount>`. Lines that begin with `#` are comments.
 public final class ScriptText {
-    /// Scripts may be older than these conditions, which are 0 then.
+    /// The conditions that a script may omit, because older scripts do not have them. They default
+    /// to 0.
     private static final Set<String> LATEST = Set.of(
             "claimants",
             "stackClients",
@@ -67,7 +68,10 @@ public final class ScriptText {
         }
     }
 
-    /// @throws IllegalArgumentException if the text is not a script; the message names the line
+    /// Parses the text of a script.
+    ///
+    /// @throws IllegalArgumentException if the text is not a valid script; the message names the
+    ///     wrong line or condition
     public static SimulationScript parse(String text) {
         TreeMap<String, String> values = new TreeMap<>();
         List<ScheduledFault> scheduledFaults = new ArrayList<>();
@@ -156,7 +160,7 @@ public final class ScriptText {
         }
     }
 
-    /// A switch is on unless the script turns it off.
+    /// Parses a boolean condition. It is true if the script omits it.
     private static boolean isOn(String name, @Nullable String value) {
         if (value != null && !value.equals("true") && !value.equals("false")) {
             throw new IllegalArgumentException("the condition " + name + " is neither true nor false: " + value);

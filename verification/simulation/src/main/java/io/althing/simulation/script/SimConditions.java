@@ -5,30 +5,31 @@ import java.util.random.RandomGenerator;
 /// The conditions of one run, generated from its seed.
 ///
 /// @param clients how many clients read and write keys
-/// @param lockers how many clients hold locks and change the resources that these protect
+/// @param lockers how many clients hold locks and change the resources that the locks protect
 /// @param watchers how many clients watch keys
 /// @param safetyNanos the duration of the phase with faults
 /// @param thinkMillis the mean time between two requests of a client
 /// @param valueBytes the approximate size of values
-/// @param electionMillis the election timeout, ten heartbeats
-/// @param clockDrift the largest deviation of a clock's rate, as a share
-/// @param replyLoss the share of responses to writes that are lost on their way to the client
-/// @param chanceShare the share of rare branches that the run takes, and how often
-/// @param controllers whether members run the controllers of features, as with every seed. A script
-///     for a bug of the core turns them off, so that a new controller does not shift its events
+/// @param electionMillis the election timeout, which is ten heartbeat intervals
+/// @param clockDrift the largest fraction by which a clock runs fast or slow
+/// @param replyLoss the fraction of responses to writes that are lost on their way to the client
+/// @param chanceShare the probability that a rare branch is enabled in this run, and also the
+///     probability that an enabled branch is taken
+/// @param controllers whether members run the controllers of features. This is true for every
+///     generated script. A script for a bug in the core turns it off, so that a new controller does
+///     not change the timing of its events.
 /// @param claimants how many clients use coordination requests
 /// @param zooKeeperClients how many clients have ZooKeeper sessions
 /// @param registryClients how many clients own service instances
 /// @param configClients how many clients change and read configuration
-/// @param transactionClients how many applications have transactions
+/// @param transactionClients how many applications run transactions
 /// @param messagingClients how many clients send messages
-/// @param consulClients how many clients have Consul's sessions; generated last, so that older
-///     seeds keep their other conditions
-/// @param limitedClients how many clients exceed limits. Only scripts have them: they turn
-///     authentication on, which refuses all other clients
+/// @param consulClients how many clients have Consul sessions
+/// @param limitedClients how many clients exceed their limits. Generated scripts have none, because
+///     these clients enable authentication, which rejects all other clients.
 /// @param kubernetesClients how many clients use the Kubernetes API
-/// @param kubernetesNodes how many nodes run pods for Kubernetes' controllers, instead of those
-///     clients
+/// @param kubernetesNodes how many nodes run pods for Kubernetes' controllers; they replace the
+///     `kubernetesClients`
 /// @param redisClients how many clients use Redis' locks and counters
 /// @param taskHosts how many machines have a node and a driver with actors
 /// @param stackClients how many clients apply one stack
@@ -66,7 +67,10 @@ public record SimConditions(
         int stackClients) {
     private static final long MILLI = 1_000_000;
 
-    /// @param isLate whether the seed may have clients of the Kubernetes API and of Redis
+    /// Generates random conditions.
+    ///
+    /// @param isLate whether the run may include the workloads for Kubernetes, Redis, tasks and
+    ///     stacks
     static SimConditions draw(RandomGenerator random, boolean isLate) {
         LinkConditions link = new LinkConditions(
                 random.nextLong(50_000, 5 * MILLI),

@@ -5,55 +5,60 @@ import java.util.Set;
 
 /// The kinds of faults. Each has a target member and an amount, whose meaning depends on the kind.
 public enum SimFaultKind {
-    /// Crashes a member. The amount selects what survives of writes that were not synced, and
-    /// whether the member restarts soon.
+    /// Crashes a member. The amount selects which unsynced writes survive, and whether the member
+    /// restarts soon.
     CRASH,
-    /// Crashes a member right after it has sent a message of some kind.
+    /// Crashes a member right after it has sent a message of a kind that the amount selects.
     CRASH_ON_SEND,
-    /// Loses power at a later sync or disk operation.
+    /// Makes the member's machine lose power at a later sync or disk operation.
     POWER_LOSS,
     /// Starts a member that is down.
     RESTART,
-    /// Pauses a member's process for so many milliseconds; with an odd amount its latest messages
-    /// are delayed too.
+    /// Pauses a member's process for `amount` milliseconds. If the amount is odd, its outgoing
+    /// links are delayed for the same time.
     PAUSE,
-    /// Pauses a client for so many milliseconds.
+    /// Pauses a client for `amount` milliseconds.
     PAUSE_CLIENT,
-    /// Separates the members whose bits are set from the others.
+    /// Splits the members into two groups that cannot reach each other. The bits of the amount
+    /// select the members of one group.
     PARTITION,
-    /// Like PARTITION, but in one direction.
+    /// Cuts links like [#PARTITION], but only in one direction.
     ONE_WAY,
-    /// Separates two halves that only the target member can reach.
+    /// Splits the other members into two groups that cannot reach each other. The target member can
+    /// still reach both groups.
     BRIDGE,
-    /// Leaves every member links to two others.
+    /// Cuts links so that each member can reach only its two neighbours in a ring.
     RING,
     /// Isolates the leader.
     ISOLATE_LEADER,
-    /// Isolates a member when it sends a message of some kind, which is lost too; up to five such
-    /// messages pass before.
+    /// Isolates a member just before it sends a message of a kind that the amount selects, so that
+    /// this message is lost. Up to five such messages are let through first.
     ISOLATE_ON_SEND,
-    /// Delays the messages from one member to another by so many milliseconds.
+    /// Delays the messages from the target member to another member. `amount / 8` is the duration
+    /// in milliseconds, and `amount % 8` selects the receiver.
     CLOG,
-    /// Loses all messages of some kind that the member sends, for so many milliseconds.
+    /// Drops all messages of one kind that the member sends. `amount / 8` is the duration in
+    /// milliseconds, and `amount % 8` selects the kind.
     LOSE_KIND,
     /// Heals all links.
     HEAL,
-    /// Fails the next sync; what it should have made durable is lost.
+    /// Makes the member's next file sync fail. The writes that this sync covers never become
+    /// durable.
     FAILED_SYNC,
-    /// Fills the disk for so many milliseconds.
+    /// Makes the member's disk full for `amount` milliseconds.
     FULL_DISK,
-    /// Slows the disk for so many milliseconds.
+    /// Slows the member's disk for `amount` milliseconds.
     SLOW_DISK,
-    /// Slows the thread of the lease timers for so many milliseconds, so that it learns late what the
-    /// store has applied.
+    /// Slows the thread of the lease timers for `amount` milliseconds, so that it learns late what
+    /// the store has applied.
     SLOW_LEASES,
     /// Starts two members on each other's disks, where they must refuse to serve.
     SWAP_DISKS,
     /// Replaces the disk by an empty one while other members lose their power.
     WIPE,
     /// Replaces the disk by an empty one right after the member has acknowledged its first entries,
-    /// when its directory is not published yet. Alone in a script: the others know the directory
-    /// only as long as they run.
+    /// before the id of its data directory is published in the log. This must be the only fault of
+    /// its script, because the other members would forget that id in a restart.
     WIPE_ON_ACKNOWLEDGEMENT,
     /// Flips a bit of the journal.
     BIT_FLIP,
@@ -63,19 +68,21 @@ public enum SimFaultKind {
     MISDIRECTED_WRITE,
     /// Deletes a file of the journal.
     LOSE_FILE,
-    /// Transfers leadership to the target member; with an odd amount at once to the next member
-    /// too.
+    /// Transfers leadership to the target member. If the amount is odd, a second transfer to the
+    /// next member follows at once.
     TRANSFER,
-    /// Demotes the target member to a learner or removes it; or restores all members.
+    /// Changes the membership. Depending on the amount, it demotes the target member to a learner,
+    /// removes it, restores all members, adds a member or replaces one.
     RECONFIGURE,
-    /// Sets the wall clock of a machine so many hours ahead, or behind if the amount is odd, also for
-    /// later runs of its process. The amount 0 sets it right again.
+    /// Sets the wall clock of a machine `amount` hours ahead, or behind if the amount is odd. The
+    /// error survives restarts. The amount 0 corrects the clock again.
     CLOCK_JUMP;
 
     private static final Set<SimFaultKind> DAMAGE =
             EnumSet.of(WIPE, WIPE_ON_ACKNOWLEDGEMENT, BIT_FLIP, READ_ERROR, LOSE_FILE, MISDIRECTED_WRITE);
 
-    /// Whether it destroys acknowledged data, which a cluster survives on a minority only.
+    /// Returns whether this fault destroys acknowledged data. A cluster survives that only on a
+    /// minority of its members.
     public boolean isDamage() {
         return DAMAGE.contains(this);
     }

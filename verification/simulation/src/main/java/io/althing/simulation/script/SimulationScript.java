@@ -6,17 +6,18 @@ import java.util.random.RandomGenerator;
 /// The input of one run: the seed of all random decisions, the conditions, and the faults. The same
 /// script gives the same run.
 public record SimulationScript(long seed, SimConditions simConditions, List<ScheduledFault> scheduledFaults) {
-    /// One of so many runs has only this fault.
+    /// On average, one in this many runs has an early wipe of a disk as its only fault.
     private static final int EARLY_WIPES = 30;
 
-    /// Only seeds from here on have `kubernetesClients`, so that those that tests name keep their runs.
+    /// The first seed that may include the workloads for Kubernetes, Redis, tasks and stacks. Lower
+    /// seeds leave them out, so that the seeds that tests name still produce the same runs.
     private static final long FIRST_LATE_SEED = 2_000;
 
     public SimulationScript {
         scheduledFaults = List.copyOf(scheduledFaults);
     }
 
-    /// Returns the script of a seed.
+    /// Generates the script for a seed.
     public static SimulationScript draw(long seed) {
         Randomness randomness = new Randomness(seed);
         SimConditions simConditions = SimConditions.draw(randomness.of("conditions", 0), seed >= FIRST_LATE_SEED);

@@ -1,4 +1,5 @@
-/// Scripts of runs, as values and as text.
+/// Generates, formats and parses scripts. A script is the whole input of one run: its seed, its
+/// conditions and its faults.
 @NullMarked
 package io.althing.simulation.script;
 

@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Clients that lock as etcd's clients do: only one can create the lock's key, which is attached to
-/// a lease that the holder keeps alive. A holder changes the protected resource and, like real
-/// programs, does not check that it still holds the lock.
+/// Simulates clients that take locks as etcd's clients do. A client acquires a lock by creating its
+/// key, attached to a lease that the client keeps alive. The holder then changes the protected
+/// resource. Like a real program, it does not check that it still holds the lock.
 public final class LeaseLockWorkload {
     private static final int LOCKS = 4;
     private static final long SECOND = 1_000_000_000L;
@@ -31,7 +31,7 @@ public final class LeaseLockWorkload {
     private final SimConditions simConditions;
     private final List<RecordedLease> recordedLeases = new ArrayList<>();
 
-    /// Leases that no member has applied yet.
+    /// The requested leases whose grant has not yet been seen on any member.
     private final List<RecordedLease> ungranted = new ArrayList<>();
     private final List<ProtectedCounter> protectedCounters = new ArrayList<>();
 
@@ -44,8 +44,9 @@ public final class LeaseLockWorkload {
         }
     }
 
-    /// Looks for new leases on a member that has just run. The first member that applies a grant
-    /// does so before the leader starts to count its time, or is the leader.
+    /// Records the start time of each requested lease that this member has just applied. This is a
+    /// safe lower bound: the leader cannot start to count the TTL before the first member has
+    /// applied the grant.
     public void observeGrants(SimMember member) {
         for (Iterator<RecordedLease> each = ungranted.iterator(); each.hasNext(); ) {
             RecordedLease recordedLease = each.next();
@@ -73,7 +74,9 @@ public final class LeaseLockWorkload {
         }
     }
 
-    /// @param before an expired lease whose id is used again; null for none
+    /// Requests a new lease for the client, and then tries to acquire a lock with it.
+    ///
+    /// @param before an earlier lease whose id is reused, or null to use a new id
     private void open(int client, RandomGenerator random, @Nullable RecordedLease before) {
         if (recorder.isClosed()) {
             return;
@@ -85,7 +88,7 @@ public final class LeaseLockWorkload {
         }
         int number = recordedLeases.size() + 1;
         long drawnSeconds = random.nextBoolean() ? 1 : random.nextLong(1, 4);
-        // A different TTL, to distinguish the two leases.
+        // Use a different TTL, so that the two leases with the same id can be told apart.
         long ttlSeconds = before != null && drawnSeconds * SECOND == before.ttlNanos ? drawnSeconds + 1 : drawnSeconds;
         RecordedLease recordedLease = new RecordedLease(
                 client,
@@ -106,7 +109,7 @@ public final class LeaseLockWorkload {
                         recordedLease.renewed(sentNanos);
                         new Holding(recordedLease, random).acquire(20);
                     } else if (before != null && recordedCall.result() instanceof CommandResult.Failed) {
-                        // The old lease still exists and must end soon.
+                        // The old lease with this id still exists. It must expire soon, so retry.
                         recorder.after(client, random.nextLong(100 * MILLI), () -> open(client, random, before));
                     } else {
                         again(client, random);
@@ -118,14 +121,15 @@ public final class LeaseLockWorkload {
         recorder.after(client, random.nextLong(SECOND), () -> open(client, random, null));
     }
 
-    /// One session, from its lease to its end.
+    /// One session of a client: it keeps a lease alive, acquires the lock, updates the resource and
+    /// releases the lock.
     private final class Holding {
         private final RecordedLease recordedLease;
         private final RandomGenerator random;
         private final ProtectedCounter protectedCounter;
         private boolean isOver;
 
-        /// The member that it is connected to, if that is up.
+        /// The member that the client is connected to. It is replaced when it goes down.
         private @Nullable SimMember endpoint;
 
         Holding(RecordedLease recordedLease, RandomGenerator random) {
@@ -157,7 +161,8 @@ public final class LeaseLockWorkload {
             later(recordedLease.ttlNanos / 3, () -> {
                 if (recorder.nowNanos() - recordedLease.renewedNanos() > recordedLease.ttlNanos + SECOND
                         && random.nextBoolean()) {
-                    // The client was paused: by its own clock the lease has ended.
+                    // No renewal was confirmed in time, for example because the client was paused, so the client
+                    // assumes that its lease has expired.
                     ended();
                     return;
                 }
@@ -189,7 +194,8 @@ public final class LeaseLockWorkload {
             }
         }
 
-        /// The lease is gone. Some programs grant the same id again.
+        /// Handles the loss of the lease. Unless the client was releasing it, the client requests a
+        /// new lease with the same id, as some programs do.
         private void ended() {
             if (!isOver && recordedLease.endedNanos() == Long.MAX_VALUE) {
                 isOver = true;
@@ -230,7 +236,7 @@ public final class LeaseLockWorkload {
                 }
                 if (recordedCall.ending() == RecordedCall.Ending.UNKNOWN
                         || recordedCall.result() instanceof CommandResult.Failed) {
-                    // The lock may be held without a known response: the lease ends it.
+                    // The client may hold the lock without knowing it. The lock is released when the lease expires.
                     if (recordedCall.result() instanceof CommandResult.Failed) {
                         missed();
                     }
@@ -245,7 +251,8 @@ public final class LeaseLockWorkload {
             });
         }
 
-        /// Increments the resource `times` times: read, wait, write.
+        /// Increments the protected counter `times` times, and then releases the lock. Each
+        /// increment reads the counter, waits, and writes it.
         private void hold(int times) {
             if (times == 0 || recorder.isClosed()) {
                 release();

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/// Clients that send the requests of a [ModuleWorkload] to any member, one at a time each.
+/// Simulates clients that send the requests of a [ModuleWorkload] to random members. Each client
+/// has one request in flight at a time.
 public final class ModuleClients {
     private static final long PAUSE_NANOS_MAX = 200_000_000;
 
@@ -22,7 +23,10 @@ public final class ModuleClients {
     private final int clients;
     private final StateMachineModules modules = Features.stateMachines();
 
-    /// @param firstClient the number of the first client; other workloads have others
+    /// Creates the clients, without starting them.
+    ///
+    /// @param firstClient the number of the first client; the numbers must not overlap with those
+    ///     of other workloads
     public ModuleClients(
             SimScheduler simScheduler,
             RequestRecorder requestRecorder,
@@ -61,7 +65,8 @@ public final class ModuleClients {
         if (FeatureGate.refusal(next, store.membership(), modules) == null) {
             recorder.write(client, member.get(), next, List.of(), recordedCall -> pause(client, random));
         } else {
-            // The member would refuse it by its own state, at a revision older than clients have seen.
+            // Skip the request. The member would reject it from its local state, with a revision that may be older
+            // than one that clients have seen.
             pause(client, random);
         }
     }

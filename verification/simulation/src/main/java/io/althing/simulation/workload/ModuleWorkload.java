@@ -4,14 +4,15 @@ import io.althing.store.StoreView;
 import io.althing.store.command.Command;
 import java.util.random.RandomGenerator;
 
-/// The requests that clients send to a state machine module. The simulator sends them through all
-/// faults of a run. It checks that all members reach the same state, and calls the module's
-/// `checkInvariants`.
+/// Generates the requests that simulated clients send to a state machine module. The simulator
+/// sends them while faults are injected. It checks that all members reach the same state, and calls
+/// the module's `checkInvariants`.
 @FunctionalInterface
 public interface ModuleWorkload {
-    /// Returns the next request of any client.
+    /// Returns the next request that a client sends.
     ///
-    /// @param store the state of the member that the client is connected to; it may lag behind
-    /// @param random the only source of chance, so that a seed gives the same run again
+    /// @param store the state of the member that the client is connected to, which may be stale
+    /// @param random the only permitted source of randomness, so that a seed always produces the
+    ///     same run
     Command next(StoreView store, RandomGenerator random);
 }

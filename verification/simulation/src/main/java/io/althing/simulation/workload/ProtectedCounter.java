@@ -1,7 +1,7 @@
 package io.althing.simulation.workload;
 
-/// The resource that locks protect: a counter outside the cluster, on which two concurrent holders
-/// lose updates. It can be used with or without fencing tokens.
+/// A resource outside the cluster that a lock protects. It is a counter, so two concurrent lock
+/// holders lose updates on it. It is kept twice: with and without a check of fencing tokens.
 public final class ProtectedCounter {
     private long fenced;
     private long fencedWrites;
@@ -9,7 +9,8 @@ public final class ProtectedCounter {
     private long unfenced;
     private long unfencedWrites;
 
-    /// @return the counter, or -1 if a holder with a later token has used it
+    /// Returns the value of the fenced counter, or -1 if a holder with a greater token has already
+    /// used it.
     public long readFenced(long token) {
         if (token < greatestToken) {
             return -1;
@@ -35,7 +36,8 @@ public final class ProtectedCounter {
         unfencedWrites++;
     }
 
-    /// How many updates were overwritten by holders that had not read them.
+    /// Returns how many updates of the fenced counter were lost, because a holder overwrote them
+    /// without having read them.
     public long lostFenced() {
         return fencedWrites - fenced;
     }

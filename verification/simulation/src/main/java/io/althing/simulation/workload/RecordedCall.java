@@ -18,25 +18,25 @@ public final class RecordedCall {
     /// The outcome as far as the client knows.
     public enum Ending {
         ANSWERED,
-        /// Certainly without any effect.
+        /// The request was rejected, and certainly had no effect.
         REFUSED,
-        /// Perhaps with an effect.
+        /// The client does not know whether the request took effect.
         UNKNOWN
     }
 
     public final int client;
     public final Kind kind;
 
-    /// The request: a command, or a query for reads.
+    /// The command of a write, or null for a read. A read has a `query` instead.
     public final @Nullable Command command;
 
     public final @Nullable RangeQuery query;
 
-    /// The values that it may write; no other call writes them.
+    /// The values that this call may write. No other call writes the same values.
     public final List<String> values;
 
-    /// When the call began, the greatest revision that any client had received; for a local read,
-    /// from the member that it is sent to.
+    /// The lowest revision that the response may have: the greatest revision that any client had
+    /// received when the call began. For a local read, only responses from the same member count.
     public final long floorRevision;
 
     public final long begunNanos;
@@ -79,12 +79,12 @@ public final class RecordedCall {
         return ending;
     }
 
-    /// The response, if there was one.
+    /// Returns the response, or null if there was none.
     public @Nullable CommandResult result() {
         return commandResult;
     }
 
-    /// When the response arrived; `Long.MAX_VALUE` without one.
+    /// Returns the time at which the response arrived, or `Long.MAX_VALUE` if there was none.
     public long endedNanos() {
         return endedNanos;
     }

@@ -2,14 +2,16 @@ package io.althing.simulation.workload;
 
 import io.althing.store.data.Bytes;
 
-/// The lease of one lock holder as its client knows it.
+/// Records what the client of a lock knows about its lease: when it was renewed, and when it
+/// expired or was released.
 public final class RecordedLease {
     public final int client;
     public final long leaseId;
     public final long ttlNanos;
     public final Bytes lock;
 
-    /// The value that it writes into the lock's key; no other client writes it.
+    /// The value that this client writes into the lock's key. No other client writes the same
+    /// value.
     public final String value;
 
     private long token;
@@ -41,18 +43,20 @@ public final class RecordedLease {
         }
     }
 
-    /// The time between the last confirmed renewal and the moment when the client learned that the
-    /// lease had expired; `Long.MAX_VALUE` if it never did.
+    /// Returns the time from the last confirmed renewal until the client learned that the lease had
+    /// expired, or `Long.MAX_VALUE` if it never learned that.
     public long foundExpiredAfterNanos() {
         return missedAfterNanos;
     }
 
-    /// From this moment on the client may have released the lock.
+    /// Records that the client began to release the lock at `atNanos`. From then on, the lock may
+    /// legally end before its TTL.
     public void ends(long atNanos) {
         endedNanos = Math.min(endedNanos, atNanos);
     }
 
-    /// The fencing token: the revision at which the lock's key was created; 0 if unknown.
+    /// Returns the fencing token, which is the revision at which the lock's key was created, or 0
+    /// if it is unknown.
     public long token() {
         return token;
     }

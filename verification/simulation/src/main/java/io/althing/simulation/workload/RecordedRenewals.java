@@ -2,11 +2,13 @@ package io.althing.simulation.workload;
 
 import java.util.TreeMap;
 
-/// When a client renewed something that ends a while after the last renewal.
+/// Records a client's renewals of something with a time to live, such as a session, so that a check
+/// can tell whether it expired too early.
 public final class RecordedRenewals {
     private final long ttlNanos;
 
-    /// When the last renewal that was confirmed until a time had been sent.
+    /// Maps each time at which a renewal was confirmed to the latest send time of all renewals
+    /// confirmed until then.
     private final TreeMap<Long, Long> sentNanos = new TreeMap<>();
 
     private long releasedNanos = Long.MAX_VALUE;
@@ -15,22 +17,25 @@ public final class RecordedRenewals {
         this.ttlNanos = ttlNanos;
     }
 
-    /// @param sent when the renewal was sent; it took effect between then and `confirmed`
+    /// Records a renewal. It took effect at some time between `sent` and `confirmed`.
     public void renewed(long sent, long confirmed) {
         var before = sentNanos.lastEntry();
         sentNanos.put(confirmed, before == null ? sent : Math.max(before.getValue(), sent));
     }
 
-    /// From this moment on the client may have ended it.
+    /// Records that the client began to release the object at `nanos`. From then on, it may end
+    /// before its TTL.
     public void released(long nanos) {
         releasedNanos = Math.min(releasedNanos, nanos);
     }
 
-    /// Whether it may end at this time.
+    /// Returns whether the object may legally end at `atNanos`: the client has released it or never
+    /// renewed it, or its TTL has passed since the last confirmed renewal was sent.
     ///
-    /// @param clockDrift with a fast clock less time passes than it shows
+    /// @param clockDrift the fraction by which a member's clock may run fast, which shortens the
+    ///     TTL
     public boolean mayEnd(long atNanos, double clockDrift, long slackNanos) {
-        // What is confirmed at the same moment may have come later.
+        // Ignore a renewal that was confirmed at exactly this time, because it may have come after the end.
         var last = sentNanos.lowerEntry(atNanos);
         return atNanos >= releasedNanos
                 || last == null

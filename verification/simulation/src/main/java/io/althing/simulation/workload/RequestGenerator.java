@@ -18,7 +18,8 @@ import java.util.random.RandomGenerator;
 /// Generates random requests, with conditions on values that clients have read. It works on real
 /// clusters too. Not thread-safe.
 public final class RequestGenerator {
-    /// The argument of [#command] and [#query] is below this number.
+    /// The number of kinds of requests. The argument `what` of [#command] and [#query] selects one,
+    /// and must be below this number.
     public static final int KINDS = 18;
 
     private static final int WRITES = 12;
@@ -33,8 +34,11 @@ public final class RequestGenerator {
 
     private int written;
 
-    /// @param valueBytes how much longer values are than necessary
-    /// @param observedRevision a revision that exists; compactions stay below it
+    /// Creates a generator.
+    ///
+    /// @param valueBytes the number of padding bytes in each value
+    /// @param observedRevision supplies a revision that is known to exist; compactions never go
+    ///     beyond it
     public RequestGenerator(int keys, int valueBytes, LongSupplier observedRevision) {
         this.keys = keys;
         this.valueBytes = valueBytes;
@@ -45,12 +49,15 @@ public final class RequestGenerator {
         return what < WRITES;
     }
 
-    /// Whether a read is answered from the state of one member.
+    /// Returns whether this kind of request is a local read, which one member answers from its own
+    /// state.
     public static boolean isLocal(int what) {
         return what == KINDS - 1;
     }
 
-    /// @param values receives the values that the command may write
+    /// Generates a write of the kind `what`.
+    ///
+    /// @param values a list to which the values that the command may write are added
     public Command command(int what, RandomGenerator random, List<String> values) {
         Bytes key = key(random);
         return switch (what) {
@@ -117,7 +124,8 @@ public final class RequestGenerator {
         return new Command.Transaction(List.of(), keyOperations, List.of());
     }
 
-    /// Does one thing if a key is unchanged, and another otherwise.
+    /// Returns a transaction that runs `success` if the key is unchanged since it was last read,
+    /// and `failure` otherwise.
     private Command.Transaction ifSeen(
             Bytes key, KeyCondition.Target target, List<KeyOperation> success, List<KeyOperation> failure) {
         KeyValue before = seen.get(key);
@@ -134,7 +142,8 @@ public final class RequestGenerator {
         return new Command.Transaction(List.of(keyCondition), success, failure);
     }
 
-    /// The same transaction with other values, so that its effect can be told from the first one's.
+    /// Returns a copy of the transaction that writes new values, so that its effect can be
+    /// distinguished from the original's.
     public Command withFreshValues(Command.Transaction guarded, List<String> values) {
         return (Command) fresh(guarded, values);
     }

@@ -36,7 +36,9 @@ public final class RequestRecorder {
     private double replyLoss;
     private boolean isClosed;
 
-    /// @param replyLoss the share of writes whose response is lost
+    /// Creates a recorder.
+    ///
+    /// @param replyLoss the fraction of writes whose response is lost
     public RequestRecorder(SimScheduler simScheduler, SimCluster cluster, double replyLoss) {
         this.scheduler = simScheduler;
         this.cluster = cluster;
@@ -44,12 +46,12 @@ public final class RequestRecorder {
         this.replyLoss = replyLoss;
     }
 
-    /// From now on no response is lost.
+    /// Stops dropping responses.
     public void deliverAllReplies() {
         replyLoss = 0;
     }
 
-    /// Clients start no new requests from now on.
+    /// Signals to the clients that they must not start new requests.
     public void close() {
         isClosed = true;
     }
@@ -62,7 +64,7 @@ public final class RequestRecorder {
         return recordedCalls;
     }
 
-    /// The greatest revision that any client has received.
+    /// Returns the greatest revision that any client has received.
     public long observedRevision() {
         return observedRevision;
     }
@@ -76,7 +78,8 @@ public final class RequestRecorder {
         pausedUntilNanos.merge(client, scheduler.nowNanos() + nanos, Math::max);
     }
 
-    /// Runs a task of this client later.
+    /// Runs a task of this client after `nanos`. If the client is paused then, the task runs when
+    /// it resumes.
     public void after(int client, long nanos, Runnable task) {
         scheduler.after(nanos, () -> whenAwake(client, task));
     }
@@ -99,7 +102,10 @@ public final class RequestRecorder {
         write(client, member, command, false, values, then);
     }
 
-    /// @param goesAlong whether it may wait to share a log entry with other commands
+    /// Sends a write to a member, and calls `then` with the recorded call when it has ended.
+    ///
+    /// @param goesAlong whether the member may defer the write, so that it shares a log entry with
+    ///     other commands
     public void write(
             int client,
             SimMember member,

@@ -77,7 +77,8 @@ final class RequestText {
                         : keyCondition.number());
     }
 
-    /// Long values end with dots, which are left out.
+    /// Returns the value as text. A long value is cut to its start and its length, because the rest
+    /// is only padding.
     private static String brief(Bytes value) {
         String text = value.toString();
         return text.length() <= 40 ? text : text.substring(0, 12) + "(" + text.length() + " bytes)";

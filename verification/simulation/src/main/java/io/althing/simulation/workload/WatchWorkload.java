@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Clients that watch keys, some of them slowly. When its member crashes, a watcher continues at
 /// another one.
 public final class WatchWorkload {
-    /// What one watcher received without interruption.
+    /// The events that one watcher received, for a range of revisions without gaps.
     public static final class RecordedWatch {
         public final KeyRange range;
         public final boolean wantsPuts;
@@ -42,12 +42,12 @@ public final class WatchWorkload {
             return keyEvents;
         }
 
-        /// The revision up to which it has received all events.
+        /// Returns the revision up to which the watcher has received all events.
         public long upTo() {
             return upTo;
         }
 
-        /// Adds events that are complete up to `revision`.
+        /// Adds received events, and records that the watcher now has all events up to `revision`.
         public void add(List<KeyEvent> more, long revision) {
             keyEvents.addAll(more);
             upTo = Math.max(upTo, revision);
