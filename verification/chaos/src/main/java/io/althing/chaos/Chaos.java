@@ -38,8 +38,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// One run on an empty cluster: faults are injected while clients work, and at intervals all
-/// responses are checked.
+/// Drives one chaos run on a new, empty cluster. It injects faults while clients work, and pauses
+/// the clients from time to time to check all their responses.
 public final class Chaos implements AutoCloseable {
     private static final int STEPS_PER_PROGRESS_LINE = 5;
     private static final Duration EQUAL_LIMIT = Duration.ofSeconds(60);
@@ -69,14 +69,17 @@ public final class Chaos implements AutoCloseable {
     private boolean isBroken;
     private boolean isClosed;
 
-    /// @param root a folder for this run, deleted if the run passes
+    /// Prepares a run, without starting the members.
+    ///
+    /// @param root a folder for the data and logs of this run; it is deleted if the run passes
     /// @param out receives the progress, line by line
     public Chaos(ChaosOptions chaosOptions, Path root, ServerProgram serverProgram, Consumer<String> out)
             throws IOException {
         this.chaosOptions = chaosOptions;
         this.root = root;
         this.out = out;
-        // Clusters with sharded keys refuse requests while their times differ by more than a minute.
+        // Leave out clock jumps for the load with sharded keys, because clusters that share such keys reject
+        // requests while their times differ by more than a minute.
         List<FaultKind> kinds = chaosOptions.kinds().stream()
                 .filter(kind -> kind != FaultKind.CLOCK || chaosOptions.load() != LoadKind.TRANSACT)
                 .toList();
@@ -113,10 +116,11 @@ public final class Chaos implements AutoCloseable {
         return run(plan(), _ -> true);
     }
 
-    /// Runs another plan.
+    /// Runs the given plan instead of the one that the options describe.
     ///
-    /// @param isEnough whether the clients have done enough. On a busy machine they do little during a short plan,
-    ///     so they continue after it until this holds, for at most three minutes
+    /// @param isEnough decides whether the clients have done enough work. On a busy machine they do
+    ///     little during a short plan, so they continue after the plan until this holds, for at
+    ///     most three minutes.
     public ChaosResult run(FaultPlan faultPlan, Predicate<ChaosResult> isEnough) throws IOException {
         out.accept(String.format(
                 Locale.ROOT,
@@ -144,7 +148,7 @@ public final class Chaos implements AutoCloseable {
         } catch (AssertionError wrong) {
             found(String.valueOf(wrong.getMessage()));
         } catch (IOException | RuntimeException wrong) {
-            // A fault of the driver or of the machine; the run cannot judge the cluster after it.
+            // The test driver or the machine has failed, so the run can no longer judge the cluster.
             found("the run cannot continue: " + wrong);
         }
         ChaosResult chaosResult = verdict();

@@ -10,13 +10,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The options of the command line.
+/// The parsed options of `./althing chaos`.
 ///
 /// @param load the kind of clients
-/// @param kinds the faults to inject
-/// @param failovers how many failovers to measure instead of random faults; 0 for none
-/// @param upgradeFrom a folder with another build of the program, which members run until a rolling
-/// restart upgrades them
+/// @param kinds the kinds of faults to inject
+/// @param failovers how many failovers to measure instead of injecting random faults, or 0 to
+///     inject random faults
+/// @param upgradeFrom a folder with another build of Althing; members run that build until a
+///     rolling restart upgrades them
 public record ChaosOptions(
         LoadKind load,
         double minutes,
@@ -58,7 +59,7 @@ public record ChaosOptions(
     private static final int MEMBERS_MIN = 3;
     private static final int MEMBERS_MAX = 7;
 
-    /// The defaults of all options.
+    /// Returns the default options.
     public static ChaosOptions defaults() {
         return new ChaosOptions(
                 LoadKind.KEYS,
@@ -73,6 +74,8 @@ public record ChaosOptions(
                 "./althing chaos");
     }
 
+    /// Parses the arguments.
+    ///
     /// @throws IllegalArgumentException if an argument is wrong; the message names it
     static ChaosOptions parse(List<String> arguments) {
         ChaosOptions chaosOptions = defaults();
@@ -132,13 +135,14 @@ public record ChaosOptions(
                 return number;
             }
         } catch (NumberFormatException _) {
-            // Reported below.
+            // The exception below covers this case too.
         }
         throw new IllegalArgumentException(
                 String.format("%s must be a number from %.0f to %.0f, not %s", flag, least, most, value));
     }
 
-    /// Checks the file before the run instead of after it.
+    /// Parses the path of the report. It checks now that the folder is writable, so that a long run
+    /// does not fail at its end.
     private static Path report(String value) {
         Path file = Path.of(value).toAbsolutePath();
         Path folder = file.getParent();

@@ -19,12 +19,14 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/// Begins and ends faults on time and records them. It requires that clients are served while a
-/// majority is healthy, and that all members serve soon after the last fault.
+/// Starts and ends faults at their planned times, and records them. It checks that clients are
+/// served while a majority is healthy, and that all members serve soon after the last fault has
+/// ended.
 final class FaultRunner {
     private static final Duration BACK_LIMIT = Duration.ofSeconds(60);
 
-    /// The longest outage with a healthy majority: a few failed elections on a busy machine.
+    /// The longest permitted outage while a majority is healthy, in election timeouts. This allows
+    /// for a few failed elections on a busy machine.
     private static final int GAP_TIMEOUTS_MAX = 10;
 
     private final ChaosCluster chaosCluster;
@@ -62,7 +64,10 @@ final class FaultRunner {
         this.faultFactory = new FaultFactory(chaosCluster);
     }
 
-    /// @throws AssertionError if the cluster does not recover or does not serve in time
+    /// Runs the faults of one step, and waits until all members serve again. An outage that is too
+    /// long is added to the timeline as a finding.
+    ///
+    /// @throws AssertionError if the cluster does not recover in time
     void run(FaultPlan.Step step) throws IOException {
         MemberProcess leader = chaosCluster.awaitLeader();
         long term = term();
@@ -94,7 +99,8 @@ final class FaultRunner {
         parkUntil(backNanos + step.quietNanos());
     }
 
-    /// An earlier fault of this step may have caused an election.
+    /// Returns the current leader, or `before` if there is none. An earlier fault of this step may
+    /// have caused an election.
     private MemberProcess leaderNow(MemberProcess before) {
         return ChaosCluster.leader(chaosCluster.raftViews())
                 .map(currentLeader -> chaosCluster.member(currentLeader.member()))

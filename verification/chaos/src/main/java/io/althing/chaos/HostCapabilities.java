@@ -10,7 +10,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What this machine supports. Only the requirements of selected faults are checked.
+/// Determines which of the selected kinds of faults this machine can inject. For example, disk
+/// faults need root, and clock jumps need libfaketime.
 final class HostCapabilities {
     private final Path root;
     private final boolean hasDisks;
@@ -19,7 +20,7 @@ final class HostCapabilities {
     /// Selected kinds that this machine supports.
     final List<FaultKind> kinds = new ArrayList<>();
 
-    /// The other selected kinds, with the missing requirement.
+    /// One message for each selected kind that is skipped, which names the missing requirement.
     final List<String> missing = new ArrayList<>();
 
     HostCapabilities(Path root, List<FaultKind> selected) {

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// `./althing chaos`: see [ChaosOptions].
+/// The entry point of `./althing chaos`. See [ChaosOptions] for its options.
 public final class Main {
     private static final int FAILED = 1;
     private static final int MISUSED = 2;

@@ -16,7 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/// Member processes on this machine. All traffic between them passes through a [NetworkProxy].
+/// A cluster whose members are processes on this machine. All traffic between the members passes
+/// through a [NetworkProxy].
 public final class ChaosCluster implements AutoCloseable {
     private static final Duration LEADER_LIMIT = Duration.ofSeconds(60);
     private static final Duration SERVE_LIMIT = Duration.ofSeconds(90);
@@ -31,9 +32,11 @@ public final class ChaosCluster implements AutoCloseable {
         MemberDisk of(int member) throws IOException;
     }
 
-    /// @param root the folder for logs
+    /// Creates the members, without starting them.
+    ///
+    /// @param root the folder for the members' logs
     /// @param electionMillis the members' election timeout
-    /// @param more additional flags of all members
+    /// @param more additional flags for all members
     public ChaosCluster(
             Path root,
             int members,
@@ -84,7 +87,7 @@ public final class ChaosCluster implements AutoCloseable {
                 "--initial-cluster-token=chaos",
                 "--election-timeout=" + electionMillis,
                 "--heartbeat-interval=" + Math.max(1, electionMillis / 10),
-                // Small enough that snapshots and compactions of the journal are common.
+                // These values are small, so that snapshots and compactions of the journal happen often.
                 "--snapshot-count=500",
                 "--snapshot-catchup-entries=300"));
         flags.addAll(more);
@@ -96,7 +99,8 @@ public final class ChaosCluster implements AutoCloseable {
         newest = serverProgram;
     }
 
-    /// The member runs the new program from its next start on.
+    /// Makes the member run the program that was set with [#upgradeProgram], from its next start
+    /// on.
     public void upgrade(MemberProcess memberProcess) {
         memberProcess.program(newest);
     }
@@ -113,7 +117,7 @@ public final class ChaosCluster implements AutoCloseable {
         return memberProcesses.size();
     }
 
-    /// How many members may fail.
+    /// Returns the largest number of members that may fail without the loss of the majority.
     public int minority() {
         return (size() - 1) / 2;
     }
@@ -137,7 +141,9 @@ public final class ChaosCluster implements AutoCloseable {
         start.end();
     }
 
-    /// @throws AssertionError if it does not serve in time
+    /// Waits until the member reports that it is healthy.
+    ///
+    /// @throws AssertionError if that does not happen in time
     public void awaitServing(MemberProcess memberProcess) {
         Polling.await(memberProcess.name() + " serves", SERVE_LIMIT, () -> {
             memberProcess.client.reconnect();
@@ -145,7 +151,8 @@ public final class ChaosCluster implements AutoCloseable {
         });
     }
 
-    /// The responses of all members that respond, by member.
+    /// Queries the Raft status of all members, and returns it by member index. Members that do not
+    /// respond are absent.
     public Map<Integer, MemberClient.RaftView> raftViews() {
         // Query in parallel: a paused member must not delay the others.
         Map<Integer, MemberClient.RaftView> raftViews = new ConcurrentHashMap<>();
@@ -162,10 +169,11 @@ public final class ChaosCluster implements AutoCloseable {
         return raftViews;
     }
 
-    /// The leader, as reported by itself.
+    /// A member that reports itself as the leader, and its term.
     public record CurrentLeader(int member, long term) {}
 
-    /// The leader with the latest term; empty if there is none.
+    /// Returns the member that reports itself as the leader in the highest term, or empty if none
+    /// does.
     public static Optional<CurrentLeader> leader(Map<Integer, MemberClient.RaftView> raftViews) {
         return raftViews.entrySet().stream()
                 .filter(each -> each.getValue().isLeader())
@@ -173,7 +181,9 @@ public final class ChaosCluster implements AutoCloseable {
                 .max(Comparator.comparingLong(CurrentLeader::term));
     }
 
-    /// @throws AssertionError if there is none in time
+    /// Waits until there is a leader, and returns it.
+    ///
+    /// @throws AssertionError if there is no leader in time
     public MemberProcess awaitLeader() {
         MemberProcess[] leader = new MemberProcess[1];
         Polling.await("a leader", LEADER_LIMIT, () -> {
@@ -183,7 +193,9 @@ public final class ChaosCluster implements AutoCloseable {
         return leader[0];
     }
 
-    /// @throws AssertionError if their states differ after the limit
+    /// Waits until all members have the same applied index and state hash.
+    ///
+    /// @throws AssertionError if their states still differ after the limit
     public void awaitEqualStates(Duration limit) {
         Polling.await("equal states on all members", limit, () -> {
             String first = memberProcesses.getFirst().client.stateHash();

@@ -11,10 +11,11 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 
 /// Shuts a mounted file system down like a loss of power: data that was not synced is lost.
-// This class exists to call the system.
+// Restricted methods are needed here, because this class makes native system calls.
 @SuppressWarnings("restricted")
 final class FileSystemShutdown {
-    /// FS_IOC_SHUTDOWN of ext4, with the flag that discards its journal too.
+    /// The ioctl FS_IOC_SHUTDOWN of ext4. The flag below makes it discard the unwritten part of the
+    /// file system's journal too.
     private static final int SHUTDOWN = 0x8004587d;
 
     private static final int WITHOUT_JOURNAL = 2;

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A folder on the machine's own disk, without faults.
+/// A member's disk that is a plain folder on this machine. It does not support disk faults.
 public final class FolderDisk implements MemberDisk {
     private final Path directory;
 

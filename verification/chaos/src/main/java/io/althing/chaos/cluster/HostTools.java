@@ -10,7 +10,9 @@ public final class HostTools {
 
     private HostTools() {}
 
-    /// @throws IOException with the tool's output if it fails
+    /// Runs a command, and waits at most 30 seconds for it to end.
+    ///
+    /// @throws IOException if the command fails; the message contains its output
     public static void run(String... command) throws IOException {
         ChildProgram.of(command).limit(Duration.ofSeconds(LIMIT_SECONDS)).run().orThrow();
     }

@@ -9,9 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// An ext4 file system in a file in memory. It can lose power, be full, and fail to sync. The
-/// memory behind it is limited: when that is used up, writes to the page cache succeed and syncs
-/// fail.
+/// A member's disk that can lose power, become full, and fail to sync. It is an ext4 file system on
+/// a loop device, whose image file is in a tmpfs of limited size. When the tmpfs is full, writes to
+/// the page cache still succeed, but syncs fail.
 public final class LoopDeviceDisk implements MemberDisk {
     private static final long IMAGE_BYTES = 512L << 20;
     private static final long MEMORY_BYTES = 560L << 20;
@@ -22,8 +22,10 @@ public final class LoopDeviceDisk implements MemberDisk {
     private boolean isMounted;
     private boolean isClosed;
 
-    /// @param memory the folder of the image
-    /// @param mount the mount point
+    /// Creates and mounts an empty file system. This needs root.
+    ///
+    /// @param memory the folder on which the tmpfs with the image file is mounted
+    /// @param mount the mount point of the new file system
     public LoopDeviceDisk(Path memory, Path mount) throws IOException {
         this.memory = Files.createDirectories(memory);
         this.mount = Files.createDirectories(mount);
@@ -40,7 +42,7 @@ public final class LoopDeviceDisk implements MemberDisk {
         }
     }
 
-    /// Returns why this machine cannot use such disks; empty if it can.
+    /// Returns the reason why this machine cannot use such disks, or an empty string if it can.
     public static String unavailableReason(Path root) {
         if (!System.getProperty("user.name", "").equals("root")) {
             return "needs root to mount disks";
@@ -58,7 +60,8 @@ public final class LoopDeviceDisk implements MemberDisk {
         return memory.resolve("image");
     }
 
-    /// The member's data is in a subfolder, as the file system's root contains lost+found.
+    /// Returns the member's data directory. It is a subfolder, because the root of the file system
+    /// contains `lost+found`.
     @Override
     public Path directory() {
         return mount.resolve("data");
@@ -69,12 +72,13 @@ public final class LoopDeviceDisk implements MemberDisk {
         isMounted = true;
     }
 
-    /// Loses what was not synced. The process that writes there must be killed next.
+    /// Discards all data that was not synced. The caller must then kill the process that uses the
+    /// disk.
     public void losePower() throws IOException {
         FileSystemShutdown.shutdown(mount);
     }
 
-    /// Mounts the disk again after a loss of power or an error, when no process uses it.
+    /// Mounts the disk again after a power loss or an error. No process may be using the disk.
     public synchronized void remount() throws IOException {
         if (isClosed) {
             throw new IOException("the disk is closed: " + mount);
@@ -99,7 +103,7 @@ public final class LoopDeviceDisk implements MemberDisk {
         Files.deleteIfExists(mount.resolve("balloon"));
     }
 
-    /// Uses up the memory below the file system, so that syncs fail.
+    /// Fills the tmpfs that holds the image file, so that syncs fail.
     public void failSyncs() throws IOException {
         fill(memory.resolve("balloon"));
     }
@@ -126,7 +130,8 @@ public final class LoopDeviceDisk implements MemberDisk {
         FileTrees.delete(directory());
     }
 
-    /// Continues after errors, so that as little as possible remains.
+    /// Unmounts the disk and deletes its folders. It continues after errors, to leave as little as
+    /// possible behind.
     @Override
     public synchronized void close() {
         isClosed = true;

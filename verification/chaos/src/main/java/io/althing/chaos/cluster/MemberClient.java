@@ -15,7 +15,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// The connections of clients and operators to one member.
+/// Sends requests to one member, over the etcd API and HTTP, as clients and operators do.
 public final class MemberClient implements AutoCloseable {
     private static final int ANSWER_BYTES_MAX = 64 << 20;
     private static final long LOOK_SECONDS = 1;
@@ -33,16 +33,16 @@ public final class MemberClient implements AutoCloseable {
                 .build();
     }
 
-    /// The state of consensus that a member reports.
+    /// The Raft status that a member reports.
     ///
-    /// @param leaderId 0 if it knows no leader
+    /// @param leaderId the id of the leader, or 0 if the member knows no leader
     public record RaftView(long memberId, long leaderId, long term) {
         public boolean isLeader() {
             return memberId == leaderId;
         }
     }
 
-    /// The address in the form that clients use.
+    /// Returns the member's client URL.
     public String endpoint() {
         return endpoint;
     }
@@ -56,7 +56,8 @@ public final class MemberClient implements AutoCloseable {
         channel.resetConnectBackoff();
     }
 
-    /// Empty if the member does not respond.
+    /// Queries the member's Raft status. Returns empty if the member does not respond within a
+    /// second.
     public Optional<RaftView> raftView() {
         try {
             StatusResponse status = MaintenanceGrpc.newBlockingStub(channel)
@@ -69,31 +70,38 @@ public final class MemberClient implements AutoCloseable {
         }
     }
 
-    /// @throws StatusRuntimeException if the member refuses
+    /// Asks this member to transfer leadership to the member with the given id.
+    ///
+    /// @throws StatusRuntimeException if the request fails
     public void transferLeadership(long memberId) {
         MaintenanceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(OPERATE_SECONDS, TimeUnit.SECONDS)
                 .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(memberId).build());
     }
 
-    /// @throws StatusRuntimeException if the member refuses
+    /// Adds a member with the given peer URL to the cluster.
+    ///
+    /// @throws StatusRuntimeException if the request fails
     public void addMember(String peerUrl) {
         ClusterGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(OPERATE_SECONDS, TimeUnit.SECONDS)
                 .memberAdd(MemberAddRequest.newBuilder().addPeerURLs(peerUrl).build());
     }
 
-    /// @throws StatusRuntimeException if the member refuses
+    /// Removes the member with the given id from the cluster.
+    ///
+    /// @throws StatusRuntimeException if the request fails
     public void removeMember(long memberId) {
         ClusterGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(OPERATE_SECONDS, TimeUnit.SECONDS)
                 .memberRemove(MemberRemoveRequest.newBuilder().setID(memberId).build());
     }
 
-    /// Whether a member with this peer URL has joined and votes. A member without a name has never
-    /// started, though it is listed as a voter already.
+    /// Returns whether a member with this peer URL has joined and is a voter. A listed member
+    /// without a name does not count: it has never started, although it is already listed as a
+    /// voter.
     ///
-    /// @throws StatusRuntimeException if the member refuses
+    /// @throws StatusRuntimeException if the request fails
     public boolean hasVoter(String peerUrl) {
         return ClusterGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(OPERATE_SECONDS, TimeUnit.SECONDS)
@@ -109,7 +117,8 @@ public final class MemberClient implements AutoCloseable {
         return MemberPages.isHealthy(endpoint);
     }
 
-    /// Returns "applied index/state hash", or an empty text without a response.
+    /// Returns the member's applied index and state hash as `INDEX/HASH`, or an empty string if the
+    /// member does not respond.
     public String stateHash() {
         return MemberPages.stateHash(endpoint);
     }

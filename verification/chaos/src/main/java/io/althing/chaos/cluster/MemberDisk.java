@@ -7,7 +7,7 @@ import java.nio.file.Path;
 public sealed interface MemberDisk extends AutoCloseable permits FolderDisk, LoopDeviceDisk {
     Path directory();
 
-    /// Deletes all data, like a new disk.
+    /// Deletes all data, as if the disk had been replaced by a new one.
     void erase() throws IOException;
 
     @Override

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One member: its disk, ports and log, and its current process.
+/// Starts, stops, kills and pauses the process of one member. The member keeps its disk, ports and
+/// log file across restarts.
 public final class MemberProcess {
     public final int number;
     public final MemberDisk memberDisk;
@@ -25,7 +26,8 @@ public final class MemberProcess {
     private boolean isNewcomer;
     private boolean isGivenUp;
 
-    /// Written under the lock, so that no process starts after [#killForGood].
+    /// The latest process. It is written only under this object's lock, so that no process starts
+    /// after [#killForGood].
     private volatile @Nullable Process process;
 
     MemberProcess(
@@ -45,22 +47,22 @@ public final class MemberProcess {
         this.environment = environment;
     }
 
-    /// Names count from 1, unlike indexes.
+    /// Returns the member's name, such as `m1` for the member with index 0.
     public String name() {
         return "m" + (number + 1);
     }
 
-    /// Used from the next start on.
+    /// Sets the program that the member runs from its next start on.
     synchronized void program(ServerProgram other) {
         serverProgram = other;
     }
 
-    /// The flags name the founding members; a member that joins later needs another flag.
+    /// Makes the member join an existing cluster at its next start, instead of founding a new one.
     public void joinExistingCluster() {
         isNewcomer = true;
     }
 
-    /// Does nothing if it runs or was killed for good.
+    /// Starts the process. Does nothing if it is running, or after [#killForGood].
     public synchronized void start() throws IOException {
         if (isAlive() || isGivenUp) {
             return;
@@ -80,7 +82,8 @@ public final class MemberProcess {
         return running != null && running.isAlive();
     }
 
-    /// SIGKILL. Does nothing if it is down.
+    /// Kills the process with SIGKILL, and waits until it has exited. Does nothing if it is not
+    /// running.
     public void kill() {
         Process running = process;
         if (running != null) {
@@ -89,13 +92,13 @@ public final class MemberProcess {
         }
     }
 
-    /// Kills it and prevents further starts.
+    /// Kills the process and prevents all further starts.
     public synchronized void killForGood() {
         isGivenUp = true;
         kill();
     }
 
-    /// SIGTERM; waits for the end and returns the exit code.
+    /// Stops the process with SIGTERM, waits until it has exited, and returns its exit code.
     public int stop() {
         Process running = process;
         if (running == null) {
@@ -105,12 +108,12 @@ public final class MemberProcess {
         return ChildProgram.awaitExit(running);
     }
 
-    /// SIGSTOP.
+    /// Pauses the process with SIGSTOP.
     public void pause() throws IOException {
         signal("-STOP");
     }
 
-    /// SIGCONT. Does nothing if it is down.
+    /// Resumes the process with SIGCONT. Does nothing if it is not running.
     public void resume() throws IOException {
         signal("-CONT");
     }
@@ -122,12 +125,12 @@ public final class MemberProcess {
         }
     }
 
-    /// Waits until the process ends by itself; false if it still runs after the limit.
+    /// Waits for the process to exit by itself, and returns whether it did so within the limit.
     public boolean exitsWithin(Duration limit) {
         return Polling.isTrueWithin(limit, () -> !isAlive());
     }
 
-    /// The last lines of its log.
+    /// Returns the last lines of the member's log.
     public String logTail(int lines) {
         try {
             List<String> all = Files.readAllLines(log);

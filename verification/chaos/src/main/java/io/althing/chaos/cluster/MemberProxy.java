@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The proxy in front of one member. It reads the peer URL of the connecting member from the hello
-/// message, which identifies the link.
+/// A TCP proxy in front of one member's peer port. It reads the connecting member's peer URL from
+/// the hello message, to find out which link's network conditions apply.
 final class MemberProxy implements AutoCloseable {
     private static final int HELLO_BYTES_MAX = 8 * 1024;
     private static final int DIAL_MILLIS = 2_000;
@@ -105,7 +105,8 @@ final class MemberProxy implements AutoCloseable {
         out.start();
     }
 
-    /// Reads until the connecting member is known, or known to be missing.
+    /// Reads and returns the first bytes of a connection, until they contain a whole hello message
+    /// or turn out not to be one.
     private static byte[] hello(InputStream in) throws IOException {
         byte[] bytes = new byte[HELLO_BYTES_MAX];
         int length = 0;
@@ -151,7 +152,7 @@ final class MemberProxy implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException _) {
-            // The socket is closed all the same.
+            // Ignore the error, because the socket counts as closed anyway.
         }
     }
 

@@ -1,23 +1,24 @@
 package io.althing.chaos.cluster;
 
-/// What happens to the bytes that one member sends to another.
+/// Describes how the proxy treats the bytes that one member sends to another.
 ///
-/// @param jitterNanos the largest random addition to the delay; order is kept
-/// @param flipped the share of chunks in which a bit is flipped
-/// @param broken the share of chunks that end in the middle, with their connection
+/// @param jitterNanos the largest random addition to the delay; the bytes stay in order
+/// @param flipped the fraction of chunks in which a bit is flipped
+/// @param broken the fraction of chunks that are cut off in the middle, which also closes the
+///     connection
 public record NetworkConditions(Delivery delivery, long delayNanos, long jitterNanos, double flipped, double broken) {
     public static final NetworkConditions NORMAL = new NetworkConditions(Delivery.OPEN, 0, 0, 0, 0);
 
-    /// Bytes are accepted and never arrive: a link that is broken in one direction.
+    /// Bytes are accepted but never arrive, as on a link that is broken in one direction.
     public static final NetworkConditions LOST = new NetworkConditions(Delivery.LOST, 0, 0, 0, 0);
 
-    /// Connections break, and new ones are refused: an unreachable host.
+    /// Existing connections are closed and new ones are refused, as if the host were unreachable.
     public static final NetworkConditions REFUSED = new NetworkConditions(Delivery.REFUSED, 0, 0, 0, 0);
 
-    /// Bytes neither arrive nor get lost: a clogged link.
+    /// Bytes are held back until the conditions change, as on a clogged link. None are lost.
     public static final NetworkConditions STALLED = new NetworkConditions(Delivery.STALLED, 0, 0, 0, 0);
 
-    /// Whether bytes arrive.
+    /// Says whether bytes are delivered, dropped, refused or held back.
     public enum Delivery {
         OPEN,
         LOST,

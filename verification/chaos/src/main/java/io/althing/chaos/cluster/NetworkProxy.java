@@ -4,13 +4,16 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// All links between members: a proxy in front of each member, whose address the others know, and a
-/// route for each direction of each pair.
+/// Routes all traffic between members through proxies, so that network faults can be injected. Each
+/// member has a proxy, and other members know only the proxy's address. Each direction between two
+/// members is a route with its own [NetworkConditions].
 public final class NetworkProxy implements AutoCloseable {
     private final List<MemberProxy> memberProxies = new ArrayList<>();
     private final List<List<ProxyRoute>> proxyRoutes = new ArrayList<>();
 
-    /// @param hiddenPorts the ports on which the members listen, by member
+    /// Starts a proxy for each member.
+    ///
+    /// @param hiddenPorts the ports on which the members really listen, by member index
     public NetworkProxy(List<Integer> hiddenPorts) throws IOException {
         for (int from = 0; from < hiddenPorts.size(); from++) {
             List<ProxyRoute> row = new ArrayList<>();
@@ -32,12 +35,12 @@ public final class NetworkProxy implements AutoCloseable {
         return proxyRoutes.size();
     }
 
-    /// The URL at which other members reach this one.
+    /// Returns the URL of the member's proxy, at which the other members reach it.
     public String url(int member) {
         return "http://127.0.0.1:" + memberProxies.get(member).port();
     }
 
-    /// The member with this URL; -1 for none.
+    /// Returns the index of the member with this URL, or -1 if there is none.
     int member(String url) {
         for (int i = 0; i < memberProxies.size(); i++) {
             if (url(i).equals(url)) {
@@ -51,7 +54,8 @@ public final class NetworkProxy implements AutoCloseable {
         return proxyRoutes.get(from).get(to);
     }
 
-    /// Sets the conditions of one direction from now on.
+    /// Sets the conditions for the traffic from one member to another. They also apply to existing
+    /// connections.
     public void setConditions(int from, int to, NetworkConditions networkConditions) {
         route(from, to).setConditions(networkConditions);
     }

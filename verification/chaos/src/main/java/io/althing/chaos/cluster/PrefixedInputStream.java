@@ -3,7 +3,8 @@ package io.althing.chaos.cluster;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// A stream whose first bytes were read already.
+/// An input stream that first returns bytes that were already read from another stream, and then
+/// the rest of that stream.
 final class PrefixedInputStream extends InputStream {
     private final byte[] beginning;
     private final InputStream rest;

@@ -27,8 +27,7 @@ final class ProxyRoute {
     void setConditions(NetworkConditions next) {
         conditions = next;
         for (ProxyStream proxyStream : proxyStreams) {
-            // A stream that lost bytes is not readable any more: close it, so that members
-            // reconnect.
+            // A stream that has lost bytes can no longer be decoded. Close it, so that the members reconnect.
             boolean isUseless = next.delivery() != NetworkConditions.Delivery.LOST && proxyStream.hasLost();
             if (isUseless || next.delivery() == NetworkConditions.Delivery.REFUSED) {
                 proxyStream.hangUp();

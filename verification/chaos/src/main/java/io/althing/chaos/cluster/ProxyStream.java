@@ -10,8 +10,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// One direction of one connection: a thread that reads, and one that forwards the bytes when they
-/// are due.
+/// Forwards one direction of a proxied connection. One thread reads the bytes and applies the
+/// network conditions. A second thread writes the bytes when their delay has passed.
 final class ProxyStream {
     private static final int PIECE_BYTES = 16 * 1024;
     private static final int PIECES_MAX = 256;
@@ -32,7 +32,9 @@ final class ProxyStream {
     private volatile boolean isOver;
     private volatile @Nullable Thread waiting;
 
-    /// @param hangUp closes the whole connection
+    /// Creates the stream, without starting its threads.
+    ///
+    /// @param hangUp an action that closes both directions of the connection
     ProxyStream(ProxyRoute proxyRoute, InputStream in, OutputStream out, Runnable hangUp, long seed) {
         this.proxyRoute = proxyRoute;
         this.in = in;
@@ -78,7 +80,7 @@ final class ProxyStream {
                 if (networkConditions.delivery() == NetworkConditions.Delivery.LOST) {
                     hasLost = true;
                 } else if (hasLost) {
-                    // The conditions have improved, and the route has not closed this stream yet.
+                    // The link works again, but this stream has a gap, and the route has not closed it yet.
                     break;
                 } else if (!isOver && !pass(Arrays.copyOf(buffer, length), networkConditions)) {
                     break;
@@ -101,7 +103,8 @@ final class ProxyStream {
         waiting = null;
     }
 
-    /// Returns whether the connection continues.
+    /// Applies the faults to a chunk and queues it for the writer. Returns false if the connection
+    /// is to be broken after it.
     private boolean pass(byte[] bytes, NetworkConditions networkConditions) throws InterruptedException {
         byte[] left = bytes;
         boolean isTorn = random.nextDouble() < networkConditions.broken();
@@ -140,7 +143,7 @@ final class ProxyStream {
         isOver = true;
         proxyRoute.remove(this);
         hangUp.run();
-        // Makes space for a reader that waits, which then finds that the connection has ended.
+        // Unblock a reader that waits for space in the queue. It then sees that the connection has ended.
         pieces.clear();
     }
 }

@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The wall clocks of members, shifted by libfaketime. Monotonic time stays right, as when a
-/// system's clock is set.
+/// Shifts the wall clocks of member processes with libfaketime. Their monotonic clocks are not
+/// affected, just as when a system's clock is set.
 public final class WallClocks {
     private static final List<String> PLACES = List.of(
             "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1",
@@ -25,12 +25,14 @@ public final class WallClocks {
         this.folder = folder;
     }
 
-    /// The clocks of the machine, which cannot be shifted.
+    /// Returns clocks that show the machine's time and cannot be shifted.
     public static WallClocks ofMachine(Path folder) {
         return new WallClocks(null, folder);
     }
 
-    /// @throws IOException if the library is missing: see [#unavailableReason]
+    /// Returns clocks that can be shifted.
+    ///
+    /// @throws IOException if libfaketime is not installed; see [#unavailableReason]
     public static WallClocks shiftable(Path folder) throws IOException {
         for (String place : PLACES) {
             if (Files.exists(Path.of(place))) {
@@ -40,7 +42,8 @@ public final class WallClocks {
         throw new IOException(unavailableReason());
     }
 
-    /// Returns why clocks cannot be shifted; empty if they can.
+    /// Returns the reason why clocks cannot be shifted on this machine, or an empty string if they
+    /// can.
     public static String unavailableReason() {
         return PLACES.stream().anyMatch(place -> Files.exists(Path.of(place)))
                 ? ""
@@ -61,7 +64,7 @@ public final class WallClocks {
                 "FAKETIME_TIMESTAMP_FILE", file(member).toString(),
                 "FAKETIME_CACHE_DURATION", "1",
                 "FAKETIME_DONT_FAKE_MONOTONIC", "1",
-                // With libfaketime's workaround for old C libraries, timed waits of a JVM never
+                // Turn off libfaketime's workaround for old C libraries, because with it a JVM's timed waits never
                 // end.
                 "FAKETIME_FORCE_MONOTONIC_FIX", "0");
     }

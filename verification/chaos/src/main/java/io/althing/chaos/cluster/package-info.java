@@ -1,4 +1,5 @@
-/// Member processes with their disks, clocks and network, all of which can be disturbed.
+/// Runs members as real processes, with disks, clocks and a network into which faults can be
+/// injected.
 @NullMarked
 package io.althing.chaos.cluster;
 

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// The wall clocks of members jump, and later back. This must have no effect.
+/// A fault that shifts the wall clocks of some members, and later resets them. The cluster must not
+/// be affected.
 record ClockJump(String whose, List<MemberProcess> victims, WallClocks wallClocks, long seconds) implements Fault {
     @Override
     public String words() {

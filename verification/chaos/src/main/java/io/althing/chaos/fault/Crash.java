@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// SIGKILL, and later a restart with the data on the disk.
+/// A fault that kills members with SIGKILL, and later restarts them with the data on their disks.
 record Crash(List<MemberProcess> victims) implements Fault {
     @Override
     public String words() {

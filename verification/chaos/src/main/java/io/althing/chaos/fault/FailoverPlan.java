@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// One failover after the other, to measure how long clients are not served: kills of the leader,
-/// leadership transfers, and rolling restarts.
+/// A plan that causes one failover after another, to measure how long clients are not served. It
+/// first kills the leader repeatedly, then transfers leadership, and finally runs rolling restarts.
 public final class FailoverPlan implements FaultPlan {
     private static final int RESTARTS_SHARE = 20;
 
@@ -13,7 +13,9 @@ public final class FailoverPlan implements FaultPlan {
     private final Duration electionTimeout;
     private int done;
 
-    /// @param count the number of kills, and of transfers
+    /// Creates the plan.
+    ///
+    /// @param count the number of leader kills, and also the number of leadership transfers
     public FailoverPlan(int count, Duration electionTimeout) {
         this.count = count;
         this.electionTimeout = electionTimeout;
@@ -33,7 +35,7 @@ public final class FailoverPlan implements FaultPlan {
     }
 
     private Optional<Step> step(FaultKind kind, int number) {
-        // A killed leader must stay down until another one leads.
+        // A killed leader must stay down until another member has been elected.
         long lastsNanos = kind == FaultKind.KILL_LEADER ? 3 * electionTimeout.toNanos() : electionTimeout.toNanos() / 5;
         return Optional.of(
                 new Step(List.of(new PlannedFault(kind, 0, lastsNanos, number)), electionTimeout.toNanos() / 2));

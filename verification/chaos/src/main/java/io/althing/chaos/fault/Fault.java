@@ -3,7 +3,8 @@ package io.althing.chaos.fault;
 import java.io.IOException;
 import java.util.Set;
 
-/// A fault with a begin and an end. Both may take a while; the end restores normal conditions.
+/// A fault that can be injected into the cluster. [#begin] injects it, and [#end] restores normal
+/// conditions. Both methods may block for a while.
 public sealed interface Fault
         permits Crash,
                 Pause,
@@ -18,14 +19,15 @@ public sealed interface Fault
     /// Describes the fault and its target.
     String words();
 
-    /// The members that need not serve during the fault.
+    /// Returns the indexes of the members that are not required to serve during the fault.
     Set<Integer> harmed();
 
     void begin() throws IOException;
 
     void end() throws IOException;
 
-    /// The outcome after the end; empty if there is nothing to add.
+    /// Describes how the target reacted, once the fault has ended. Returns an empty string if there
+    /// is nothing to report.
     default String outcome() {
         return "";
     }

@@ -25,9 +25,10 @@ public final class FaultFactory {
         this.chaosCluster = chaosCluster;
     }
 
+    /// Creates the fault for a planned fault, or returns empty if no suitable target is left.
+    ///
     /// @param leader the current leader
-    /// @param harmed the targets of other faults in progress
-    /// @return empty if no target is left
+    /// @param harmed the indexes of the members that other faults currently affect
     public Optional<Fault> make(FaultPlan.PlannedFault plannedFault, MemberProcess leader, Set<Integer> harmed) {
         Random random = new Random(plannedFault.seed());
         List<MemberProcess> whole = chaosCluster.members().stream()
@@ -73,8 +74,9 @@ public final class FaultFactory {
                 });
     }
 
-    /// The jump is longer than the retention of messages. Any six jumps in a row take the leader, a
-    /// follower and all members in both directions: chance would leave some out of a short run.
+    /// Creates a clock jump that is longer than the retention of messages. The jumps rotate, so
+    /// that any six in a row hit the leader, a follower and all members, each in both directions. A
+    /// random choice could miss some of these cases in a short run.
     private Fault clockJump(MemberProcess leader, MemberProcess follower, RandomGenerator random) {
         int turn = clockJumps++;
         long seconds = random.nextLong(4 * DAY_SECONDS, 10 * DAY_SECONDS) * (turn % 2 == 0 ? -1 : 1);
@@ -135,7 +137,7 @@ public final class FaultFactory {
     }
 
     private Fault between(String words, MemberProcess one, MemberProcess other, NetworkConditions networkConditions) {
-        // A member without messages from the leader cannot serve.
+        // Count the second member as harmed, because it cannot serve without messages from the leader.
         return new NetworkFault(
                 words + ": " + one.name() + " and " + other.name(),
                 chaosCluster.network(),

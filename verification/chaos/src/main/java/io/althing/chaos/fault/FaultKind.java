@@ -28,7 +28,7 @@ public enum FaultKind {
     HANDOVER("leadership is transferred"),
     REPLACE("a member is removed and replaced by a new one");
 
-    /// What a kind requires of the machine.
+    /// The capability that this machine needs to inject a kind of fault.
     public enum Needs {
         NOTHING,
         DISK,
@@ -55,7 +55,7 @@ public enum FaultKind {
         return needs;
     }
 
-    /// The name on the command line.
+    /// Returns the name that is used on the command line.
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
@@ -64,8 +64,9 @@ public enum FaultKind {
         return Arrays.stream(values()).filter(kind -> kind.label().equals(word)).findFirst();
     }
 
-    /// Whether it runs without other faults: because it leaves no healthy member, or because it is
-    /// an operation that operators do on healthy clusters.
+    /// Returns whether this fault must not overlap with others. That is the case if the cluster
+    /// could not survive a further fault, or if operators would do this operation only on a healthy
+    /// cluster.
     public boolean isExclusive() {
         return switch (this) {
             case KILL_MINORITY, KILL_ALL, POWER_LOSS_ALL, ROLLING_RESTART, HANDOVER, REPLACE -> true;
@@ -73,12 +74,13 @@ public enum FaultKind {
         };
     }
 
-    /// Whether it is an operation on a healthy cluster. Clients that retry see only a delay.
+    /// Returns whether this is planned maintenance of a healthy cluster. A client that retries may
+    /// then see a delay, but no failure.
     public boolean isPlanned() {
         return this == ROLLING_RESTART || this == HANDOVER;
     }
 
-    /// Whether the members that are not harmed must serve during the fault.
+    /// Returns whether the unaffected members must keep serving during this fault.
     public boolean mustKeepService() {
         return switch (this) {
             case KILL_ALL, POWER_LOSS_ALL, DELAY, FLIP, TEAR -> false;

@@ -5,26 +5,27 @@ import java.util.Optional;
 
 /// A sequence of faults.
 public interface FaultPlan {
-    /// Empty at the end.
+    /// Returns the next step, or empty if the plan has ended.
     Optional<Step> next();
 
-    /// One planned fault.
+    /// A fault whose kind and timing are planned, but whose target is not chosen yet.
     ///
-    /// @param afterNanos the delay after the begin of the step
-    /// @param seed selects the target and the details
+    /// @param afterNanos the delay from the start of the step to the start of the fault
+    /// @param seed the seed for choosing the target and the details
     record PlannedFault(FaultKind kind, long afterNanos, long lastsNanos, long seed) {
         long endNanos() {
             return afterNanos + lastsNanos;
         }
     }
 
-    /// Faults that overlap, in the order of their begin, and the quiet time after them.
+    /// One or more overlapping faults, ordered by their start, followed by a quiet time without
+    /// faults.
     record Step(List<PlannedFault> faults, long quietNanos) {
         public Step {
             faults = List.copyOf(faults);
         }
 
-        /// The time until the last one ends.
+        /// Returns the time from the start of the step until its last fault ends.
         public long nanos() {
             return faults.stream().mapToLong(PlannedFault::endNanos).max().orElse(0);
         }

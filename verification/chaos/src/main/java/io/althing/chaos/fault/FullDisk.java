@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
 
-/// A full disk. The member may continue or stop; it starts again when there is space.
+/// A fault that fills a member's disk. The member may keep running or stop. If it stops, it is
+/// restarted after the space has been freed.
 final class FullDisk implements Fault {
     private static final Duration ON_ITS_WAY_OUT = Duration.ofSeconds(2);
 
@@ -37,8 +38,8 @@ final class FullDisk implements Fault {
     @Override
     public void end() throws IOException {
         disk.freeSpace();
-        // A member that notices the full disk stops, perhaps at this moment. One that needed no
-        // space continues.
+        // A member that noticed the full disk may be stopping right now, so wait for it. A member that needed no
+        // space keeps running.
         hasStopped = victim.exitsWithin(ON_ITS_WAY_OUT);
         victim.start();
     }

@@ -57,7 +57,9 @@ record MemberReplacement(ChaosCluster chaosCluster, MemberProcess victim) implem
         });
     }
 
-    /// The change may have taken effect although its response was lost.
+    /// Requests a membership change, and returns whether it is done. An error that says that the
+    /// change was already made counts as success, because the response to an earlier attempt may
+    /// have been lost.
     private static boolean isDone(Runnable change) {
         try {
             change.run();

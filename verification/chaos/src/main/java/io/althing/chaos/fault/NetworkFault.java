@@ -5,7 +5,7 @@ import io.althing.chaos.cluster.NetworkProxy;
 import java.util.List;
 import java.util.Set;
 
-/// A fault of links between members.
+/// A fault that applies bad network conditions to some links between members.
 ///
 /// @param directions the affected links
 record NetworkFault(

@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// Restarts all members as an operator does: one after the other, the leader last, each when the
-/// one before serves again. Members with an older program are upgraded.
+/// A rolling restart, as an operator does it. The members restart one at a time, the leader last,
+/// and each waits until the previous one serves again. Members that run an older build are
+/// upgraded.
 record OrderlyRestart(ChaosCluster chaosCluster) implements Fault {
     @Override
     public String words() {

@@ -4,7 +4,8 @@ import io.althing.chaos.cluster.MemberProcess;
 import java.io.IOException;
 import java.util.Set;
 
-/// SIGSTOP and SIGCONT: the process stops and does not notice it.
+/// A fault that freezes a member's process with SIGSTOP and resumes it with SIGCONT. The process
+/// gets no warning.
 record Pause(MemberProcess victim) implements Fault {
     @Override
     public String words() {

@@ -63,7 +63,7 @@ public final class RandomFaultPlan implements FaultPlan {
             case DISK_FULL, SYNC_FAILURE -> random.nextLong(6_000, 12_000);
             case POWER_LOSS -> random.nextLong(500, 4_000);
             case CLOCK -> random.nextLong(3_000, 6_000);
-            // Their duration is not planned.
+            // These operations take as long as they need; this time is only a minimum.
             case ROLLING_RESTART, HANDOVER, REPLACE -> random.nextLong(500, 1_000);
         };
         return millis * MILLI;

@@ -1,4 +1,4 @@
-/// Kinds of faults and when they happen.
+/// The faults that a chaos run can inject, and the plans that schedule them.
 @NullMarked
 package io.althing.chaos.fault;
 

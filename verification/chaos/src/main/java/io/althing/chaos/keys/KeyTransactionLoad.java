@@ -35,9 +35,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Transfers and appends at both isolation levels, over the ordinary keys and over keys that are
-/// sharded across two clusters. Clients die between any two requests, ranges move, and the second
-/// cluster is killed too.
+/// A load of transactions that transfer amounts between accounts and append to lists, at both
+/// isolation levels. It uses both ordinary keys and keys that are sharded across two clusters.
+/// Meanwhile clients die between any two requests, key ranges move between the clusters, and the
+/// second cluster is killed too.
 
 public final class KeyTransactionLoad implements ClientLoad {
     private static final int CLIENTS_PER_WORKLOAD = 2;
@@ -178,7 +179,8 @@ public final class KeyTransactionLoad implements ClientLoad {
         threads.clear();
         availabilityProbe.stop();
         availabilityProbe.forget();
-        // A commit that is still on its way is refused after its deadline.
+        // Wait until the deadlines of all commits in flight have passed, so that none takes effect during the
+        // check.
         LockSupport.parkNanos(Duration.ofSeconds(5).toNanos());
         var checks = new AtomicLong();
         for (Part part : parts) {

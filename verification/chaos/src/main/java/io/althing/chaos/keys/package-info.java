@@ -1,4 +1,4 @@
-/// Transactions over keys under chaos.
+/// A client load that tests transactions over keys while faults are injected.
 @NullMarked
 package io.althing.chaos.keys;
 

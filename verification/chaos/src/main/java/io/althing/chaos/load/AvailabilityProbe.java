@@ -14,8 +14,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Requests that run with every load to measure availability: a continuous writer, a client that
-/// retries, and single writes of the driver.
+/// Measures availability during every load. It runs a [ContinuousWriter] and a [RetryingWriter],
+/// and sends single writes on behalf of the test driver.
 public final class AvailabilityProbe implements AutoCloseable {
     private static final int DRIVER = 4000;
     private static final long AGAIN_NANOS = 50_000_000L;
@@ -27,7 +27,9 @@ public final class AvailabilityProbe implements AutoCloseable {
     private final RetryingWriter retryingWriter;
     private long written;
 
-    /// @param pulseRest the pause of the continuous writer between its writes
+    /// Creates the probe, without starting its clients.
+    ///
+    /// @param pulseRest the pause of the continuous writer between two writes
     public AvailabilityProbe(ChaosCluster chaosCluster, CallTimeline callTimeline, Duration pulseRest) {
         this.callTimeline = callTimeline;
         this.recorder = new GrpcRequestRecorder(
@@ -51,9 +53,9 @@ public final class AvailabilityProbe implements AutoCloseable {
         });
     }
 
-    /// Sends no more requests.
+    /// Stops sending requests, and waits until all requests in flight have ended.
     ///
-    /// @throws AssertionError if earlier requests do not end
+    /// @throws AssertionError if they do not end in time
     public void stop() {
         recorder.execute(recorder::stop);
         Polling.await("all calls have ended", QUIET_LIMIT, () -> recorder.call(recorder::isQuiet));
@@ -64,16 +66,19 @@ public final class AvailabilityProbe implements AutoCloseable {
         recorder.call(recorder::takeCalls);
     }
 
-    /// Whether a write through this member succeeds in time.
+    /// Returns whether a write through this member succeeds within the limit. Failed writes are
+    /// retried.
     public boolean writesThrough(int member, Duration limit) {
         String value = "w" + ++written;
         Command put = new Command.Put(Bytes.utf8("healed"), Bytes.utf8(value), 0, true, false, false);
         return write(put, List.of(value), member, limit) != null;
     }
 
-    /// Repeats a write until it succeeds; null if that takes too long.
+    /// Retries a write until it gets a response, and returns that call. Returns null if the limit
+    /// passes first.
     ///
-    /// @param member the member to use; less than 0 for any
+    /// @param member the index of the member to use, or a negative number to try all members in
+    ///     turn
     @Nullable
     RecordedCall write(Command command, List<String> values, int member, Duration limit) {
         long endNanos = System.nanoTime() + limit.toNanos();
@@ -94,7 +99,7 @@ public final class AvailabilityProbe implements AutoCloseable {
                 throw new IllegalStateException("a call has not ended", e);
             }
             if (command instanceof Command.Put put) {
-                // Each attempt needs a value of its own.
+                // Each attempt needs a unique value, so that the checks can tell which attempt took effect.
                 String value = "w" + ++written;
                 next = new Command.Put(put.key(), Bytes.utf8(value), 0, true, false, false);
                 itsValues = List.of(value);
@@ -108,17 +113,17 @@ public final class AvailabilityProbe implements AutoCloseable {
         return callTimeline;
     }
 
-    /// An unexpected failure of a client; null for none.
+    /// Returns the first unexpected failure of a client, or null if there was none.
     public @Nullable Throwable failure() {
         return recorder.call(recorder::failure);
     }
 
-    /// Writes of the client that retries.
+    /// Returns the number of successful writes of the [RetryingWriter].
     public long retriedWrites() {
         return retryingWriter.done();
     }
 
-    /// Writes of that client that failed in the end.
+    /// Returns the number of writes that the [RetryingWriter] gave up.
     public long failedWrites() {
         return retryingWriter.failed();
     }

@@ -7,7 +7,8 @@ import java.net.ConnectException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Decides from an error whether a call had certainly no effect, or perhaps an effect.
+/// Classifies the gRPC error of a call: either the call certainly had no effect, or it may have had
+/// one.
 final class CallErrors {
     private static final Map<String, CommandResult.Failure> FAILURES = Map.of(
             "etcdserver: mvcc: required revision has been compacted", CommandResult.Failure.COMPACTED,
@@ -17,7 +18,8 @@ final class CallErrors {
 
     private CallErrors() {}
 
-    /// The store's failure if the error is one; null for other errors.
+    /// Returns the store's failure that this error stands for, or null if it is another kind of
+    /// error.
     static CommandResult.@Nullable Failure failure(Throwable error) {
         String text = Status.fromThrowable(error).getDescription();
         return text == null ? null : FAILURES.get(text);
@@ -27,7 +29,7 @@ final class CallErrors {
         Status status = Status.fromThrowable(error);
         boolean isRefused = switch (status.getCode()) {
             case INVALID_ARGUMENT, RESOURCE_EXHAUSTED, FAILED_PRECONDITION -> true;
-            // The request reached no member.
+            // If the connection could not be opened, the request reached no member.
             default -> isUnreached(status.getCause());
         };
         return isRefused ? RecordedCall.Ending.REFUSED : RecordedCall.Ending.UNKNOWN;

@@ -5,12 +5,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Latencies by second, and the times at which continuous writes succeeded. The recorder's thread
-/// fills it, other threads read it.
+/// Records the latencies of calls for each second, and the times at which the [ContinuousWriter]
+/// succeeded. Thread-safe.
 public final class CallTimeline {
     private static final long SECOND = 1_000_000_000L;
 
-    /// @param medianMicros of successful calls
+    /// The statistics of the calls that ended within one second.
+    ///
+    /// @param medianMicros the median latency of the successful calls
+    /// @param slowMicros the 99th percentile of their latency
     /// @param failed the number of failed calls
     public record Second(int answered, long medianMicros, long slowMicros, int failed) {}
 
@@ -23,7 +26,7 @@ public final class CallTimeline {
     private long[] successes = new long[1024];
     private int successCount;
 
-    /// @param beganNanos the begin of the first second
+    /// Creates an empty timeline whose first second starts at `beganNanos`.
     public CallTimeline(long beganNanos) {
         this.beganNanos = beganNanos;
     }
@@ -41,7 +44,8 @@ public final class CallTimeline {
         micros[answered++] = (atNanos - recordedCall.begunNanos) / 1_000;
     }
 
-    /// A continuous write succeeded. Times never decrease.
+    /// Records a successful write of the [ContinuousWriter]. A time before the previous one is
+    /// raised to it, so that the times stay sorted.
     synchronized void continuousWriteAnswered(long atNanos) {
         if (successCount == successes.length) {
             successes = Arrays.copyOf(successes, 2 * successCount);
@@ -64,7 +68,7 @@ public final class CallTimeline {
         return sorted.length == 0 ? 0 : sorted[(int) Math.min(sorted.length - 1, (long) (share * sorted.length))];
     }
 
-    /// All complete seconds so far.
+    /// Returns the statistics of all seconds that have ended by `nowNanos`.
     public synchronized List<Second> seconds(long nowNanos) {
         turnTo(nowNanos);
         return List.copyOf(seconds);
@@ -74,8 +78,8 @@ public final class CallTimeline {
         return calls;
     }
 
-    /// The longest time without a successful continuous write that overlaps this interval. A gap
-    /// that has not ended counts up to `toNanos`.
+    /// Returns the longest gap between successful writes of the [ContinuousWriter] that overlaps
+    /// this interval. A gap that has not ended yet counts until `toNanos`.
     public synchronized long longestGapNanos(long fromNanos, long toNanos) {
         int at = Arrays.binarySearch(successes, 0, successCount, fromNanos);
         int first = Math.max(1, at < 0 ? -at - 1 : at);

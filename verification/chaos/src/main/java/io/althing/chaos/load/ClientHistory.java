@@ -2,15 +2,18 @@ package io.althing.chaos.load;
 
 import java.util.stream.Stream;
 
-/// All responses between two pauses. Each history is checked by itself, so that a long run fits
-/// into memory.
+/// All calls and responses between two pauses of the clients. Each history is checked separately,
+/// so that a long run fits into memory.
 public interface ClientHistory {
-    /// The number of checks, and of those that were too large to decide.
+    /// The number of checks that were made, and the number that were abandoned because their search
+    /// was too large.
     record CheckCounts(long checks, long undecided) {}
 
+    /// Checks the history, and returns the number of checks.
+    ///
     /// @throws AssertionError if the responses contradict each other or the log
     CheckCounts check();
 
-    /// The whole history as text, to analyze a failure.
+    /// Returns the whole history as lines of text, for analyzing a failure.
     Stream<String> lines();
 }

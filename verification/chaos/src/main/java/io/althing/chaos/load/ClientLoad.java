@@ -3,7 +3,8 @@ package io.althing.chaos.load;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Clients whose responses can be checked.
+/// A set of clients that send requests during a chaos run, and record the responses so that they
+/// can be checked.
 public interface ClientLoad extends AutoCloseable {
     /// Starts the clients; the cluster must be new.
     void start();
@@ -11,24 +12,26 @@ public interface ClientLoad extends AutoCloseable {
     /// Resumes the clients after a pause.
     void resume();
 
-    /// Whether a pause is due.
+    /// Returns whether the clients should now pause, so that their history can be checked.
     ///
     /// @param workedNanos the time since the last pause
     boolean isPauseDue(long workedNanos);
 
-    /// Pauses all clients. Members must serve.
+    /// Pauses all clients, and returns their history since the previous pause. All members must be
+    /// serving.
     ///
     /// @throws AssertionError if the clients do not stop in time
     ClientHistory quiesce();
 
-    /// An unexpected failure of a client; null for none.
+    /// Returns an unexpected failure of a client, or null if there was none.
     @Nullable
     Throwable failure();
 
-    /// The number of checks while clients worked.
+    /// Returns the number of checks that were made while the clients worked, in addition to those
+    /// of the histories.
     long checkedEvents();
 
-    /// The statistics of all checked histories.
+    /// Returns the statistics of all checked histories, for the report.
     List<Statistic> figures();
 
     @Override

@@ -17,7 +17,9 @@ final class ContinuousWriter {
     private final long restNanos;
     private long written;
 
-    /// @param restNanos the pause after a response
+    /// Creates the writer, without starting it.
+    ///
+    /// @param restNanos the pause between a successful write and the next write to the same member
     ContinuousWriter(GrpcRequestRecorder grpcRequestRecorder, CallTimeline callTimeline, long restNanos) {
         this.recorder = grpcRequestRecorder;
         this.callTimeline = callTimeline;

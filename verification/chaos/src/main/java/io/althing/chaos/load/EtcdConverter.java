@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Converts between the store's types and etcd's messages.
 final class EtcdConverter {
-    /// The first possible key, and as the end of a range no limit.
+    /// A single zero byte. In etcd's API it is the first possible key, and as the end of a range it
+    /// means that there is no upper limit.
     static final ByteString NUL = ByteString.copyFrom(new byte[1]);
 
     private EtcdConverter() {}
@@ -39,7 +40,7 @@ final class EtcdConverter {
         return range.from().isEmpty() ? NUL : bytes(range.from());
     }
 
-    /// Empty for a single key.
+    /// Returns etcd's `range_end` for a range. It is empty if the range is a single key.
     static ByteString end(KeyRange range) {
         Bytes to = range.to();
         return range.isSingle() ? ByteString.EMPTY : to == null ? NUL : bytes(to);

@@ -25,7 +25,9 @@ final class GrpcHistoryRecorder {
     private long unbrokenTo;
     private long observed;
 
-    /// @param since the first revision to watch
+    /// Creates the recorder, without starting its watches.
+    ///
+    /// @param since the revision after which the history begins
     GrpcHistoryRecorder(GrpcRequestRecorder grpcRequestRecorder, long since) {
         this.recorder = grpcRequestRecorder;
         this.since = since;
@@ -39,17 +41,18 @@ final class GrpcHistoryRecorder {
         witnesses.forEach(MemberWatch::open);
     }
 
-    /// Some member has reported all events up to this revision.
+    /// Returns the revision up to which the recorded history has no gaps.
     long unbrokenTo() {
         return unbrokenTo;
     }
 
-    /// Whether every member has reported all events up to a revision, or a compaction there.
+    /// Returns whether the history is complete up to `revision`, and the watch on every member has
+    /// passed that revision, through events or a compaction.
     boolean haveAllObserved(long revision) {
         return unbrokenTo >= revision && witnesses.stream().allMatch(memberWatch -> memberWatch.next > revision);
     }
 
-    /// How many revisions all members have reported, counted per member.
+    /// Returns the number of reported revisions, summed over all members.
     long observedRevisions() {
         return observed;
     }
@@ -66,7 +69,8 @@ final class GrpcHistoryRecorder {
         return taken;
     }
 
-    /// Returns when each revision up to this one was reported first.
+    /// Returns the time at which each revision was first reported. Afterwards, only the times of
+    /// revisions after `upTo` are kept.
     Map<Long, Long> takeFirstObserved(long upTo) {
         Map<Long, Long> taken = firstToldNanos;
         firstToldNanos = new HashMap<>();
@@ -101,7 +105,8 @@ final class GrpcHistoryRecorder {
         }
     }
 
-    /// Previous values may be compacted at one member and not at another.
+    /// Compares two lists of events. Previous values are ignored, because they may be compacted on
+    /// one member and not on another.
     private static boolean isSame(List<KeyEvent> some, List<KeyEvent> others) {
         boolean isSame = some.size() == others.size();
         for (int i = 0; isSame && i < some.size(); i++) {
@@ -131,7 +136,7 @@ final class GrpcHistoryRecorder {
 
         @Override
         public void progress(long revision) {
-            // Only events count here.
+            // The history is built from events only, so progress notifications are ignored.
         }
 
         @Override

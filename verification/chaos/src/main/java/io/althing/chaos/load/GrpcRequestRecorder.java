@@ -24,8 +24,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Sends all requests of clients and records their outcome. One thread owns all state of the
-/// clients; only times are taken where responses arrive.
+/// Sends all requests of clients over gRPC, and records their outcome. All state of the clients is
+/// confined to the recorder's single thread. Only the arrival time of a response is measured on the
+/// gRPC thread.
 final class GrpcRequestRecorder implements AutoCloseable {
     static final long GIVE_UP_MILLIS = 3_000;
     private static final long WAKE_MILLIS = 100;
@@ -62,12 +63,12 @@ final class GrpcRequestRecorder implements AutoCloseable {
         return members.get(member);
     }
 
-    /// Accepts requests until it is closed.
+    /// Lets clients start requests, until [#stop] is called.
     void open() {
         isClosed = false;
     }
 
-    /// Clients start no new requests from now on.
+    /// Signals to the clients that they must not start new requests.
     void stop() {
         isClosed = true;
     }
@@ -95,7 +96,7 @@ final class GrpcRequestRecorder implements AutoCloseable {
         return recordedCalls.size();
     }
 
-    /// An unexpected failure or response of a client; null for none.
+    /// Returns the first exception that a client's task has thrown, or null if there was none.
     @Nullable
     Throwable failure() {
         return trouble;
@@ -125,7 +126,7 @@ final class GrpcRequestRecorder implements AutoCloseable {
         }
     }
 
-    /// Runs a query on the recorder's thread.
+    /// Runs a function on the recorder's thread, waits for it, and returns its result.
     <T> T call(Callable<T> question) {
         try {
             return thread.submit(question).get();

@@ -10,13 +10,15 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/// Clients that send random requests, one at a time: most of them to one member each, some to any.
+/// Clients that send random requests, each one request at a time. Most clients always use the same
+/// member, and two choose a random member for each request.
 final class KeyValueClients {
     private static final int COUNT = 8;
     private static final int ROVERS = 2;
     private static final long THINK_NANOS = 30_000_000L;
 
-    /// The pause after a failed connection. Without it most calls would be failures.
+    /// The mean pause after a call that got no response. Without it, calls to a dead member would
+    /// fail so quickly that they would fill the history.
     private static final long UNREACHED_NANOS = 300_000_000L;
 
     private final GrpcRequestRecorder recorder;

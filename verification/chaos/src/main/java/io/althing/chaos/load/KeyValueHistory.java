@@ -15,10 +15,11 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
-/// What clients of keys observed, from one moment without keys to the next.
+/// The history of a [KeyValueLoad] between two pauses. All keys are deleted at each pause, so the
+/// history begins and ends without keys.
 ///
-/// @param since the revision at which it begins
-/// @param firstToldNanos when each revision was reported first
+/// @param since the revision just before the history begins
+/// @param firstToldNanos the time at which each revision was first reported
 public record KeyValueHistory(
         long since,
         SortedMap<Long, List<KeyEvent>> history,
@@ -36,7 +37,7 @@ public record KeyValueHistory(
         LinearizabilityCheck blind = new LinearizabilityCheck(within);
         SerializabilityCheck graph = new SerializabilityCheck(within);
         WatchCheck watches = new WatchCheck(history);
-        // Only wall clocks of members are shifted, and leases must not depend on them.
+        // Allow no clock drift: faults shift only wall clocks, and leases must not depend on those.
         LeaseCheck leases =
                 new LeaseCheck(history, revision -> firstToldNanos.getOrDefault(revision, Long.MAX_VALUE), 0);
         revisions.check();
@@ -49,8 +50,8 @@ public record KeyValueHistory(
                 blind.undecided());
     }
 
-    /// Reads at old revisions, or from a member that is catching up, may return earlier histories;
-    /// they are not checked.
+    /// Returns whether the call can be checked against this history. A read at an old revision, or
+    /// a local read from a member that lags, may return data from before the history began.
     private boolean isWithin(RecordedCall recordedCall) {
         boolean isPast = recordedCall.query != null
                 && recordedCall.query.revision() > 0
@@ -61,7 +62,7 @@ public record KeyValueHistory(
         return !isPast && !isLate;
     }
 
-    /// Every call and every revision.
+    /// Returns one line for every call and every revision.
     @Override
     public Stream<String> lines() {
         Stream<String> asked = recordedCalls.stream()

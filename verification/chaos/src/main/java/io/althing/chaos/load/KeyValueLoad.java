@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/// Keys, watches, leases, and locks as etcd's clients build them: the requests of the simulator
-/// over real connections.
+/// A load that uses keys, watches, leases, and locks as etcd's clients build them. It sends the
+/// simulator's requests over real connections.
 public final class KeyValueLoad implements ClientLoad {
     private static final int KEYS = 6;
     private static final int CALLS_MAX = 15_000;
@@ -37,7 +37,7 @@ public final class KeyValueLoad implements ClientLoad {
         this.grpcHistoryRecorder = new GrpcHistoryRecorder(recorder, 1);
         this.watchClients = new WatchClients(recorder, seeds.split());
         this.leaseLockClients = new LeaseLockClients(recorder, seeds.split());
-        // Compacts only what the history recorder has received.
+        // Clients may compact only revisions that the history recorder has already received.
         this.keyValueClients = new KeyValueClients(
                 recorder, new RequestGenerator(KEYS, 0, grpcHistoryRecorder::unbrokenTo), seeds.split());
     }
@@ -63,7 +63,7 @@ public final class KeyValueLoad implements ClientLoad {
         return workedNanos > WORK_NANOS || recorder.call(recorder::callCount) > CALLS_MAX;
     }
 
-    /// Deletes all keys that clients wrote.
+    /// Pauses the clients, deletes all keys, and returns the history since the previous pause.
     @Override
     public ClientHistory quiesce() {
         recorder.execute(() -> {
@@ -93,7 +93,7 @@ public final class KeyValueLoad implements ClientLoad {
         List<RecordedCall> recordedCalls = new ArrayList<>(unknown);
         List<RecordedCall> fresh = recorder.takeCalls();
         recordedCalls.addAll(fresh);
-        // Calls without a response may still take effect later.
+        // Keep the writes without a response for the next history too, because they may still take effect.
         unknown = fresh.stream()
                 .filter(recordedCall -> recordedCall.kind == RecordedCall.Kind.WRITE
                         && recordedCall.ending() == RecordedCall.Ending.UNKNOWN)
@@ -119,7 +119,8 @@ public final class KeyValueLoad implements ClientLoad {
         return availabilityProbe.failure();
     }
 
-    /// How many revisions watchers have received.
+    /// Returns the number of revisions that the history recorder has received, summed over all
+    /// members.
     @Override
     public long checkedEvents() {
         return recorder.call(grpcHistoryRecorder::observedRevisions);
@@ -134,6 +135,6 @@ public final class KeyValueLoad implements ClientLoad {
 
     @Override
     public void close() {
-        // The probe owns all clients and closes them.
+        // There is nothing to close: the clients run on the probe's recorder, which the probe closes.
     }
 }

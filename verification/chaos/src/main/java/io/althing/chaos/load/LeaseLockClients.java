@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/// Clients that lock as etcd's clients do: only one can create the lock's key, which is attached to
-/// a lease that the holder keeps alive. Some holders pause and, like real programs, do not check
-/// that they still hold the lock.
+/// Clients that take locks as etcd's clients do. A client acquires a lock by creating its key,
+/// attached to a lease that the client keeps alive. Some holders pause and then, like real
+/// programs, continue without checking that they still hold the lock.
 final class LeaseLockClients {
     private static final int COUNT = 4;
     private static final int LOCKS = 2;
@@ -183,7 +183,8 @@ final class LeaseLockClients {
             });
         }
 
-        /// The client may hold the lock without knowing it: the lease ends that.
+        /// Ends the session after a failed attempt to acquire the lock. If the client holds the
+        /// lock without knowing it, the lock is released when the lease expires.
         private void giveUp(RecordedCall recordedCall) {
             if (recordedCall.result() instanceof CommandResult.Failed) {
                 recordedLease.foundExpired(System.nanoTime());
@@ -191,14 +192,15 @@ final class LeaseLockClients {
             end();
         }
 
-        /// Increments the resource `times` times: read, wait, write.
+        /// Increments the protected counter `times` times, and then releases the lock. Each
+        /// increment reads the counter, waits, and writes it.
         private void hold(int times) {
             if (times == 0 || recorder.isStopped()) {
                 release();
                 return;
             }
             if (random.nextInt(20) == 0) {
-                // Long enough for another client to get the lock.
+                // Sleep long enough for the lease to expire and another client to get the lock.
                 asleepUntilNanos = System.nanoTime() + recordedLease.ttlNanos + random.nextLong(2 * SECOND);
             }
             long fenced = protectedCounter.readFenced(recordedLease.token());

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Kinds of clients.
+/// The client loads that a chaos run can use.
 public enum LoadKind {
     KEYS("keys, watches, leases, and locks as etcd's clients build them"),
     LOCKS("locks of the SDK in processes that are paused and killed; resources check fencing tokens"),
@@ -22,7 +22,7 @@ public enum LoadKind {
         return description;
     }
 
-    /// The name on the command line.
+    /// Returns the name that is used on the command line.
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

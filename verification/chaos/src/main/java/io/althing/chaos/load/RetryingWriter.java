@@ -6,8 +6,8 @@ import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// A client like most programs: it stays at one member, uses the next one when a call fails, and
-/// gives up a write only after a long time.
+/// A client that behaves like most programs. It uses one member, switches to the next one when a
+/// call fails, and retries a write for 15 seconds before it gives up.
 final class RetryingWriter {
     private static final int CLIENT = 2000;
     private static final long AGAIN_NANOS = 5_000_000L;
@@ -25,12 +25,12 @@ final class RetryingWriter {
         this.recorder = grpcRequestRecorder;
     }
 
-    /// Writes that succeeded, perhaps after some attempts.
+    /// Returns the number of writes that succeeded, at the first attempt or a later one.
     long done() {
         return done.get();
     }
 
-    /// Writes that failed in the end.
+    /// Returns the number of writes that were given up.
     long failed() {
         return failed.get();
     }

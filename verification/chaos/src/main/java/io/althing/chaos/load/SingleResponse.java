@@ -5,7 +5,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Waits for one response and passes it to the recorder's thread; null for an error.
+/// Passes the first response of a gRPC call to a callback on the recorder's thread. The callback
+/// receives empty if the call ends without a response.
 final class SingleResponse<A> implements StreamObserver<A> {
     private final GrpcRequestRecorder recorder;
     private final Consumer<Optional<A>> then;

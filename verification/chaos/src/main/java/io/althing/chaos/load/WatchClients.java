@@ -49,7 +49,8 @@ final class WatchClients {
         private @Nullable RecordedWatch recordedWatch;
         private @Nullable WatchConnection stream;
 
-        /// Incremented at each start.
+        /// Counts the starts of this client, so that a timer from an earlier start can tell that it
+        /// is obsolete.
         private int life;
 
         WatchClient(SplittableRandom random) {
@@ -108,7 +109,8 @@ final class WatchClients {
             }
         }
 
-        /// Sometimes requests a progress notification, or changes the member.
+        /// Schedules a recurring task that either requests a progress notification or moves the
+        /// watch to a random member.
         private void checkProgress(int expectedRun) {
             recorder.after(random.nextLong(500, 3_000) * MILLI, () -> {
                 WatchConnection current = stream;
@@ -135,7 +137,7 @@ final class WatchClients {
         @Override
         public void progress(long revision) {
             RecordedWatch current = recordedWatch;
-            // Before its start revision a progress notification says nothing about events.
+            // Ignore a progress notification for a revision before the watch's start revision.
             if (current != null && revision >= current.from) {
                 current.add(List.of(), revision);
             }

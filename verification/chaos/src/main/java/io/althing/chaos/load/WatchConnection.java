@@ -10,21 +10,22 @@ import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 
-/// One watcher on a stream of its own. Its events arrive on the recorder's thread; none arrive
-/// after its end.
+/// One watch on its own gRPC stream. The listener is called on the recorder's thread, and never
+/// after the watch has ended.
 final class WatchConnection implements StreamObserver<WatchResponse> {
     /// Receives the events of a watcher.
     interface Listener {
-        /// @param revision of the last event
+        /// Called with new events. `revision` is the revision of the last of them.
         void events(List<KeyEvent> keyEvents, long revision);
 
-        /// All events up to this revision have been delivered.
+        /// Called when all events up to `revision` have been delivered.
         void progress(long revision);
 
-        /// The next events are compacted, at most up to this revision.
+        /// Called when the watch was canceled because its next events are compacted. No revision
+        /// after `revision` is compacted.
         void compacted(long revision);
 
-        /// The stream has ended: the member is down or has closed it.
+        /// Called when the stream has ended, because the member is down or has closed it.
         void ended();
     }
 
@@ -68,7 +69,7 @@ final class WatchConnection implements StreamObserver<WatchResponse> {
         }
     }
 
-    /// Nothing is delivered from now on.
+    /// Closes the watch. The listener receives no more events.
     void close() {
         if (!isOver) {
             isOver = true;

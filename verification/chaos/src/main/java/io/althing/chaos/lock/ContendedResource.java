@@ -5,19 +5,20 @@ import io.althing.feature.coordination.state.ResourceType;
 import io.althing.store.data.Bytes;
 import java.util.Locale;
 
-/// The contended resources: one of each kind that the SDK has.
+/// The resources that the lock clients compete for. There is one for each kind of lock that the SDK
+/// offers.
 public enum ContendedResource {
-    /// A mutex.
+    /// A mutex that is granted in the order of the requests.
     FAIR(ResourceType.LOCK),
-    /// A mutex that new requests may take before waiting ones.
+    /// A mutex that a new request may acquire ahead of waiting requests.
     UNFAIR(ResourceType.LOCK),
     /// A mutex that is released automatically after [#HOLD_SECONDS].
     LIMITED(ResourceType.LOCK),
     /// A read-write lock.
     READ_WRITE(ResourceType.LOCK),
-    /// A semaphore of [#PERMITS].
+    /// A semaphore with [#PERMITS] permits.
     SEMAPHORE(ResourceType.SEMAPHORE),
-    /// An election.
+    /// A leader election.
     ELECTION(ResourceType.ELECTION);
 
     public static final int PERMITS = 3;
@@ -29,7 +30,7 @@ public enum ContendedResource {
         this.resourceType = resourceType;
     }
 
-    /// Its name in the cluster and in reports.
+    /// Returns the resource's name in the cluster and in reports.
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
@@ -42,7 +43,8 @@ public enum ContendedResource {
         return resourceType;
     }
 
-    /// An exclusive request.
+    /// Returns a request for the whole resource: all permits of the semaphore, or otherwise
+    /// exclusive access.
     public ResourceRequest whole() {
         return new ResourceRequest(
                 resourceType, Bytes.utf8(label()), this == SEMAPHORE ? PERMITS : ResourceRequest.ALL);

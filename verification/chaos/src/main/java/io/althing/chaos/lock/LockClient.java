@@ -16,19 +16,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/// A client process with one session and several threads. Lines on standard input pause and resume
-/// it; it ends with that input and reports on standard output.
+/// The program of a client process that competes for locks, with one session and several worker
+/// threads. It prints its reports to standard output. The lines `rest` and `go` on standard input
+/// pause and resume its work, and it exits when that input ends.
 public final class LockClient {
-    /// The main class for its command line.
+    /// The main class with which a client process is started.
     public static final String MAIN = "io.althing.chaos.Main";
 
-    /// The first word of its command line.
+    /// The first argument, which makes the main class run as a lock client.
     public static final String COMMAND = "hold";
 
     private static final System.Logger LOG = System.getLogger(LockClient.class.getName());
     private static final int FAILED = 70;
 
-    /// The shortest TTL that a member with an election timeout of one second grants.
+    /// The TTL of the session. It is the shortest that a member with an election timeout of one
+    /// second grants.
     private static final Duration TTL = Duration.ofSeconds(2);
 
     private static final List<ContendedResource> WORK = List.of(
@@ -50,17 +52,17 @@ public final class LockClient {
         this.out = out;
     }
 
-    /// The arguments of a process.
+    /// The command-line arguments of a client process.
     ///
-    /// @param isFenced whether writes to the cluster's own keys check fencing tokens
+    /// @param isFenced whether writes to the protected keys in the cluster check fencing tokens
     public record LaunchArguments(List<String> endpoints, URI register, long seed, boolean isFenced) {
-        /// As arguments, after [#COMMAND].
+        /// Formats these values as the arguments that follow [#COMMAND].
         public List<String> arguments() {
             return List.of(
                     String.join(",", endpoints), register.toString(), Long.toString(seed), Boolean.toString(isFenced));
         }
 
-        /// @param arguments the first one is [#COMMAND]
+        /// Parses a command line whose first argument is [#COMMAND].
         public static LaunchArguments parse(List<String> arguments) {
             return new LaunchArguments(
                     List.of(arguments.get(1).split(",", -1)),
@@ -70,7 +72,7 @@ public final class LockClient {
         }
     }
 
-    /// Works until standard input ends.
+    /// Runs the workers until the input ends.
     public static void run(LaunchArguments launchArguments, InputStream in, PrintStream out) throws IOException {
         new LockClient(out).work(launchArguments, in);
     }
@@ -108,8 +110,8 @@ public final class LockClient {
         breaks.endAll();
     }
 
-    /// Workers expect only failures of requests. Any other failure ends the process, which is
-    /// reported.
+    /// Halts the process because a worker has thrown an unexpected exception. The test driver
+    /// reports the exit as a failure.
     private static void fail(Thread worker, Throwable failure) {
         LOG.log(System.Logger.Level.ERROR, worker.getName() + " has failed", failure);
         Runtime.getRuntime().halt(FAILED);

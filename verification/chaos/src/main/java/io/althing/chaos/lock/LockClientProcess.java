@@ -11,15 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// One client process from its start to its end.
+/// Starts and controls one [LockClient] process, and reads its reports.
 final class LockClientProcess {
     private final Process process;
     private final Thread reader;
     private volatile boolean isResting;
     private volatile boolean isEndMeant;
 
-    /// @param log the file for its output other than reports
-    /// @param hears receives its reports
+    /// Starts the process.
+    ///
+    /// @param log the file for its standard error
+    /// @param hears receives its reports, on a background thread
     LockClientProcess(LockClient.LaunchArguments launchArguments, Path log, Consumer<LockClientReport> hears)
             throws IOException {
         List<String> command = new ArrayList<>(List.of(
@@ -47,7 +49,7 @@ final class LockClientProcess {
                 hears.accept(lockClientReport);
             }
         } catch (IOException | IllegalArgumentException _) {
-            // It was killed, perhaps while it wrote a line.
+            // The process was killed, perhaps in the middle of a line.
         }
     }
 
@@ -55,7 +57,7 @@ final class LockClientProcess {
         return process.isAlive();
     }
 
-    /// Whether it has ended without being stopped or killed.
+    /// Returns whether the process has exited without being killed by [#kill].
     boolean hasFailed() {
         return !isEndMeant && !process.isAlive();
     }
@@ -86,17 +88,17 @@ final class LockClientProcess {
         }
     }
 
-    /// SIGSTOP; returns when the process has stopped.
+    /// Pauses the process with SIGSTOP.
     void pause() throws IOException {
         HostTools.run("kill", "-STOP", Long.toString(process.pid()));
     }
 
-    /// SIGCONT.
+    /// Resumes the process with SIGCONT.
     void resume() throws IOException {
         HostTools.run("kill", "-CONT", Long.toString(process.pid()));
     }
 
-    /// SIGKILL; returns when all of its reports are read.
+    /// Kills the process with SIGKILL, and waits until all its reports have been read.
     void kill() {
         isEndMeant = true;
         process.destroyForcibly();

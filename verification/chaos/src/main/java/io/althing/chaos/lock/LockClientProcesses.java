@@ -17,8 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// All client processes and their faults: again and again a process is killed, or paused between
-/// its check and its write for longer than its session lasts.
+/// Runs the lock client processes and injects faults into them. It repeatedly picks a process that
+/// has just checked its lock and is about to write. It then kills that process, or pauses it for
+/// longer than its session's TTL.
 final class LockClientProcesses implements AutoCloseable {
     private static final int COUNT = 4;
     private static final int FAULT_THREADS = 2;
@@ -35,12 +36,13 @@ final class LockClientProcesses implements AutoCloseable {
     private final SplittableRandom random;
     private final LockClientProcess[] processes = new LockClientProcess[COUNT];
 
-    /// The fault thread waits here for a process that is about to write.
+    /// Hands the index of a process that is about to write to a waiting fault thread.
     private final BlockingQueue<Integer> ready = new SynchronousQueue<>();
 
     private final List<Thread> faultThreads = new ArrayList<>();
 
-    /// Guarded by this, as are the processes.
+    /// The indexes of the processes that currently have a fault. This object's lock also guards
+    /// `processes`.
     @GuardedBy("this")
     private final Set<Integer> harmed = new HashSet<>();
 
@@ -49,8 +51,10 @@ final class LockClientProcesses implements AutoCloseable {
     private volatile @Nullable Throwable unexpected;
     private boolean isClosed;
 
-    /// @param folder for the output of processes other than reports
-    /// @param launchArguments the arguments of the first process; the others differ in their seed
+    /// Creates the set of processes, without starting them.
+    ///
+    /// @param folder the folder for the processes' log files
+    /// @param launchArguments the arguments of all processes, except that each gets its own seed
     LockClientProcesses(
             LockClient.LaunchArguments launchArguments,
             Path folder,
@@ -162,7 +166,7 @@ final class LockClientProcesses implements AutoCloseable {
         return taken;
     }
 
-    /// An unexpected failure; null for none.
+    /// Returns an unexpected failure of a process or a fault thread, or null if there was none.
     @Nullable
     synchronized Throwable failure() {
         for (int i = 0; i < COUNT; i++) {
@@ -174,9 +178,10 @@ final class LockClientProcesses implements AutoCloseable {
         return unexpected;
     }
 
-    /// Pauses all processes once they hold nothing.
+    /// Stops injecting faults, and waits until all processes have released their locks and are
+    /// idle.
     ///
-    /// @throws AssertionError if a process does not pause in time
+    /// @throws AssertionError if a process does not become idle in time
     void quiesce() {
         isQuiet = true;
         faultThreads.forEach(LockClientProcesses::join);

@@ -2,8 +2,8 @@ package io.althing.chaos.lock;
 
 import java.util.List;
 
-/// Reports of a client process, one per line. Times are of [System#nanoTime()], which is the same
-/// clock for all processes of a Linux machine.
+/// An event that a client process reports to the test driver, as one line of text. Times come from
+/// [System#nanoTime()], which is the same clock for all processes of a Linux machine.
 public sealed interface LockClientReport {
     /// A session was opened.
     record SessionOpened(long session, long ttlSeconds) implements LockClientReport {}
@@ -18,11 +18,11 @@ public sealed interface LockClientReport {
     /// @param atNanos the time right before the check
     record SafetyChecked(LockHold lockHold, boolean isSafe, long atNanos) implements LockClientReport {}
 
-    /// The client has checked its grant and will write a little later: the worst moment for a
-    /// pause.
+    /// The client has checked its grant and will write shortly. This is the most dangerous moment
+    /// to pause it.
     record AboutToWrite(LockHold lockHold) implements LockClientReport {}
 
-    /// A resource refused the write, as its token was stale.
+    /// A protected resource rejected a read or write, because its fencing token was stale.
     record Refused(LockHold lockHold) implements LockClientReport {}
 
     /// A grant was released, or found to be lost.
@@ -57,7 +57,9 @@ public sealed interface LockClientReport {
         return lockHold.what().label() + " " + lockHold.session() + " " + lockHold.token();
     }
 
-    /// @throws IllegalArgumentException if the line is no report
+    /// Parses one line of a client's output.
+    ///
+    /// @throws IllegalArgumentException if the line is not a valid report
     static LockClientReport parse(String line) {
         String[] words = line.split(" ", -1);
         try {

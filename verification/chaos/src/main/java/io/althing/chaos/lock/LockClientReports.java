@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The reports of all client processes. Thread-safe.
+/// Collects the reports of all client processes. Thread-safe.
 final class LockClientReports {
-    /// Failures that faults of members and sessions explain.
+    /// The names of the exceptions that are expected while members and sessions fail.
     private static final Set<String> EXPECTED =
             Set.of("SessionLostException", "UnavailableException", "UnknownOutcomeException");
 
@@ -23,10 +23,11 @@ final class LockClientReports {
     private long unsafeLooks;
     private long lost;
 
-    /// The reports up to some moment.
+    /// The reports that arrived between two pauses.
     ///
-    /// @param refused requests that the register or keys refused
-    /// @param unexpected failures that no fault explains
+    /// @param safeLooks the checks in which a client found its grant safe
+    /// @param refused the accesses that a protected resource rejected because of a stale token
+    /// @param unexpected the failed requests that no fault explains
     record ReportBatch(
             List<LockClientReport.Granted> grants,
             List<LockClientReport.SafetyChecked> safeLooks,
@@ -65,12 +66,13 @@ final class LockClientReports {
         return reportBatch;
     }
 
-    /// The TTL of a session; 0 if it is unknown.
+    /// Returns the TTL of a session, or 0 if the session is unknown.
     synchronized long ttlSeconds(long session) {
         return ttlSeconds.getOrDefault(session, 0L);
     }
 
-    /// The sessions of a process.
+    /// Returns the ids of all sessions that the process with this index has reported, including
+    /// before its restarts.
     synchronized List<Long> sessions(int process) {
         return processes.entrySet().stream()
                 .filter(each -> each.getValue() == process)
@@ -78,17 +80,18 @@ final class LockClientReports {
                 .toList();
     }
 
-    /// How often a holder found that its grant was not safe any more, and continued.
+    /// Returns how often a holder found that its grant was no longer safe. Holders continue anyway,
+    /// to test fencing.
     synchronized long unsafeLooks() {
         return unsafeLooks;
     }
 
-    /// How often a lock turned out to be lost at its release.
+    /// Returns how often a holder found at its release that it had lost the lock.
     synchronized long lost() {
         return lost;
     }
 
-    /// Failed requests, by kind.
+    /// Returns the number of failed requests, by the name of the exception.
     synchronized Map<String, Long> failures() {
         return new TreeMap<>(failures);
     }

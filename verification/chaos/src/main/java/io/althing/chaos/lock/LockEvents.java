@@ -17,9 +17,9 @@ import java.util.TreeMap;
 
 /// The events of locks and protected keys, read from the files of a stopped member.
 ///
-/// @param claims changes of coordination state, by revision
-/// @param resources changes of the protected keys, by revision
-/// @param revision the last one
+/// @param claims the changes of sessions, holders and queues, by revision
+/// @param resources the changes of the protected keys, by revision
+/// @param revision the store's latest revision
 record LockEvents(SortedMap<Long, List<KeyEvent>> claims, SortedMap<Long, List<KeyEvent>> resources, long revision) {
     private static final int BYTES_MAX = 1 << 20;
     private static final String RESOURCES = "resource/";

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The reports of clients between two pauses, checked against the log.
+/// The reports of the lock clients between two pauses, together with the cluster's events against
+/// which they are checked.
 record LockHistory(
         LockLogCheck lockLogCheck,
         LockEvents lockEvents,
@@ -22,8 +23,8 @@ record LockHistory(
         List<RegisterServer.Write> writes,
         LockStatistics lockStatistics)
         implements ClientHistory {
-    /// How much longer than its TTL a session without heartbeats may last while the cluster serves,
-    /// as the machine may be busy.
+    /// How long after its TTL a session without heartbeats may still exist while the cluster
+    /// serves. This allows for a busy machine.
     private static final Duration LATE_MAX = Duration.ofSeconds(2);
 
     @Override
@@ -58,7 +59,8 @@ record LockHistory(
                 () -> "a client was granted what the log does not contain: " + granted);
     }
 
-    /// A client whose grant is reported safe must hold it at that moment, according to the log.
+    /// Checks that a client that found its grant safe really held it at that moment, according to
+    /// the cluster's events.
     private void requireHeld(LockClientReport.SafetyChecked safetyChecked) {
         lockStatistics.safeLooks++;
         long end = lockLogCheck.end(safetyChecked.lockHold());
@@ -70,8 +72,8 @@ record LockHistory(
                         + " µs after its end was observable, at revision " + end);
     }
 
-    /// The same without the log: once an exclusive grant is known, no grant with an earlier token
-    /// may be reported safe.
+    /// Checks safety from the clients' reports alone. Once a client knows of its grant, no
+    /// conflicting grant with an earlier token may be reported safe.
     private void requireNoStaleGrantSafe() {
         Map<ContendedResource, Safety> alone = new EnumMap<>(ContendedResource.class);
         Map<ContendedResource, Safety> any = new EnumMap<>(ContendedResource.class);
@@ -103,7 +105,8 @@ record LockHistory(
         }
     }
 
-    /// Sessions of killed and paused processes must end within their TTL, plus a tolerance.
+    /// Checks that the sessions of a killed or paused process ended within their TTL, plus a
+    /// tolerance.
     private void requireSessionEnded(ProcessFault processFault) {
         lockStatistics.stops += processFault.isKill() ? 0 : 1;
         lockStatistics.deaths += processFault.isKill() ? 1 : 0;

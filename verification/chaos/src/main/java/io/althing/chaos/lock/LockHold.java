@@ -1,4 +1,4 @@
 package io.althing.chaos.lock;
 
-/// A resource that a process holds. Shared grants may have equal tokens.
+/// Identifies one grant of a resource to a session. Shared grants may have the same fencing token.
 public record LockHold(ContendedResource what, long session, long token) {}

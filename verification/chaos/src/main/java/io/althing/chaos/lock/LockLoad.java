@@ -20,8 +20,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/// Processes that hold locks of the SDK, are paused and killed, and write to the protected
-/// resources; with fencing tokens, or without them to show why they are needed.
+/// A load of client processes that hold the SDK's locks and write to protected resources, while
+/// they are paused and killed. The resources normally check fencing tokens. That can be turned off,
+/// to show that updates are then lost.
 public final class LockLoad implements ClientLoad {
     private static final long WORK_NANOS = 120_000_000_000L;
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -39,8 +40,10 @@ public final class LockLoad implements ClientLoad {
     private final Althing althing;
     private long readUpTo = 1;
 
-    /// @param folder for the output of client processes
-    /// @param isFenced whether resources refuse stale tokens
+    /// Creates the load, without starting the client processes.
+    ///
+    /// @param folder the folder for the logs of the client processes
+    /// @param isFenced whether the resources reject stale fencing tokens
     public LockLoad(
             ChaosCluster chaosCluster, AvailabilityProbe availabilityProbe, Path folder, long seed, boolean isFenced)
             throws IOException {
@@ -78,7 +81,8 @@ public final class LockLoad implements ClientLoad {
         return workedNanos > WORK_NANOS;
     }
 
-    /// Also stops one member for a moment to read its files.
+    /// Pauses the clients and returns their history. This briefly stops one member, to read the
+    /// lock events from its files.
     @Override
     public ClientHistory quiesce() {
         lockClientProcesses.quiesce();

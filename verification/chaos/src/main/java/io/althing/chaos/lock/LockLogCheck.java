@@ -24,12 +24,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 
-/// Replays the holders and queues of all resources at each revision of the log and checks them:
-/// exclusive grants are exclusive, semaphores do not exceed their permits, tokens grow, requests
-/// are served in queue order, no free resource has a queue, and ended sessions leave nothing
-/// behind.
+/// Replays the holders and queues of all resources, and checks these rules at every revision:
+///
+/// - An exclusive grant has no other holder beside it.
+/// - A semaphore never grants more than its permits.
+/// - Fencing tokens increase.
+/// - Waiting requests are granted in queue order.
+/// - No request waits for a resource that is free.
+/// - An ended session leaves no holds or waiting requests behind.
 final class LockLogCheck {
-    /// The hold has not ended.
+    /// The end revision of a hold or session that has not ended.
     static final long OPEN = Long.MAX_VALUE;
 
     private static final CoordinationQueries.ResourceStatus NOTHING =
@@ -50,7 +54,7 @@ final class LockLogCheck {
     private long handOvers;
     private long revision;
 
-    /// A request that waited in the queue and was served.
+    /// The revisions between which a request waited in the queue before it was granted.
     record Wait(long from, long until) {}
 
     /// Applies the next events.
@@ -60,7 +64,7 @@ final class LockLogCheck {
         keyEvents.forEach(this::happened);
     }
 
-    /// The last revision that was applied.
+    /// Returns the last revision that was applied.
     long revision() {
         return revision;
     }
@@ -69,7 +73,7 @@ final class LockLogCheck {
         return grants;
     }
 
-    /// Grants to requests that had waited.
+    /// Returns the number of grants to requests that had waited in a queue.
     long handOvers() {
         return handOvers;
     }
@@ -81,18 +85,18 @@ final class LockLogCheck {
         return taken;
     }
 
-    /// The revision at which a hold ended: [#OPEN] if it has not, 0 if there was none. If a session
-    /// shares a token between several holds, the last of them counts.
+    /// Returns the revision at which a hold ended, [#OPEN] if it has not ended, or 0 if it never
+    /// existed. If several holds of a session share a token, the one that ends last counts.
     long end(LockHold lockHold) {
         return ends.getOrDefault(lockHold, 0L);
     }
 
-    /// The revision at which a session ended; [#OPEN] if unknown.
+    /// Returns the revision at which a session ended, or [#OPEN] if its end has not been seen.
     long sessionEnd(long session) {
         return sessionEnds.getOrDefault(session, OPEN);
     }
 
-    /// @throws AssertionError if any resource has a holder or a queue
+    /// Throws an [AssertionError] if any resource has a holder or a waiting request.
     void requireIdle() {
         resourceStatuses.forEach((what, resourceStatus) -> Checks.require(
                 resourceStatus.holders().isEmpty() && resourceStatus.inLine().isEmpty(),
@@ -126,7 +130,7 @@ final class LockLogCheck {
         }
     }
 
-    /// Whether a key belongs to a holder or a queued request.
+    /// Returns whether a key stores a holder or a waiting request of the resource.
     private static boolean isOf(ResourceId resource, Bytes key) {
         return CoordinationTables.HOLDS.where(resource).range().contains(key)
                 || CoordinationTables.QUEUES.where(resource).range().contains(key);
@@ -168,8 +172,8 @@ final class LockLogCheck {
         return !isAlone && (what != ContendedResource.SEMAPHORE || out + next.units() <= ContendedResource.PERMITS);
     }
 
-    /// An owner queues once; a second time means that it lost its place. The exception is a grant
-    /// that ended before the owner learned about it.
+    /// Checks that each owner enters a queue only once; a second time would mean that it lost its
+    /// place. The exception is a time-limited grant that expired before the owner learned of it.
     private void line(
             ContendedResource what,
             CoordinationQueries.ResourceStatus before,
@@ -213,7 +217,8 @@ final class LockLogCheck {
             granted(what, each);
             served(what, each, before, after);
         }
-        // Of several holds with the same token some may have ended.
+        // Mark the remaining holds as open again, because a hold that ended above may have the same session and
+        // token.
         after.holders()
                 .forEach(each -> ends.put(new LockHold(what, each.ownerId().session(), each.token()), OPEN));
     }
@@ -239,8 +244,8 @@ final class LockLogCheck {
                 () -> holder.ownerId() + " is granted " + what.label() + " a second time at revision " + revision);
     }
 
-    /// Requests are served in queue order. Only an unfair lock may go to a request that did not
-    /// wait.
+    /// Checks that a new holder was next in the queue. Only an unfair lock may be granted to a new
+    /// request ahead of waiting ones.
     private void served(
             ContendedResource what,
             Holder holder,

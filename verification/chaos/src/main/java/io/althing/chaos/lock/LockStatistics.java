@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/// The statistics of all checked histories.
+/// Accumulates the statistics of all checked lock histories, for the report.
 final class LockStatistics {
     private static final double MILLION = 1e6;
 
@@ -24,8 +24,8 @@ final class LockStatistics {
     long keyWrites;
     private final List<Long> passedNanos = new ArrayList<>();
 
-    /// The time from the pause or kill of a holder to the end of its session, while all members
-    /// served.
+    /// Records the time from the pause or kill of a holder to the end of its session. Call this
+    /// only if all members served during that time.
     void passed(long nanos) {
         passedNanos.add(nanos);
     }

@@ -17,8 +17,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/// A thread that acquires, works and releases in a loop. It writes even when it knows that the
-/// grant is lost: the resource must refuse that.
+/// A worker that repeatedly acquires a resource, works and releases it. It deliberately writes even
+/// when it knows that the grant is lost, because fencing must reject such a write once there is a
+/// later holder.
 final class LockWorker implements Runnable {
     private static final long MILLI = 1_000_000L;
     private static final long READY_NANOS = 200 * MILLI;
@@ -122,14 +123,15 @@ final class LockWorker implements Runnable {
         };
     }
 
-    /// Some requests wait without a limit, others time out.
+    /// Acquires the lock. Most requests wait without a limit, and one in six has a timeout.
     private Optional<Grant> acquireWaiting(DistributedLock lock) {
         return random.nextInt(6) == 0
                 ? lock.tryAcquire(Duration.ofMillis(random.nextLong(1_500))).await()
                 : Optional.of(lock.acquire().await());
     }
 
-    /// Reads, waits, checks the grant, and writes a number greater by one.
+    /// Increments each protected number: it reads the number, waits, checks the grant, and writes
+    /// the number plus one.
     private void use(Grant grant, LockHold lockHold) {
         for (ProtectedResource resource : resources) {
             try {
@@ -138,7 +140,7 @@ final class LockWorker implements Runnable {
                 boolean isSafe = checkGrant(grant, lockHold);
                 if (random.nextInt(10) == 0) {
                     says.accept(new LockClientReport.AboutToWrite(lockHold));
-                    // Time for the fault thread to send a signal, on a busy machine too.
+                    // Give the fault thread time to pause or kill this process, even on a busy machine.
                     LockSupport.parkNanos(READY_NANOS);
                 }
                 resource.write(grant, number + 1, isSafe);

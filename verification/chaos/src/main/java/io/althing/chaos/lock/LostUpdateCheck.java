@@ -8,12 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/// Checks the protected numbers: without lost updates each is one greater than the previous one.
+/// Checks that no update of a lock-protected number was lost: each accepted write must be exactly
+/// one greater than the previous value.
 final class LostUpdateCheck {
     private final Map<String, Long> keys = new HashMap<>();
 
-    /// @param writes to the register
-    /// @param history of the keys
+    /// Checks the writes of one history.
+    ///
+    /// @param writes the writes that the [RegisterServer] received
+    /// @param history the changes of the protected keys, by revision
     /// @throws AssertionError if an update was lost
     void check(
             List<RegisterServer.Write> writes, SortedMap<Long, List<KeyEvent>> history, LockStatistics lockStatistics) {

@@ -2,11 +2,11 @@ package io.althing.chaos.lock;
 
 import java.util.List;
 
-/// A fault of a client process.
+/// Records that a client process was paused or killed.
 ///
 /// @param sessions the known sessions of the process
-/// @param fromNanos the begin of the pause, or the kill
-/// @param untilNanos the end of the pause; [Long#MAX_VALUE] for a kill
+/// @param fromNanos the time at which the process was paused or killed
+/// @param untilNanos the end of the pause, or [Long#MAX_VALUE] for a kill
 record ProcessFault(List<Long> sessions, long fromNanos, long untilNanos) {
     ProcessFault {
         sessions = List.copyOf(sessions);

@@ -10,7 +10,7 @@ import io.althing.client.kv.KeyValue;
 import io.althing.client.kv.Put;
 import java.util.Optional;
 
-/// A protected key in the cluster itself.
+/// A lock-protected number that is stored as a key in the cluster itself.
 final class ProtectedKey implements ProtectedResource {
     private final Althing althing;
     private final KvGuard guard;

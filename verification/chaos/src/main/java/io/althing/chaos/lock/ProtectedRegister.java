@@ -10,9 +10,10 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 
-/// A protected register outside the cluster, which checks only fencing tokens.
+/// A lock-protected number that is stored outside the cluster, in the [RegisterServer]. Only
+/// fencing tokens protect it from a former holder.
 public final class ProtectedRegister implements ProtectedResource {
-    /// The header that says whether the holder's last check was safe.
+    /// The HTTP header that says whether the holder's last check found its grant safe.
     public static final String BELIEF = "Believed-Safe";
 
     public static final int STALE = 409;

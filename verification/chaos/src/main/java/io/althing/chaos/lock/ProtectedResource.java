@@ -10,11 +10,14 @@ interface ProtectedResource {
     /// @throws StaleToken if the token of the grant is refused
     long read(Grant grant) throws StaleToken;
 
-    /// @param isSafe the result of the holder's last check
-    /// @throws StaleToken if the token of the grant is refused
+    /// Writes the number.
+    ///
+    /// @param isSafe whether the holder's last check found its grant safe
+    /// @throws StaleToken if the token of the grant is rejected
     void write(Grant grant, long number, boolean isSafe) throws StaleToken;
 
-    /// Another client has held the lock since.
+    /// Thrown when the resource has seen a later fencing token, which means that another client has
+    /// held the lock since.
     final class StaleToken extends Exception {
         private static final long serialVersionUID = 1;
     }

@@ -18,8 +18,9 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/// Numbers that are read and written over HTTP and protected by locks. The server does not use the
-/// cluster; with fencing it refuses tokens that are smaller than an earlier one of the same lock.
+/// An HTTP server that stores one number for each lock. It stands for an external resource, and
+/// does not use the cluster. If fencing is on, it rejects a token that is smaller than an earlier
+/// token of the same lock.
 final class RegisterServer implements AutoCloseable {
     private static final int OK = 200;
 
@@ -28,7 +29,7 @@ final class RegisterServer implements AutoCloseable {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final HttpGuard guard = new HttpGuard();
 
-    /// The following fields are guarded by this.
+    /// The current number for each lock.
     @GuardedBy("this")
     private final Map<String, Long> numbers = new HashMap<>();
 
@@ -49,7 +50,7 @@ final class RegisterServer implements AutoCloseable {
     /// @param isBelievedSafe the result of the holder's last check
     record Write(
             String lock, long token, long before, long number, long seen, boolean isTaken, boolean isBelievedSafe) {
-        /// Whether a later holder of the lock has been here already.
+        /// Returns whether the server had already seen the token of a later holder.
         boolean isStale() {
             return token < seen;
         }
@@ -74,7 +75,7 @@ final class RegisterServer implements AutoCloseable {
         return taken;
     }
 
-    /// The number of refused reads.
+    /// Returns the number of reads that were rejected because of a stale token.
     synchronized long refusedReads() {
         return refusedReads;
     }
@@ -101,7 +102,8 @@ final class RegisterServer implements AutoCloseable {
         }
     }
 
-    /// The check of the token and the access must be atomic.
+    /// Reads a number. The method is synchronized, because the check of the token and the access
+    /// must be atomic.
     private synchronized long read(Fence fence) {
         greatest.merge(fence.name(), fence.token(), Math::max);
         if (isFenced) {

@@ -13,30 +13,31 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// Measures when revisions came into existence: every member is queried continuously, and its
-/// response proves that the revision exists at that time. It also records when a member did not
+/// Measures by what time each revision existed. It queries every member continuously, and each
+/// response proves that its revision existed at that time. It also records when a member did not
 /// respond, and when the leader changed.
 final class RevisionClock implements AutoCloseable {
     private static final long REST_NANOS = 10_000_000L;
     private static final long ASK_MILLIS = 1_000;
 
-    /// Shorter interruptions are covered by the tolerance of deadlines.
+    /// A member that does not respond for longer than this counts as disrupted. The tolerance of
+    /// deadlines covers shorter interruptions.
     private static final long SILENCE_NANOS = 1_000_000_000L;
 
     private final List<Observation> seen = new ArrayList<>();
     private final List<Disruption> disruptions = new ArrayList<>();
     private final List<Thread> askers = new ArrayList<>();
 
-    /// When each term was observed first.
+    /// The times at which new terms were first observed.
     private final List<Long> leaders = new ArrayList<>();
 
     private long term;
     private volatile boolean isClosed;
 
-    /// At this time the revision existed.
+    /// Evidence that a revision existed at the given time.
     private record Observation(long atNanos, long revision) {}
 
-    /// A member did not respond in this time, or the leader has changed.
+    /// A period in which a member did not respond, or the leader changed.
     record Disruption(long fromNanos, long untilNanos) {}
 
     void start(List<MemberProcess> memberProcesses) {
@@ -82,12 +83,12 @@ final class RevisionClock implements AutoCloseable {
         }
     }
 
-    /// A client observed the effect of this revision at this time.
+    /// Records that a client saw the effect of a revision at the given time.
     synchronized void observed(long atNanos, long revision) {
         seen.add(new Observation(atNanos, revision));
     }
 
-    /// Everything that was observed so far.
+    /// Returns a snapshot of all observations since the last call of [#forget].
     synchronized ObservedTimes observedTimes() {
         List<Observation> sorted = new ArrayList<>(seen);
         sorted.sort(Comparator.comparingLong(Observation::atNanos));
@@ -100,7 +101,7 @@ final class RevisionClock implements AutoCloseable {
         return new ObservedTimes(nanos, revisions, List.copyOf(disruptions), List.copyOf(leaders));
     }
 
-    /// Forgets what later checks do not need.
+    /// Discards all observations so far, because the checks of later histories do not need them.
     synchronized void forget() {
         seen.clear();
         disruptions.clear();
@@ -112,15 +113,17 @@ final class RevisionClock implements AutoCloseable {
         isClosed = true;
     }
 
-    /// The observations up to some moment.
+    /// A snapshot of the observations, which maps revisions to times.
     static final class ObservedTimes {
         private final long[] nanos;
         private final long[] revisions;
         private final List<Disruption> disruptions;
         private final List<Long> leaders;
 
-        /// @param nanos ascending
-        /// @param revisions the greatest that was observed by then
+        /// Creates a snapshot.
+        ///
+        /// @param nanos the times of the observations, in ascending order
+        /// @param revisions for each of those times, the greatest revision observed until then
         ObservedTimes(long[] nanos, long[] revisions, List<Disruption> disruptions, List<Long> leaders) {
             this.nanos = nanos;
             this.revisions = revisions;
@@ -128,14 +131,15 @@ final class RevisionClock implements AutoCloseable {
             this.leaders = leaders;
         }
 
-        /// Whether a new leader was observed between two revisions.
+        /// Returns whether a new leader was observed between two revisions.
         boolean hasNewLeader(long from, long until) {
             long fromNanos = atLatestNanos(from);
             long untilNanos = atLatestNanos(until);
             return leaders.stream().anyMatch(each -> each > fromNanos && each < untilNanos);
         }
 
-        /// The earliest time at which this revision is known to exist; [Long#MAX_VALUE] if unknown.
+        /// Returns the earliest time at which the revision is known to have existed, or
+        /// [Long#MAX_VALUE] if it was never observed.
         long atLatestNanos(long revision) {
             int low = 0;
             int high = revisions.length;
@@ -150,8 +154,8 @@ final class RevisionClock implements AutoCloseable {
             return low == revisions.length ? Long.MAX_VALUE : nanos[low];
         }
 
-        /// The deadline of something that begins now and lasts `lastsNanos`, if every disruption
-        /// restarts it.
+        /// Returns when a timer of `lastsNanos` that starts at `fromNanos` expires, assuming that
+        /// it restarts at the end of every disruption.
         long dueNanos(long fromNanos, long lastsNanos) {
             long due = fromNanos + lastsNanos;
             boolean isLater = true;

@@ -7,12 +7,15 @@ final class WorkerPause {
     private boolean isResting;
     private boolean isOver;
 
+    /// Creates the pause control.
+    ///
     /// @param onResting called when a pause was requested and no worker is active
     WorkerPause(Runnable onResting) {
         this.onResting = onResting;
     }
 
-    /// Waits during a pause. Returns whether to work; then the caller must call [#leave].
+    /// Blocks while a pause lasts. Returns true if the worker may work, and it must then call
+    /// [#leave] afterwards. Returns false after [#endAll].
     synchronized boolean enter() throws InterruptedException {
         while (isResting && !isOver) {
             wait();
@@ -40,7 +43,7 @@ final class WorkerPause {
         notifyAll();
     }
 
-    /// Ends all work.
+    /// Tells all workers to exit.
     synchronized void endAll() {
         isOver = true;
         notifyAll();

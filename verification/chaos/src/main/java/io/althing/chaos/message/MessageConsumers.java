@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
-/// Consumers of two groups: one gets its messages by long polling and rejects some, the other one by push
-/// and in the order of their keys.
+/// Runs the consumers of two groups. One group polls for its messages, and rejects some on purpose.
+/// The other group subscribes, and receives the messages of each order key in order.
 final class MessageConsumers implements AutoCloseable {
     static final String POLLING = "mail";
     static final String ORDERED = "stock";
@@ -22,7 +22,8 @@ final class MessageConsumers implements AutoCloseable {
     private static final Duration WAIT = Duration.ofSeconds(5);
     private static final long PAUSE_NANOS = 100_000_000;
 
-    /// One of so many messages fails the first time, and is delivered again.
+    /// The polling group rejects one in this many messages at the first delivery, so that it is
+    /// delivered again.
     private static final int REJECTED = 20;
 
     private final Topic topic;
@@ -56,13 +57,13 @@ final class MessageConsumers implements AutoCloseable {
                     topic.reject(POLLING, bad).await();
                 }
             } catch (AlthingException _) {
-                // What it took is delivered again.
+                // The messages that were not acknowledged will be delivered again.
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
         }
     }
 
-    /// Returns whether to acknowledge the message.
+    /// Records the delivery of a message, and returns whether to acknowledge it.
     private boolean process(String group, ReceivedMessage message) {
         long number = Long.parseLong(message.text());
         boolean isRejected = group.equals(POLLING) && message.attempt() == 1 && number % REJECTED == 0;

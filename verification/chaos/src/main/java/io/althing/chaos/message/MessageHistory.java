@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// What producers sent and consumers received between two pauses.
+/// The messages that producers sent and consumers received between two pauses.
 ///
-/// @param sent by number
-/// @param receipts in the order in which consumers began to process them
-/// @param orderedGroup the group that must get messages in the order of their keys
-/// @param keys those that exist of messages with keys
+/// @param sent the sent messages, by their number
+/// @param receipts the deliveries, in the order in which consumers began to process them
+/// @param orderedGroup the group that must receive the messages of each order key in order
+/// @param keys the existing keys among those that were committed together with a message
 record MessageHistory(
         Map<Long, PublishedMessage> sent,
         List<ProcessedMessage> receipts,
@@ -22,7 +22,7 @@ record MessageHistory(
         implements ClientHistory {
     private record Position(int queue, long offset) {}
 
-    /// Whether each group has processed all acknowledged messages.
+    /// Returns whether every group has processed all messages whose publication was acknowledged.
     boolean isComplete() {
         return groups.stream().allMatch(group -> {
             Set<Long> processed = processed(group).keySet();
@@ -64,7 +64,8 @@ record MessageHistory(
         }
     }
 
-    /// A producer that repeats a request must not send its message twice.
+    /// Checks that each received message was sent, and is stored at only one position, even if the
+    /// producer retried its request.
     private void checkStoredOnce() {
         Map<Long, Position> positions = new HashMap<>();
         for (ProcessedMessage receipt : receipts) {
@@ -75,8 +76,9 @@ record MessageHistory(
         }
     }
 
-    /// The next message of a key follows when the last one is acknowledged, so none is processed for the
-    /// first time before an earlier one was.
+    /// Checks that the ordered group first received the messages of each order key in the order of
+    /// their offsets. A message may be delivered only after the previous one of its key was
+    /// acknowledged.
     private void checkOrder() {
         Map<String, ProcessedMessage> last = new HashMap<>();
         Map<Long, ProcessedMessage> first = new HashMap<>();

@@ -13,7 +13,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/// Producers that send one message after the other: with an order key, delayed, or together with a key.
+/// Runs producers that each send one message at a time. Some messages have an order key, some are
+/// delayed, and some are committed atomically with the write of a key.
 final class MessageProducers {
     private static final int PRODUCERS = 8;
     private static final long PAUSE_NANOS_MAX = 200_000_000;
@@ -53,7 +54,7 @@ final class MessageProducers {
         boolean hasKey = !isDelayed && its.nextInt(4) == 0;
         long dueMillis = isDelayed ? System.currentTimeMillis() + its.nextInt(DELAY_MILLIS_MAX) : 0;
         NewMessage message = NewMessage.of(Long.toString(number)).orderKey(orderKey);
-        // Consumers may have it before the response is here.
+        // Record the message before sending it, because a consumer may receive it before the response arrives.
         PublishedMessage unknown =
                 new PublishedMessage(number, orderKey, dueMillis, hasKey, PublishedMessage.Outcome.UNKNOWN);
         put(unknown);
@@ -71,7 +72,7 @@ final class MessageProducers {
             }
             put(new PublishedMessage(number, orderKey, dueMillis, hasKey, PublishedMessage.Outcome.ACKNOWLEDGED));
         } catch (AlthingException _) {
-            // Its outcome stays unknown.
+            // The message stays recorded with an unknown outcome.
         }
     }
 
@@ -96,7 +97,7 @@ final class MessageProducers {
         return new TreeMap<>(sent);
     }
 
-    /// Returns the number of the next message.
+    /// Discards the recorded messages, and returns the number that the next message will have.
     synchronized long forget() {
         sent = new TreeMap<>();
         return numbers.get() + 1;

@@ -2,12 +2,12 @@ package io.althing.chaos.message;
 
 import java.util.Locale;
 
-/// A message as its producer knows it.
+/// Records a message that a producer sent, and the outcome that the producer saw.
 ///
-/// @param number identifies it in the whole run
-/// @param orderKey empty for messages without order
-/// @param notBeforeMillis the time of a delayed message; 0 for others
-/// @param hasKey whether the same commit wrote a key with the message's name
+/// @param number the message's number, which is unique in the whole run
+/// @param orderKey the order key, or an empty string if the message has none
+/// @param notBeforeMillis the due time of a delayed message, or 0 if it is not delayed
+/// @param hasKey whether the same commit also wrote the key that [#key] returns
 record PublishedMessage(long number, String orderKey, long notBeforeMillis, boolean hasKey, Outcome outcome) {
     enum Outcome {
         ACKNOWLEDGED,
@@ -21,7 +21,7 @@ record PublishedMessage(long number, String orderKey, long notBeforeMillis, bool
         return outcome == Outcome.ACKNOWLEDGED;
     }
 
-    /// The key of the same commit.
+    /// Returns the key that is written in the same commit as this message, if `hasKey` is set.
     String key() {
         return KEYS + number;
     }

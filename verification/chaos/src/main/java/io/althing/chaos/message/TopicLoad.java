@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Producers and consumers of a topic, through the SDK.
+/// A load that produces and consumes the messages of one topic through the SDK.
 public final class TopicLoad implements ClientLoad {
     private static final String TOPIC = "orders";
     private static final int QUEUES = 2;
@@ -59,7 +59,8 @@ public final class TopicLoad implements ClientLoad {
         producers.start();
     }
 
-    /// A new cluster accepts topics only after a moment.
+    /// Tries to create the topic and the ordered group, and returns whether that succeeded. A new
+    /// cluster may reject this for a moment.
     private boolean isSetUp() {
         return althing.messagingAdmin()
                 .create(TopicSettings.of(TOPIC).queues(QUEUES))
@@ -88,7 +89,7 @@ public final class TopicLoad implements ClientLoad {
         producers.stop();
         availabilityProbe.stop();
         availabilityProbe.forget();
-        // The history names what is missing after the limit.
+        // A timeout is not an error here, because the check of the history names the missing messages.
         Polling.isTrueWithin(LIMIT, () -> history(Set.of()).isComplete() && isNothingLeft());
         MessageHistory messageHistory = history(keys());
         AssertionError early = unexpired == null ? null : unexpired.check();
@@ -108,7 +109,8 @@ public final class TopicLoad implements ClientLoad {
     }
 
     private MessageHistory history(Set<String> keys) {
-        // A message without a response can come after a pause.
+        // Ignore messages of an earlier history. A message whose producer got no response can arrive after the
+        // pause.
         List<ProcessedMessage> received = consumers.all().stream()
                 .filter(each -> each.number() >= firstNumber)
                 .toList();

@@ -9,12 +9,12 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// Data that only a wrong time can change while faults run: a message that no group consumes, one with
-/// a long delay, and an open transaction with a long time-out.
+/// Data that expires during a run only if the cluster's time jumps ahead: a message that no group
+/// consumes, a message with a delay of an hour, and an open transaction with a timeout of an hour.
 record UnexpiredData(Althing althing, String topic, String transaction) {
     private static final Duration LONG = Duration.ofHours(1);
 
-    /// @param topic must not exist
+    /// Creates the data. The topic must not exist yet.
     static UnexpiredData create(Althing althing, String topic) {
         althing.messagingAdmin().create(TopicSettings.of(topic).queues(1)).await();
         althing.topic(topic).publish(NewMessage.of("kept")).await();
@@ -26,7 +26,8 @@ record UnexpiredData(Althing althing, String topic, String transaction) {
                 althing, topic, althing.transactions().with(options).tcc().id());
     }
 
-    /// Returns what has happened too early, or null, and deletes the topic.
+    /// Checks that nothing has expired, and deletes the topic. Returns an error that describes what
+    /// expired too early, or null.
     @Nullable
     AssertionError check() {
         var queue = althing.messagingAdmin().topic(topic).await().queues().getFirst();

@@ -1,4 +1,4 @@
-/// Producers and consumers of topics, and what is checked of them.
+/// A client load that produces and consumes messages of a topic, and the checks of their delivery.
 @NullMarked
 package io.althing.chaos.message;
 

@@ -5,9 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// How long faults of one kind prevented successful writes.
+/// Summarizes how long the faults of one kind prevented successful writes. `slowMillis` is the 99th
+/// percentile, and `termsMax` is the most new terms during one fault.
 public record AvailabilityGaps(long count, long medianMillis, long slowMillis, long longestMillis, long termsMax) {
-    /// Includes only faults that no other fault overlapped.
+    /// Returns the summary for each kind of fault. Faults that overlapped with another fault are
+    /// left out.
     public static Map<FaultKind, AvailabilityGaps> byKind(List<RunTimeline.FaultRecord> faultRecords) {
         Map<FaultKind, AvailabilityGaps> gaps = new TreeMap<>();
         for (FaultKind kind : FaultKind.values()) {
@@ -34,7 +36,8 @@ public record AvailabilityGaps(long count, long medianMillis, long slowMillis, l
                 its.stream().mapToLong(RunTimeline.FaultRecord::terms).max().orElse(0));
     }
 
-    /// The smallest value that is at least as great as this share of all values.
+    /// Returns a percentile of the sorted values by the nearest-rank method. `share` is 0.99 for
+    /// the 99th percentile.
     private static long at(long[] sorted, double share) {
         return sorted[Math.max(0, (int) Math.ceil(share * sorted.length) - 1)];
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// The report as one self-contained HTML page.
+/// Renders the result of a run as one self-contained HTML page.
 public final class ChaosReport {
     private static final String STYLE = """
             :root { color-scheme: light dark; --ink: #222; --paper: #fff; --quiet: #888; }

@@ -4,14 +4,15 @@ import io.althing.chaos.load.CallTimeline;
 import io.althing.chaos.load.Statistic;
 import java.util.List;
 
-/// The result of a run.
+/// The result of a chaos run.
 ///
-/// @param command its command line
+/// @param command the command line of the run
 /// @param electionMillis the members' election timeout
-/// @param retried successful writes of a client that retries
-/// @param failed failed writes of that client
+/// @param retried the number of successful writes of the client that retries
+/// @param failed the number of writes that this client gave up
 /// @param checks the number of responses and events that were checked
-/// @param undecided keys whose search for an order of calls was too large
+/// @param undecided the number of keys for which the linearizability check gave up, because its
+///     search was too large
 /// @param statistics additional statistics of the load
 public record ChaosResult(
         String command,

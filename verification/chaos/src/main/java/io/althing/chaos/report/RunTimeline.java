@@ -13,12 +13,15 @@ public final class RunTimeline {
     private final List<String> findings = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
 
-    /// One fault. Times are in seconds since the begin of the run.
+    /// The record of one injected fault. Its start and end are in seconds since the start of the
+    /// run.
     ///
-    /// @param gapMillis the longest time without a successful write, until all members served
+    /// @param gapMillis the longest time without a successful write, from the start of the fault
+    ///     until all members served again
     /// @param terms the number of terms that began during the fault
-    /// @param backSeconds the time from the fault's end until all members served
-    /// @param isOverlapped whether another fault has influenced these values
+    /// @param backSeconds the time from the end of the fault until all members served again
+    /// @param isOverlapped whether another fault overlapped this one, and so may have influenced
+    ///     these values
     public record FaultRecord(
             FaultKind kind,
             String words,
@@ -29,12 +32,12 @@ public final class RunTimeline {
             double backSeconds,
             boolean isOverlapped) {}
 
-    /// A leader from this time on.
+    /// A period with one leader, which lasts until the next period begins.
     ///
-    /// @param leader -1 for none
+    /// @param leader the index of the leader, or -1 if there was no leader
     public record LeaderPeriod(double fromSeconds, int leader, long term) {}
 
-    /// Clients are paused, and their responses are checked.
+    /// A period in which the clients were paused, so that their responses could be checked.
     public record PausePeriod(double fromSeconds, double toSeconds) {}
 
     public RunTimeline(long beganNanos) {
@@ -62,12 +65,12 @@ public final class RunTimeline {
         }
     }
 
-    /// A violation.
+    /// Records a finding, such as a violated guarantee. A run with a finding fails.
     public synchronized void addFinding(long atNanos, String what) {
         findings.add(TimeLabels.clock(seconds(atNanos)) + "  " + what);
     }
 
-    /// A fault that this machine does not support, and why.
+    /// Records a message that says which kind of fault this machine cannot inject, and why.
     public synchronized void skipped(String what) {
         skipped.add(what);
     }

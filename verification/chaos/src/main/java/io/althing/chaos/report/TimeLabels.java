@@ -6,7 +6,7 @@ import java.util.Locale;
 public final class TimeLabels {
     private TimeLabels() {}
 
-    /// Minutes and seconds since the begin.
+    /// Formats the time since the start of the run as minutes and seconds.
     public static String clock(double seconds) {
         return String.format(Locale.ROOT, "%3d:%04.1f", (int) (seconds / 60), seconds % 60);
     }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/// The timeline as one SVG: throughput and latency with one point per second, above the leaders and
-/// the faults.
+/// Draws the timeline of a run as one SVG image. It shows throughput and latency with one point per
+/// second, and below them the leaders and the faults.
 final class TimelineChart {
     private static final int WIDTH_MIN = 860;
     private static final int LEFT = 50;
@@ -80,7 +80,8 @@ final class TimelineChart {
         return LEFT + seconds * scale;
     }
 
-    /// Logarithmic, from 1 ms at the bottom.
+    /// Returns the y coordinate of a latency, on a logarithmic scale from 1 ms at the bottom to 10
+    /// s at the top.
     private static double latency(long micros) {
         double millis = Math.clamp(micros / 1e3, 1, MILLIS_MAX);
         return LATENCY_TOP + PLOT - PLOT * Math.log10(millis) / Math.log10(MILLIS_MAX);

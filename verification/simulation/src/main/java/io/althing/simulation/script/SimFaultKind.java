@@ -27,7 +27,7 @@ public enum SimFaultKind {
     /// Splits the other members into two groups that cannot reach each other. The target member can
     /// still reach both groups.
     BRIDGE,
-    /// Cuts links so that each member can reach only its two neighbours in a ring.
+    /// Cuts links so that each member can reach only its two neighbors in a ring.
     RING,
     /// Isolates the leader.
     ISOLATE_LEADER,
