@@ -31,8 +31,8 @@ final class AnalysedClasses {
         }
     }
 
-    /// Records that all existing classes have passed. Call it after a build with analysis that
-    /// followed [#deleteOthers].
+    /// Records that all existing classes have passed the analysis. Call this only after
+    /// [#deleteOthers] and a successful build with analysis.
     static void record(MavenModules modules, Path checkout) throws IOException {
         for (MavenModule module : modules.all()) {
             Path stamp = checkout.resolve(module.folder()).resolve(STAMP);

@@ -7,19 +7,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Measures the time of a build from Maven's output.
+/// Measures how long Maven's goals and the test classes take, by parsing Maven's output.
 final class BuildTimes {
-    /// Example: `--- maven-surefire-plugin:3.6.0:test (default-test) @ althing-raft ---`.
+    /// Matches the start of a goal, such as `--- maven-surefire-plugin:3.6.0:test (default-test) @
+    /// althing-raft ---`.
     private static final Pattern GOAL =
             Pattern.compile("--- (?:maven-)?([\\w-]+?)(?:-maven)?(?:-plugin)?:[^:]+:(\\S+) \\((.+)\\) @ (\\S+) ---");
 
-    /// Example: `Tests run: 5, …, Skipped: 0, Time elapsed: 0.321 s -- in
-    /// io.althing.client.AskedTest`.
+    /// Matches the result of a test class, such as `Tests run: 5, …, Skipped: 0, Time elapsed:
+    /// 0.321 s -- in io.althing.client.AskedTest`.
     private static final Pattern CLASS = Pattern.compile("Tests run: .*, Time elapsed: ([\\d.]+) s .*-- in (\\S+)");
 
     private record Running(String goal, long startNanos) {}
 
-    /// By module.
+    /// The goal that is currently running in each module.
     private final Map<String, Running> running = new HashMap<>();
 
     private final Map<String, Duration> goals = new HashMap<>();
@@ -42,7 +43,9 @@ final class BuildTimes {
         }
     }
 
-    /// @param line as the test kit's `ClusterStart` writes it, such as `2500 processes`
+    /// Adds the time that one cluster took to start.
+    ///
+    /// @param line a line that the test kit's `ClusterStart` has written, such as `2500 processes`
     void readClusterStart(String line) {
         String[] words = line.split(" ", 2);
         clusters.merge(words[1], Duration.ofMillis(Long.parseLong(words[0])), Duration::plus);
@@ -66,7 +69,8 @@ final class BuildTimes {
         return goals;
     }
 
-    /// Returns the time of each test class, by its simple name, or with its package if several have that.
+    /// Returns the time of each test class. The key is the simple class name, or the full name if
+    /// several classes share the simple name.
     Map<String, Duration> classes() {
         Map<String, Long> counts =
                 classes.keySet().stream().collect(Collectors.groupingBy(BuildTimes::simpleName, Collectors.counting()));
@@ -80,7 +84,8 @@ final class BuildTimes {
         return name.substring(name.lastIndexOf('.') + 1);
     }
 
-    /// Returns how long tests waited until their clusters served, by the kind of their members.
+    /// Returns the total time that tests waited for clusters to start, by kind of member (process
+    /// or in-process).
     Map<String, Duration> clusters() {
         return clusters;
     }

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// Reports build times: the slowest classes in a few lines, everything as a Markdown page.
+/// Formats build times, either as a short list of the slowest test classes or as a complete
+/// Markdown page.
 final class BuildTimesReport {
     private static final int SLOWEST = 10;
 
@@ -51,7 +52,7 @@ final class BuildTimesReport {
         return text.toString();
     }
 
-    /// Writes Markdown tables: the whole run, Maven's goals, test classes.
+    /// Writes a Markdown page with tables for the whole run, Maven's goals and the test classes.
     void writeTo(Path file) throws IOException {
         StringBuilder page = new StringBuilder();
         Map<String, Duration> parts =

@@ -24,15 +24,17 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
-/// Gives the classes of old libraries the version of Java 8. The JVM's ahead-of-time cache accepts
-/// no class that was compiled for Java 5, and to load and verify picocli's took half of the time of
-/// a `ctl` command.
+/// Converts the class files of old libraries to the format of Java 8. The JVM's ahead-of-time cache
+/// rejects classes that were compiled for Java 5. Without the conversion, loading and verifying
+/// picocli took half of the time of a `ctl` command.
 public final class ClassFileUpgrade {
     private static final String CLASS = ".class";
 
     private ClassFileUpgrade() {}
 
-    /// @param arguments a folder with jars; those with old classes are replaced
+    /// Rewrites each jar in a folder that contains old classes.
+    ///
+    /// @param arguments the folder with the jars
     public static void main(String[] arguments) throws IOException {
         try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of(arguments[0]), "*.jar")) {
             for (Path jar : jars) {
@@ -58,9 +60,10 @@ public final class ClassFileUpgrade {
         return false;
     }
 
-    /// Whether the class has no stack maps, which Java 6 introduced.
+    /// Returns whether a class file is older than Java 6, which introduced stack maps.
     ///
-    /// @param head the magic number, then the minor and the major version
+    /// @param head the first bytes of the file: the magic number, the minor version and the major
+    ///     version
     private static boolean isOld(byte[] head) {
         return (head[6] << Byte.SIZE | head[7]) < ClassFile.JAVA_6_VERSION;
     }
@@ -76,7 +79,7 @@ public final class ClassFileUpgrade {
                     ClassFile.of(ClassHierarchyResolverOption.of(ClassHierarchyResolver.ofResourceParsing(classes)));
             for (ZipEntry old : Collections.list(file.entries())) {
                 ZipEntry entry = new ZipEntry(old.getName());
-                // The same input gives the same jar.
+                // Keep the timestamp, so that the same input produces the same jar.
                 entry.setTime(old.getTime());
                 zip.putNextEntry(entry);
                 try (InputStream in = file.getInputStream(old)) {

@@ -57,7 +57,7 @@ final class Coverage {
         return table.toString();
     }
 
-    /// Returns the CSV form of the report.
+    /// Writes the HTML and CSV reports for one top folder, and returns the path of the CSV file.
     private Path writeReport(String top, MavenModules modules) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         List<String> command = new ArrayList<>(List.of(java, "-jar", "report.jar", "report", "tests.exec", "--quiet"));

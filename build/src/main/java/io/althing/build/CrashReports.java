@@ -9,8 +9,8 @@ import java.nio.file.attribute.FileTime;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The reports of JVMs that crashed in the folder of a module, where Maven runs its tests. Maven
-/// itself prints only the exit code.
+/// Finds the crash reports that test JVMs have written to the modules' folders. Maven itself prints
+/// only the exit code of a crashed JVM.
 final class CrashReports {
     private static final String FILES = "hs_err_pid*.log";
     private static final String FRAMES = "Native frames:";

@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 /// Collects the failed tests from Maven's output. Maven prints a failure when it happens, which in
 /// a parallel build can be thousands of lines before the end.
 final class FailedTests {
-    /// Example: `[ERROR] io.althing.QuorumTest.twoOfThree -- Time elapsed: 0.5 s <<< ERROR!`.
+    /// Matches the first line of a failure, such as `[ERROR] io.althing.QuorumTest.twoOfThree --
+    /// Time elapsed: 0.5 s <<< ERROR!`.
     private static final Pattern FAILURE = Pattern.compile("\\[ERROR] (.+) -- Time elapsed: .* <<< \\w+!$");
 
     private static final Pattern MAVEN = Pattern.compile("\\[(INFO|WARNING|ERROR)]");
@@ -58,7 +59,7 @@ final class FailedTests {
     private static final class Failure {
         private final List<String> lines = new ArrayList<>();
 
-        // These describe the exception or cause that is being read.
+        // The following fields describe the exception or cause that is currently being read.
         private int messageLines;
         private int frames;
         private boolean hasFrames;
@@ -68,11 +69,11 @@ final class FailedTests {
             lines.add(test);
         }
 
-        /// @return false if no further line is needed
+        /// Reads the next line of the stack trace, and returns whether more lines are wanted.
         boolean read(String line) {
             String text = line.strip();
             if (text.isEmpty()) {
-                // Messages contain empty lines; after the frames, one ends the stack trace.
+                // An empty line can be part of a message. After the frames, it ends the stack trace.
                 return !hasFrames;
             }
             if (text.startsWith("Caused by: ") || text.startsWith("Suppressed: ")) {
@@ -90,7 +91,8 @@ final class FailedTests {
             return lines.size() < LINES_MAX;
         }
 
-        /// The first frame in a test is kept however deep it is.
+        /// Keeps the first few frames in Althing's code, and also the first frame in a test class,
+        /// however deep that frame is.
         private void readFrame(String line) {
             boolean isInTest = TEST_FRAME.matcher(line).find();
             if (OWN_FRAME.matcher(line).lookingAt() && (++frames <= FRAMES_MAX || (isInTest && !hasTestFrame))) {

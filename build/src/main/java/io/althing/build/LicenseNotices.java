@@ -17,15 +17,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 
-/// Lists the licences of the libraries in the archive of `./althing dist`: names from their POMs,
-/// texts from their jars.
+/// Lists the licences of the libraries in the archive that `./althing dist` builds. The names of
+/// the licences come from the libraries' POMs, and the texts come from their jars.
 public final class LicenseNotices {
     private static final Pattern TEXT = Pattern.compile("(?i)(.*/)?[^/]*(licen[sc]e|notice)[^/]*(?<!\\.class|\\.html)");
 
     private LicenseNotices() {}
 
-    /// @param arguments a file with a class path as Maven writes it: jars in its repository and
-    /// Althing's modules
+    /// Prints the notices to standard output.
+    ///
+    /// @param arguments the path of a file with a class path that Maven has written, which lists
+    ///     jars in Maven's repository and Althing's modules
     public static void main(String[] arguments) throws IOException {
         List<Path> jars = Stream.of(
                         Files.readString(Path.of(arguments[0])).strip().split(File.pathSeparator))
@@ -58,7 +60,7 @@ public final class LicenseNotices {
         return jar.getFileName().toString().replaceFirst("\\.jar$", "");
     }
 
-    /// Returns each text once, with the files that contain it.
+    /// Returns each distinct licence or notice text, with the files that contain it.
     private static Map<String, TreeSet<String>> texts(List<Path> jars) throws IOException {
         Map<String, TreeSet<String>> places = new LinkedHashMap<>();
         for (Path path : jars) {

@@ -40,7 +40,8 @@ record MavenModule(
         return reads.stream().anyMatch(read -> isWithin(file, read));
     }
 
-    /// A source set, such as `src/test`, also has the resources beside the code.
+    /// Returns whether a file is in the parent folder of one of the source folders, such as
+    /// `src/test` for `src/test/java`. This includes the resources beside the code.
     private static boolean isInSourceSet(String file, List<String> sources) {
         return sources.stream().anyMatch(source -> isWithin(file, source.substring(0, source.lastIndexOf('/'))));
     }

@@ -17,9 +17,9 @@ import org.w3c.dom.Node;
 import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
-/// The modules of a checkout, each after its dependencies.
+/// The Maven modules of a checkout, ordered so that each module comes after its dependencies.
 record MavenModules(List<MavenModule> all) {
-    /// Maven's settings: a change may affect every module.
+    /// The paths of Maven's shared settings. A change to them may affect every module.
     private static final Set<String> SHARED = Set.of("pom.xml", ".mvn");
 
     /// The suffix of a dependency on a module's test classes.
@@ -112,10 +112,10 @@ record MavenModules(List<MavenModule> all) {
                 .orElse("");
     }
 
-    /// Returns the modules whose tests may depend on these files: those that contain or read them,
-    /// and all that depend on them.
+    /// Returns the modules whose tests may be affected by changes to these files. These are the
+    /// modules that contain or read the files, and the modules that depend on changed code.
     ///
-    /// @param files relative to the checkout
+    /// @param files paths relative to the checkout
     List<MavenModule> affectedBy(Collection<String> files) {
         if (files.stream().anyMatch(file -> SHARED.contains(file.replaceFirst("/.*", "")))) {
             return all;

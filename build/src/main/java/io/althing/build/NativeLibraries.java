@@ -15,18 +15,19 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
-/// Removes the native libraries of other platforms from the jars of a program. Each jar keeps its
-/// name, its other entries and its time, so manifests stay right, and so does the launcher's check
-/// of the ahead-of-time cache.
+/// Removes the native libraries for other platforms from a program's jars. Each jar keeps its name,
+/// its other entries and its modification time. So the manifests stay valid, and the launcher still
+/// accepts its ahead-of-time cache.
 public final class NativeLibraries {
     private static final int MISUSED = 2;
     private static final Pattern NATIVE = Pattern.compile(".*\\.(so|a|dll|dylib|jnilib)");
 
-    /// RocksDB, Snappy and Netty. The libraries of another project must be added to [#KEPT] first.
+    /// Matches the native libraries of RocksDB, Snappy and Netty. Any other native library is
+    /// rejected until it is added here and to [#KEPT].
     private static final Pattern KNOWN = Pattern.compile(
             "librocksdbjni-.*|org/xerial/snappy/native/.*|META-INF/native/libnetty_transport_native_epoll_.*");
 
-    /// The entries that each platform needs.
+    /// The jar entries to keep for each platform.
     private static final Map<String, Set<String>> KEPT = new TreeMap<>(Map.of(
             "linux-x86_64", linux("linux64", "x86_64", "x86_64"),
             "linux-x86_64-musl", linux("linux64-musl", "x86_64", "x86_64"),
@@ -40,7 +41,8 @@ public final class NativeLibraries {
 
     private NativeLibraries() {}
 
-    /// The parameters are the names that these projects have for the platform.
+    /// Returns the entries to keep for a Linux platform. Each parameter is the name that the
+    /// respective project uses for that platform.
     private static Set<String> linux(String rocksDb, String snappy, String netty) {
         return Set.of(
                 "librocksdbjni-" + rocksDb + ".so",
@@ -54,6 +56,8 @@ public final class NativeLibraries {
                 "org/xerial/snappy/native/Mac/" + snappy + "/libsnappyjava.dylib");
     }
 
+    /// Removes the libraries that a platform does not need.
+    ///
     /// @param arguments a platform such as `linux-x86_64`, and the folder of the program
     public static void main(String[] arguments) throws IOException {
         try {
@@ -64,7 +68,8 @@ public final class NativeLibraries {
         }
     }
 
-    /// Also names the platform in the file `PLATFORM`.
+    /// Removes the native libraries of all other platforms, and writes the platform's name to the
+    /// file `PLATFORM`.
     static void keepOnly(String platform, Path program) throws IOException {
         Set<String> kept = KEPT.get(platform);
         if (kept == null) {
@@ -103,7 +108,8 @@ public final class NativeLibraries {
         }
     }
 
-    /// Changes a copy: the jar may be a hard link to that of the build.
+    /// Removes entries from a jar. It edits a copy and then replaces the jar, because the jar may
+    /// be a hard link to the build's original.
     private static void remove(Path jar, List<String> names) throws IOException {
         if (names.isEmpty()) {
             return;

@@ -36,9 +36,10 @@ record Pom(Path file, Document xml) {
         }
     }
 
-    /// Returns names and addresses of its licences, or of its parent's if it has none.
+    /// Returns the name and URL of each licence in this POM. If the POM lists none, returns the
+    /// licences of its parent.
     ///
-    /// @throws IOException if no parent has a licence either
+    /// @throws IOException if neither the POM nor any parent lists a licence
     List<String> licences() throws IOException {
         try {
             List<String> licences = new ArrayList<>();
@@ -62,7 +63,8 @@ record Pom(Path file, Document xml) {
                 .resolve(Path.of(artifact, version, artifact + "-" + version + ".pom")));
     }
 
-    /// The root of the repository: above version, artifact, and each part of the group.
+    /// Returns the root of Maven's repository, by going up past the folders of the version, the
+    /// artifact and the group.
     private Path repository() throws XPathExpressionException {
         String group = text("/project/groupId | /project/parent[not(../groupId)]/groupId");
         return file.resolveSibling("../".repeat(2 + group.split("\\.").length));

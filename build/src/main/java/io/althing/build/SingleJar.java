@@ -20,20 +20,23 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.zip.Deflater;
 
-/// Packs jars into one. A JVM opens each jar of its class path to find the providers of a service,
-/// or that a class does not exist. With 40 jars, that and their manifests took a quarter of the time
-/// of a `ctl` command.
+/// Merges several jars into one, so that `ctl` starts faster. A JVM opens every jar on its class
+/// path when it looks for service providers or for a class that does not exist. With 40 jars,
+/// opening them and reading their manifests took a quarter of the time of a `ctl` command.
 public final class SingleJar {
     private static final String SERVICES = "META-INF/services/";
 
-    /// The providers of each service, which several jars may have.
+    /// The merged content of each file in `META-INF/services`, which several jars can contain.
     private final Map<String, ByteArrayOutputStream> services = new TreeMap<>();
 
     private final Set<String> written = new HashSet<>(Set.of(JarFile.MANIFEST_NAME));
 
     private SingleJar() {}
 
-    /// @param arguments the new jar, and a class path relative to its folder, separated by colons
+    /// Writes the merged jar.
+    ///
+    /// @param arguments the path of the new jar, and the jars to merge as a colon-separated class
+    ///     path relative to the new jar's folder
     public static void main(String[] arguments) throws IOException {
         Path target = Path.of(arguments[0]);
         new SingleJar()
@@ -71,7 +74,8 @@ public final class SingleJar {
         return entry.getName().startsWith("META-INF/versions/");
     }
 
-    /// As on a class path, the first of several files with the same name counts.
+    /// Copies the entries of one jar. If several jars have a file with the same name, the first one
+    /// wins, as on a class path.
     private void copy(Path jar, JarOutputStream out) throws IOException {
         try (JarFile file = new JarFile(jar.toFile())) {
             for (JarEntry old : Collections.list(file.entries())) {

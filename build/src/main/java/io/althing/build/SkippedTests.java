@@ -16,7 +16,8 @@ import javax.xml.stream.XMLStreamReader;
 /// Finds tests that were skipped unexpectedly. Maven reports success for a skipped test, so a
 /// program that is missing would otherwise switch off its tests without anyone noticing.
 final class SkippedTests {
-    /// Lists the skips that are no fault, as regular expressions for `Class.method: reason`.
+    /// The file that lists the expected skips, as regular expressions that match `Class.method:
+    /// reason`.
     static final String EXPECTED = "build/expected-skips.txt";
 
     private SkippedTests() {}

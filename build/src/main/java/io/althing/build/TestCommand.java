@@ -10,7 +10,9 @@ public final class TestCommand {
 
     private TestCommand() {}
 
-    /// @param arguments those of `./althing test`; the working directory must be the checkout
+    /// Runs the tests. The working directory must be the checkout.
+    ///
+    /// @param arguments the arguments of `./althing test`
     public static void main(String[] arguments) throws IOException, InterruptedException {
         try {
             System.exit(new TestRun(Path.of("").toAbsolutePath(), System.out).run(List.of(arguments)));

@@ -23,10 +23,13 @@ record TestOptions(Scope scope, boolean isAll, boolean isStrict, boolean hasCove
 
     record Folder(String path) implements Scope {}
 
-    /// The options of Maven whose value is the next argument.
+    /// Maven's options that take their value from the next argument.
     private static final Set<String> WITH_VALUE = Set.of("-pl", "-rf", "-P", "-s", "-T", "-D");
 
-    /// @throws IllegalArgumentException if a value is missing, or the tests are selected twice
+    /// Parses the arguments of `./althing test`.
+    ///
+    /// @throws IllegalArgumentException if a value is missing, or if more than one of `--changed`,
+    ///     `--only` and a folder is given
     static TestOptions parse(List<String> arguments) {
         List<Scope> scopes = new ArrayList<>();
         List<String> maven = new ArrayList<>();

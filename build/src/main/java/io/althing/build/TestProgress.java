@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// How far a run of the suite is, from Maven's output. Thread-safe.
+/// Tracks the progress of a test run by parsing Maven's output. Thread-safe.
 final class TestProgress {
-    /// Example: `[INFO] Building althing-raft 0.1.0-SNAPSHOT [7/58]`.
+    /// Matches the start of a module, such as `[INFO] Building althing-raft 0.1.0-SNAPSHOT [7/58]`.
     private static final Pattern MODULE = Pattern.compile(" Building .*\\[\\d+/(\\d+)]$");
 
-    /// The result of one class.
+    /// Matches the result line of one test class.
     private static final Pattern TESTS =
             Pattern.compile("Tests run: (\\d+), Failures: (\\d+), Errors: (\\d+),.* -- in ");
 
@@ -30,7 +30,8 @@ final class TestProgress {
         }
     }
 
-    /// Maven does not print the end of a module in a parallel build, so this counts their starts.
+    /// Returns a line that describes the progress. It counts started modules, because Maven does
+    /// not print the end of a module in a parallel build.
     synchronized String line(Duration elapsed) {
         return "==> %d:%02d, %s%d tests run, %d failed"
                 .formatted(

@@ -121,7 +121,8 @@ final class TestRun {
         return checkout.resolve("build/maven").toString();
     }
 
-    /// The check runs beside the build, whose first modules leave a core idle.
+    /// Starts the formatting check in parallel with the build, which leaves a core idle during its
+    /// first modules.
     private Process startFormattingCheck() throws IOException {
         Files.createDirectories(checkout.resolve(FOLDER));
         Process process = new ProcessBuilder(maven(), "-B", "-q", "-N", "spotless:check")

@@ -16,20 +16,23 @@ import java.util.stream.Stream;
 record TestSelection(List<String> maven, String leftOut) {
     static final TestSelection ALL = new TestSelection(List.of(), "");
 
-    /// The names by which Surefire identifies a test class.
+    /// Matches the file names that Surefire treats as test classes.
     private static final String TEST_FILE = "(Test.*|.*Tests?|.*TestCase)\\.(java|kt)";
 
-    /// @param source the folder that contains the package of the class
-    /// @param file relative to `source`
+    /// The source file of a test class.
+    ///
+    /// @param source the source folder that contains the class's package
+    /// @param file the path of the file, relative to `source`
     private record TestClass(MavenModule module, Path source, Path file) {
         String name() {
             return file.getFileName().toString().replaceFirst("\\..*", "");
         }
     }
 
-    /// Selects the tests of modules. The modules that these need are built, but not tested.
+    /// Selects the tests of some modules. The dependencies of these modules are built but not
+    /// tested.
     ///
-    /// @param list a file to write, which Surefire reads
+    /// @param list the file to which the selected classes are written for Surefire
     static TestSelection ofModules(List<MavenModule> selected, MavenModules modules, Path checkout, Path list)
             throws IOException {
         if (selected.equals(modules.all())) {
@@ -44,7 +47,7 @@ record TestSelection(List<String> maven, String leftOut) {
 
     /// Selects the tests whose sources are below a folder, whichever module compiles them.
     ///
-    /// @param list a file to write, which Surefire reads
+    /// @param list the file to which the selected classes are written for Surefire
     /// @throws IllegalArgumentException if the folder has no tests
     static TestSelection ofFolder(String folder, MavenModules modules, Path checkout, Path list) throws IOException {
         Path wanted = checkout.resolve(folder).normalize();
@@ -64,7 +67,7 @@ record TestSelection(List<String> maven, String leftOut) {
 
     private static TestSelection of(List<TestClass> classes, List<MavenModule> modules, Path list, String leftOut)
             throws IOException {
-        // Without any pattern, Surefire would run all tests.
+        // Add a pattern that matches nothing, because Surefire runs all tests if the list is empty.
         List<String> patterns = Stream.concat(
                         classes.stream().map(each -> each.file().toString()), Stream.of("none"))
                 .toList();

@@ -40,9 +40,12 @@ public final class ElectedWorker implements AutoCloseable {
     private volatile @Nullable Answer<Leadership> candidacy;
     private volatile boolean isStopped;
 
-    /// @param name of the task, the same for all workers
-    /// @param self published to observers while this worker leads
-    /// @param work does the piece with this number, and returns its result as a write
+    /// Creates a worker that has not started yet.
+    ///
+    /// @param name the name of the task, which must be the same for all workers
+    /// @param self this worker's name, which observers see while it leads
+    /// @param work does the piece with the given number, and returns the write that stores its
+    ///     result
     public ElectedWorker(Althing althing, String name, String self, LongFunction<Put> work) {
         this.althing = althing;
         this.name = name;
@@ -65,7 +68,7 @@ public final class ElectedWorker implements AutoCloseable {
             try (Leadership leadership = pending.await()) {
                 lead(leadership.grant());
             } catch (ClientClosedException | CallInterruptedException e) {
-                // Withdrawn by close(), or the program ends.
+                // close() has withdrawn the candidacy, or the program is ending.
                 return;
             } catch (SessionLostException | StaleTokenException | UnavailableException | UnknownOutcomeException e) {
                 // Another worker leads now, or the cluster was unreachable: become a candidate again.
@@ -85,8 +88,8 @@ public final class ElectedWorker implements AutoCloseable {
         }
     }
 
-    /// Ends after the current piece, or at once if this worker stands by, and lets another one
-    /// lead.
+    /// Stops this worker, so that another worker can lead. A leader first finishes its current
+    /// piece; a standby worker stops at once.
     @Override
     public void close() {
         isStopped = true;
@@ -101,10 +104,10 @@ public final class ElectedWorker implements AutoCloseable {
         }
     }
 
-    /// Three workers. The leader is stopped after three letters.
+    /// Runs three workers, and stops each leader after it has written three letters.
     public static void main(String... endpoints) throws InterruptedException {
         try (Althing althing = ExampleCluster.connect(endpoints)) {
-            // Ends with the client.
+            // The observer stops when the client is closed.
             althing.locks()
                     .election("examples/letters")
                     .observe(leader -> System.out.println(

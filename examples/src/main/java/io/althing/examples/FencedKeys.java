@@ -60,8 +60,8 @@ final class FencedKeys {
         }
     }
 
-    /// The response was lost with its member. While the lock is held no other client writes these
-    /// keys, so the same write can be repeated.
+    /// Retries a transaction whose response was lost. This is safe while the lock is held, because
+    /// no other client writes these keys.
     private List<Result> settle(UnknownOutcomeException doubt, Fence fence, Operation... work) {
         while (grant.isSafe()) {
             try {
@@ -69,7 +69,7 @@ final class FencedKeys {
             } catch (UnknownOutcomeException | UnavailableException again) {
                 doubt.addSuppressed(again);
             } catch (AlthingException refusal) {
-                // This refusal is about the repetition only: the first attempt may have taken effect.
+                // Only the retry was rejected. The first attempt may still have taken effect.
                 doubt.addSuppressed(refusal);
                 break;
             }

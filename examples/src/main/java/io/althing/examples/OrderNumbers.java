@@ -41,9 +41,9 @@ public final class OrderNumbers implements AutoCloseable {
     private final HttpServer server;
     private final ExecutorService threads = Executors.newFixedThreadPool(16);
 
-    /// Serves on loopback.
+    /// Starts the HTTP service on the loopback interface.
     ///
-    /// @param port 0 selects a free one
+    /// @param port the port to listen on; 0 selects a free port
     public OrderNumbers(Althing althing, int port) throws IOException {
         SegmentIds orders = new SegmentIds(althing.numbers().segments("examples/orders"), SEGMENT, PATIENCE);
         DistributedNumber invoices = althing.numbers().number("examples/invoices");
@@ -56,7 +56,7 @@ public final class OrderNumbers implements AutoCloseable {
         server.start();
     }
 
-    /// The address of the service.
+    /// Returns the address of the service.
     public URI uri() {
         return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     }
@@ -70,7 +70,7 @@ public final class OrderNumbers implements AutoCloseable {
                 send(exchange, 405, "a request uses up a number: use POST, not " + exchange.getRequestMethod());
             }
         } catch (AlthingException e) {
-            // The cluster may have assigned a number without a response.
+            // The cluster may have assigned a number although its response was lost.
             send(exchange, 503, "no number available: " + e.getMessage());
         } finally {
             exchange.close();
@@ -89,7 +89,7 @@ public final class OrderNumbers implements AutoCloseable {
         threads.shutdown();
     }
 
-    /// Two instances and their clients.
+    /// Starts two instances of the service, and requests numbers from both.
     public static void main(String... endpoints) throws IOException, InterruptedException, ExecutionException {
         HttpClient http = HttpClient.newHttpClient();
         try (Althing first = ExampleCluster.connect(endpoints);

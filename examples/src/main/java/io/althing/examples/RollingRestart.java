@@ -65,7 +65,7 @@ public final class RollingRestart {
         }
     }
 
-    /// Calls the service all the time, and returns how often.
+    /// Calls the service in a loop until `isOver` is set, and returns the number of calls.
     private static int call(ServiceView greetings, CountDownLatch firstCalls, AtomicBoolean isOver)
             throws IOException, InterruptedException {
         HttpClient http = HttpClient.newHttpClient();
@@ -75,7 +75,7 @@ public final class RollingRestart {
             try {
                 greet(http, instance);
             } catch (IOException e) {
-                // This process was paused between choosing the instance and calling it.
+                // The instance can be gone if this process was paused between choosing and calling it.
                 greet(http, greetings.pickOther(instance));
             }
             calls++;
@@ -90,7 +90,7 @@ public final class RollingRestart {
         http.send(request, HttpResponse.BodyHandlers.discarding());
     }
 
-    /// Three instances, each replaced once.
+    /// Starts three instances, and replaces each of them once while callers use the service.
     public static void main(String... endpoints) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(CALLERS);
         AtomicBoolean isOver = new AtomicBoolean();

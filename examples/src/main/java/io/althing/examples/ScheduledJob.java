@@ -35,16 +35,19 @@ public final class ScheduledJob {
     private final String name;
     private final LongConsumer job;
 
-    /// @param name of the job: also of its lock, and of the key with its last slot
-    /// @param job receives the slot
+    /// Creates this instance's copy of the job.
+    ///
+    /// @param name the name of the job. It also names the job's lock, and is the prefix of the key
+    ///     that stores the last slot
+    /// @param job the work to do; it receives the number of the slot
     public ScheduledJob(Althing althing, String name, LongConsumer job) {
         this.althing = althing;
         this.name = name;
         this.job = job;
     }
 
-    /// Runs the job here, unless this slot or a later one has been run by any instance. Returns
-    /// whether it did.
+    /// Runs the job in this instance, unless some instance has already run this slot or a later
+    /// one. Returns whether the job ran here.
     public boolean runOnce(long slot) {
         try (Grant grant = althing.locks().lock(name).acquire().await()) {
             FencedKeys keys = new FencedKeys(althing.kv(), grant);
@@ -64,7 +67,8 @@ public final class ScheduledJob {
         try {
             keys.write(Put.of(lastSlot(), Long.toString(slot)));
         } catch (StaleTokenException e) {
-            // This instance was paused, and another one has held the lock since: the slot belongs to that one.
+            // This instance was paused, and another instance has held the lock since. Leave the slot to that
+            // instance.
             return false;
         }
         job.accept(slot);
@@ -75,7 +79,7 @@ public final class ScheduledJob {
         return name + "/last-slot";
     }
 
-    /// Three instances, with a report every second.
+    /// Runs three instances, which together write one report per second.
     public static void main(String... endpoints) throws InterruptedException {
         ScheduledExecutorService clocks = Executors.newScheduledThreadPool(3);
         CountDownLatch reports = new CountDownLatch(5);

@@ -34,7 +34,9 @@ public final class Stock {
     private final String name;
     private final StripedLock locks;
 
-    /// @param name the same in all processes
+    /// Creates a handle to the stock.
+    ///
+    /// @param name the name of the stock, which must be the same in all processes
     public Stock(Althing althing, String name) {
         this.kv = althing.kv();
         this.name = name;
@@ -48,7 +50,7 @@ public final class Stock {
         }
     }
 
-    /// Sells some pieces. Returns false if there were not enough; then none is sold.
+    /// Sells some pieces of an item. If there are not enough, sells nothing and returns false.
     public boolean sell(String item, long pieces) {
         if (pieces < 1) {
             throw new IllegalArgumentException("the number of pieces must be at least 1, not " + pieces);
@@ -88,7 +90,8 @@ public final class Stock {
         return name + "/" + item;
     }
 
-    /// A hundred items of five pieces, two shops, and a thousand customers.
+    /// Lets a thousand customers buy from two shops that share a hundred items with five pieces
+    /// each.
     public static void main(String... endpoints) throws InterruptedException, ExecutionException {
         int items = 100;
         int pieces = 5;

@@ -28,7 +28,7 @@ public final class ParameterServer {
         return weights();
     }
 
-    /// Has points on the line `y = 3x + 2`.
+    /// An actor that holds a share of the points, which lie on the line `y = 3x + 2`.
     public static final class Trainer {
         private final double[] xs;
 

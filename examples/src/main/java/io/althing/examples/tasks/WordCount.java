@@ -44,7 +44,7 @@ public final class WordCount {
                     : Files.readString(Path.of(files[i]));
             counts.add(Ray.task(WordCount::count, text).remote());
         }
-        // A reference as an argument makes the task wait for its value, so this loop does not block.
+        // Passing a reference makes the task wait for its value instead of the caller, so this loop does not block.
         while (counts.size() > 1) {
             counts.add(
                     Ray.task(WordCount::add, counts.remove(), counts.remove()).remote());

@@ -6,7 +6,8 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/// Implements [AlthingTest].
+/// The JUnit extension behind [AlthingTest]. It supplies parameters of the types [TestCluster],
+/// [Althing] and [TestApiServer].
 public final class AlthingExtension implements ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(AlthingExtension.class);
 
@@ -44,7 +45,8 @@ public final class AlthingExtension implements ParameterResolver {
                 .getOrComputeIfAbsent(TestApiServer.class, any -> TestApiServer.start(flags), TestApiServer.class);
     }
 
-    /// Stored after the cluster, so it is closed before it.
+    /// Returns the client that the tests of a class share. It is stored after the cluster, so JUnit
+    /// closes it before the cluster.
     private static Althing client(ExtensionContext context, TestCluster cluster) {
         return classContext(context)
                 .getStore(NAMESPACE)
@@ -52,7 +54,8 @@ public final class AlthingExtension implements ParameterResolver {
                 .althing();
     }
 
-    /// The store of a test method is closed after the method, but the cluster belongs to the class.
+    /// Returns the context of the test class. The cluster is stored there, because JUnit closes the
+    /// store of a test method after that method.
     private static ExtensionContext classContext(ExtensionContext context) {
         ExtensionContext at = context;
         while (at.getTestMethod().isPresent() && at.getParent().isPresent()) {
@@ -61,7 +64,7 @@ public final class AlthingExtension implements ParameterResolver {
         return at;
     }
 
-    /// Closed by JUnit after the last test of the class.
+    /// Wraps the cluster, so that JUnit closes it after the last test of the class.
     private record Held(TestCluster cluster) implements AutoCloseable {
         @Override
         public void close() {
@@ -69,7 +72,7 @@ public final class AlthingExtension implements ParameterResolver {
         }
     }
 
-    /// Closed by JUnit after the last test of the class.
+    /// Wraps the client, so that JUnit closes it after the last test of the class.
     private record Client(Althing althing) implements AutoCloseable {
         @Override
         public void close() {

@@ -28,6 +28,6 @@ public @interface AlthingTest {
     /// The number of members, from 1 to 7.
     int members() default 1;
 
-    /// More flags for each member, as for `./althing serve`.
+    /// Additional flags for each member, as for `./althing serve`.
     String[] flags() default {};
 }

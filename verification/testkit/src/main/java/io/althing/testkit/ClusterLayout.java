@@ -9,7 +9,8 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// The ports and folders of a [TestCluster], and the flags of its members that follow from them.
+/// Assigns ports and folders to the members of a [TestCluster], and builds the members' flags from
+/// them.
 final class ClusterLayout {
     private static final int MEMBERS_MAX = 7;
 
@@ -19,13 +20,15 @@ final class ClusterLayout {
     final List<IntFunction<List<String>>> moreFlags = new ArrayList<>();
     List<Integer> peerPorts;
 
-    /// Empty for the default of the server.
+    /// The value of `--initial-cluster-token`. If it is empty, the server's default applies.
     String token;
 
-    /// False if the members start with a copy of data, which already names the cluster.
+    /// Whether the members form a new cluster. It is false if they start from copied data, which
+    /// already lists the members.
     boolean isNew = true;
 
-    /// Empty unless members use TLS for peers and on a second port for clients.
+    /// The second client port of each member, which uses TLS. The list is empty unless
+    /// [TestCluster#withTls] was called.
     List<Integer> tlsPorts = List.of();
 
     private final List<Integer> clientPorts;
@@ -81,7 +84,8 @@ final class ClusterLayout {
         return moreFlags.stream().flatMap(each -> each.apply(member).stream()).toList();
     }
 
-    /// The test's own flags come last, so that they override the others.
+    /// Returns all flags of a member. The test's own flags come last, so that they override the
+    /// others.
     List<String> flags(int member) {
         String clients = tlsPorts.isEmpty() ? url(member) : url(member) + "," + tlsUrl(member);
         List<String> flags = new ArrayList<>(List.of("--name", "m" + member));

@@ -13,10 +13,10 @@ sealed interface ClusterMembers permits JvmMembers, ProcessMembers {
 
     boolean isRunning(int member);
 
-    /// Whether a member serves all requests.
+    /// Returns whether a member is ready to serve all requests.
     boolean isReady(int member);
 
-    /// Returns the leader, or -1 if there is none yet.
+    /// Returns the number of the leader, or -1 if there is no leader yet.
     int leader();
 
     void pause(int member);
@@ -28,15 +28,20 @@ sealed interface ClusterMembers permits JvmMembers, ProcessMembers {
 
     void kill(int member);
 
+    /// Checks that no member has failed.
+    ///
     /// @throws AssertionError if a member has halted because of an internal error
     void check();
 
-    /// @throws AssertionError if the condition is false for [#PATIENCE], or as [#check()] does
+    /// Waits until a condition is true.
+    ///
+    /// @throws AssertionError if the condition stays false for [#PATIENCE], or if [#check()] fails
     void await(String what, BooleanSupplier condition);
 
-    /// Returns the last lines of the members' logs, if they have their own.
+    /// Returns the last lines of each member's log. The result is empty for members in this JVM,
+    /// which have no log files.
     String logs();
 
-    /// Ends all members.
+    /// Stops all members.
     void close();
 }

@@ -4,9 +4,11 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.environment.SerialScheduler;
 import java.util.ArrayDeque;
 
-/// Delays messages and keeps their order. Delayed ones are sent by the scheduler, others at once.
+/// Delays the messages to one peer and keeps their order. The scheduler sends delayed messages. If
+/// there is no delay, the calling thread sends a message immediately.
 final class DelayedLink {
-    /// The largest number of delayed messages. Further ones are lost, as in an overloaded network.
+    /// The maximum number of delayed messages. Further messages are dropped, as in an overloaded
+    /// network.
     private static final int QUEUE_MAX = 100_000;
 
     private final SerialScheduler serialScheduler;

@@ -16,8 +16,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A member's network with faults. A broken link loses all messages in both directions and reports
-/// broken connections. A lossy or slow link affects only sent messages and is not reported.
+/// Wraps a member's peer network to inject faults. A broken link drops all messages in both
+/// directions, and the member is notified of a disconnect. A lossy or slow link affects only
+/// outgoing messages, and the member is not notified.
 final class FaultyNetwork implements PeerNetwork {
     private final PeerNetwork real;
     private final SerialScheduler core;
@@ -26,7 +27,9 @@ final class FaultyNetwork implements PeerNetwork {
     private final Map<MemberId, DelayedLink> slow = new ConcurrentHashMap<>();
     private volatile @Nullable PeerListener events;
 
-    /// @param core executes the real network's events
+    /// Wraps a real network.
+    ///
+    /// @param core the scheduler on which the real network delivers its events
     FaultyNetwork(PeerNetwork real, SerialScheduler core) {
         this.real = real;
         this.core = core;
@@ -49,7 +52,8 @@ final class FaultyNetwork implements PeerNetwork {
         if (link.isLossy()) {
             lossy.add(peer);
         } else if (lossy.remove(peer) && !link.isBroken()) {
-            // The member recovers from the loss as after any broken connection.
+            // Simulate a reconnect, so that the member recovers from the lost messages as it does after any broken
+            // connection.
             core.execute(() -> {
                 Objects.requireNonNull(events).disconnected(peer, false);
                 Objects.requireNonNull(events).connected(peer);
@@ -63,7 +67,8 @@ final class FaultyNetwork implements PeerNetwork {
         }
     }
 
-    /// Without a connection, the real network reports the next one itself.
+    /// Restores a broken link and reports the peer as connected. If the real connection is down,
+    /// the real network reports the next connection itself.
     private void mend(MemberId peer) {
         if (broken.remove(peer)) {
             core.execute(() -> Objects.requireNonNull(events).connected(peer));
@@ -104,7 +109,7 @@ final class FaultyNetwork implements PeerNetwork {
         real.close();
     }
 
-    /// Drops messages from unreachable peers.
+    /// Drops the messages and connection events of peers whose link is broken.
     private final class Filter implements PeerListener {
         private final PeerListener listener;
 

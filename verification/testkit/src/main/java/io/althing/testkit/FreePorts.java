@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/// Free ports of the loopback interface. Members need each other's addresses before they start, so
-/// the system cannot choose the ports when they bind.
+/// Finds free ports on the loopback interface. Members need each other's addresses before they
+/// start, so they cannot let the operating system choose a port when they bind.
 ///
-/// The ports are below the range for outgoing connections, so that no connection takes one before
-/// its member starts or while it is stopped. Each process reserves its own blocks of ports. The
-/// ports of `./althing up` are excluded.
+/// The ports are below the range for outgoing connections, so no connection can take a port before
+/// its member starts or while the member is stopped. Each process reserves its own blocks of ports.
+/// The ports of `./althing up` are never returned. Thread-safe.
 public final class FreePorts {
     private static final int FIRST = 10_240;
     private static final int BLOCK = 64;
@@ -22,7 +22,8 @@ public final class FreePorts {
     private static final Set<Integer> OF_LAUNCHER =
             Set.of(2379, 2380, 2181, 6379, 8080, 8081, 8091, 8500, 8600, 8848, 9848);
 
-    /// The first port of each reserved block, kept open as long as this process runs.
+    /// A socket on the first port of each reserved block. It stays open as long as this process
+    /// runs, so that other processes skip the block.
     private static final List<ServerSocket> RESERVED = new ArrayList<>();
 
     private static int next;
@@ -63,7 +64,8 @@ public final class FreePorts {
         throw new IOException("no free ports left from " + FIRST + " on");
     }
 
-    /// The ports of the first member, also with a digit before them.
+    /// Returns whether `./althing up` may use this port. That covers the ports of its first member,
+    /// such as 2379, and those ports with a leading digit, such as 22379.
     private static boolean isOfLauncher(int port) {
         return OF_LAUNCHER.contains(port % 10_000);
     }

@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Members in this JVM, with the faults that a test has injected.
+/// Runs the members of a [TestCluster] in this JVM, and applies the faults that a test injects.
 final class JvmMembers implements ClusterMembers {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
@@ -29,13 +29,14 @@ final class JvmMembers implements ClusterMembers {
     /// The faults of running members.
     private final Map<Integer, MemberFaults> faults = new ConcurrentSkipListMap<>();
 
-    /// Members that are paused or cut off do not count for a leader.
+    /// The paused members. Like members that are cut off, they are ignored when looking for the
+    /// leader.
     private final Set<Integer> paused = new ConcurrentSkipListSet<>();
 
     private final LinkFaults linkFaults;
     private volatile @Nullable AssertionError halted;
 
-    /// A member has refused to start, for example because one of its ports is taken.
+    /// Thrown when a member cannot start, for example because one of its ports is in use.
     static final class StartFailure extends AssertionError {
         StartFailure(int member, MemberStartException cause) {
             super("member " + member + " cannot start: " + cause.getMessage(), cause);
@@ -124,6 +125,8 @@ final class JvmMembers implements ClusterMembers {
         linkFaults.apply(faults, this::id);
     }
 
+    /// Returns the object that injects faults into a running member.
+    ///
     /// @throws IllegalStateException if the member is stopped
     MemberFaults faultsOf(int member) {
         server(member);

@@ -3,16 +3,18 @@ package io.althing.testkit;
 import io.althing.testkit.process.Polling;
 import java.time.Duration;
 
-/// Chooses the leader of a [TestCluster], for members that differ in their flags.
+/// Moves the leadership of a [TestCluster] to a chosen member. This is useful when the members have
+/// different flags.
 public final class LeaderChoice {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private LeaderChoice() {}
 
-    /// Makes a member the leader, and returns when a majority knows that.
+    /// Transfers the leadership to a member, and returns when a majority of the members knows the
+    /// new leader.
     ///
     /// @throws IllegalStateException if the member is stopped
-    /// @throws AssertionError if it does not lead within 60 s
+    /// @throws AssertionError if the member does not become the leader within 60 s
     public static void move(TestCluster cluster, int member) {
         long id = cluster.member(member).status().memberId();
         Polling.await("member " + member + " leads", LIMIT, () -> {

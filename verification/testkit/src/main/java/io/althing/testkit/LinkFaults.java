@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 
-/// The faults of all links between members. Each change computes the whole state and applies it to
-/// all running members. So faults also apply to members that start later, and a link works again
-/// only when its last fault is removed.
+/// Records the injected faults of all links between members. After each change, the complete state
+/// is applied to all running members. Faults therefore also apply to members that start later, and
+/// a link works again only after all its faults are removed.
 final class LinkFaults {
-    /// The messages from one member to another.
+    /// One direction of a link between two members.
     private record Direction(int from, int to) {}
 
     /// Members that are cut off from all others.
@@ -74,7 +74,9 @@ final class LinkFaults {
         }
     }
 
-    /// @param running the faults of each running member
+    /// Applies the recorded faults to the networks of all running members.
+    ///
+    /// @param running the fault injector of each running member, by member number
     void apply(Map<Integer, MemberFaults> running, IntFunction<MemberId> id) {
         running.forEach((from, memberFaults) -> running.keySet().stream()
                 .filter(to -> !to.equals(from))

@@ -5,16 +5,17 @@ import io.althing.raft.membership.MemberId;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The faults of one member, from its start to its stop. It controls the member's threads and
-/// network.
+/// Injects faults into the threads, network and wall clock of one member. Each start of the member
+/// gets a new instance.
 final class MemberFaults {
     private final ThreadPause threadPause = new ThreadPause();
     private @Nullable FaultyNetwork network;
 
-    /// How far the wall clock is ahead.
+    /// How many milliseconds the member's wall clock is ahead of the real time; negative if it is
+    /// behind.
     volatile long clockErrorMillis;
 
-    /// Returns the environment for the member.
+    /// Wraps the member's real environment in one that is subject to these faults.
     Environment around(Environment real) {
         FaultyNetwork own = new FaultyNetwork(real.peerNetwork(), real.core());
         network = own;
@@ -44,7 +45,7 @@ final class MemberFaults {
         threadPause.end();
     }
 
-    /// @param peer the other end of the link
+    /// Sets the faults of the link from this member to `peer`.
     void link(MemberId peer, FaultyNetwork.Link link) {
         Objects.requireNonNull(network).link(peer, link);
     }

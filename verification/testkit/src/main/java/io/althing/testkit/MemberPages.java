@@ -20,7 +20,7 @@ public final class MemberPages {
 
     private MemberPages() {}
 
-    /// Returns the page, or an empty text if the request fails.
+    /// Returns the body of a page, or an empty string if the request fails.
     public static String page(String url, String path) {
         try {
             HttpRequest request = HttpRequest.newBuilder(URI.create(url + path))
@@ -34,13 +34,15 @@ public final class MemberPages {
         }
     }
 
-    /// Returns a value of the metrics page, or -1.
+    /// Returns the value of the named metric in the text of a metrics page, or -1 if the metric is
+    /// missing.
     public static long metric(String page, String name) {
         Matcher found = Pattern.compile("(?m)^" + name + " (-?\\d+)$").matcher(page);
         return found.find() ? Long.parseLong(found.group(1)) : -1;
     }
 
-    /// Waits for the metrics page of a running member, which may stall for longer than one request.
+    /// Returns the metrics page of a running member. Failed requests are retried, because a busy
+    /// member may stall for longer than the timeout of one request.
     static String awaitMetrics(String url) {
         String[] page = {""};
         Polling.await("the metrics of " + url, () -> {
@@ -62,12 +64,14 @@ public final class MemberPages {
         return page(url, "/health").contains("\"true\"");
     }
 
-    /// Needs far less CPU time than the page of all metrics.
+    /// Returns whether the member considers itself the leader. It reads `/debug/vars`, which takes
+    /// far less CPU time than the metrics page.
     public static boolean isLeader(String url) {
         return page(url, "/debug/vars").contains("\"StateLeader\"");
     }
 
-    /// Returns "applied index/state hash", or an empty text without a response.
+    /// Returns the member's applied index and state hash as `INDEX/HASH`, or an empty string if the
+    /// member does not respond.
     public static String stateHash(String url) {
         Matcher found = STATE_HASH.matcher(page(url, "/metrics"));
         return found.find() ? found.group(1) : "";

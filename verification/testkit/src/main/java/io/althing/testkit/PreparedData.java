@@ -6,7 +6,8 @@ import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The data directories of a new cluster of each size, which are created once in a JVM.
+/// Caches the data directories of a freshly started cluster, so that tests can copy them instead of
+/// forming a new cluster. The data is created once per JVM for each cluster size.
 final class PreparedData {
     private static final Map<Integer, TestCluster> BY_SIZE = new HashMap<>();
 

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BooleanSupplier;
 
-/// Members that are processes of the built program.
+/// Runs each member of a [TestCluster] as a process of the built server program.
 final class ProcessMembers implements ClusterMembers {
     private static final int LOG_LINES = 15;
 
@@ -135,7 +135,8 @@ final class ProcessMembers implements ClusterMembers {
         return text.toString();
     }
 
-    /// Tests let processes halt on purpose, and check the exit code themselves.
+    /// Does nothing, because tests make member processes halt on purpose and check the exit code
+    /// themselves.
     @Override
     public void check() {}
 

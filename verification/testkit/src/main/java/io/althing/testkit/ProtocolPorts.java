@@ -11,8 +11,9 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The protocols of a [TestCluster], with a free port for each address that a protocol listens on by
-/// default. The ports of one protocol are consecutive, because some clients compute one from another.
+/// Records the protocols that a [TestCluster] enables, and assigns a free port to each of their
+/// default listen addresses. The ports of one protocol are consecutive, because some clients
+/// compute one port from another.
 final class ProtocolPorts {
     private static final Pattern DEFAULT_URL = Pattern.compile("(tcp|udp)://127\\.0\\.0\\.1:(\\d+)");
 
@@ -60,7 +61,10 @@ final class ProtocolPorts {
         return !membersWithout.contains(member);
     }
 
-    /// @param name of a protocol, for its first port, or of a flag
+    /// Returns the port that a member uses for a protocol.
+    ///
+    /// @param name the name of a protocol, to get its first port, or the name of a flag for a
+    ///     listen address
     Optional<Integer> port(int member, String name) {
         return listeners.stream()
                 .filter(each -> each.member() == member

@@ -9,12 +9,13 @@ import java.net.URI;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// A proxy between a client and a cluster, like a load balancer: it forwards connections to one
-/// member, and later to another.
+/// A TCP proxy between a client and a cluster. It forwards connections to one member, and a test
+/// can switch it to another member or cut the connections.
 public final class Relay implements AutoCloseable {
     private static final int BACKLOG = 50;
 
-    /// Not chosen by the system, which could give it to a connection while the relay is cut.
+    /// The listening port. It comes from [FreePorts], because the operating system could reuse an
+    /// ephemeral port for another connection while the relay is cut.
     private final int port = FreePorts.take(1).getFirst();
 
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
@@ -37,7 +38,8 @@ public final class Relay implements AutoCloseable {
         return "http://127.0.0.1:" + port;
     }
 
-    /// Closes the existing connections. A target that nothing listens on cuts the link.
+    /// Closes the existing connections, and forwards new connections to `other`. If nothing listens
+    /// there, new connections are closed at once.
     public void moveTo(URI other) {
         target = other;
         open.forEach(Relay::close);
@@ -47,7 +49,7 @@ public final class Relay implements AutoCloseable {
     public void cut() throws IOException {
         listener.socket.close();
         try {
-            // It may be adding a connection.
+            // Wait for the accepting thread, which may be adding a connection.
             listener.thread.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -10,17 +10,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
-/// Sends one request after the other while members restart, and collects the requests that fail.
-/// It never repeats a request: only the retries of the client itself count.
+/// Sends requests one after another while members restart, and collects the failures. It never
+/// retries a request, so a test sees only the effect of the client's own retries.
 public final class RestartLoad {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final long PAUSE_NANOS = 2_000_000;
     private static final int SUCCESSES_PER_STEP = 20;
 
     public interface Request {
-        /// Throws if the request fails or has a wrong result.
+        /// Sends one request, and throws if it fails or has a wrong result.
         ///
-        /// @param number counts the requests from 0
+        /// @param number the sequence number of the request, starting at 0
         void send(int number) throws Exception;
     }
 
@@ -30,22 +30,25 @@ public final class RestartLoad {
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     private int successesPerStep = SUCCESSES_PER_STEP;
 
-    /// @param client its name in the result that is printed
+    /// Creates a load that has not started yet.
+    ///
+    /// @param client the name of the client, for messages
     public RestartLoad(String client, Request request) {
         this.client = client;
         this.request = request;
     }
 
-    /// Sets how many requests must succeed between two steps, for a client whose requests are slow.
+    /// Sets how many requests must succeed between two restart steps. The default is 20; lower it
+    /// for a client with slow requests.
     public RestartLoad successesPerStep(int count) {
         successesPerStep = count;
         return this;
     }
 
-    /// Sends requests during a whole rolling restart.
+    /// Sends requests during a complete rolling restart.
     ///
-    /// @param step runs [RestartingCluster#step]. It is a class of the JDK, so that the client can
-    ///     have a class loader of its own
+    /// @param step runs [RestartingCluster#step]. The parameter is a plain [Runnable], so that the
+    ///     client can run in a separate class loader
     public RestartLoad during(Runnable step) throws InterruptedException {
         return during(RestartingCluster.STEPS, step);
     }
@@ -93,7 +96,9 @@ public final class RestartLoad {
         requireOnly(0, _ -> false);
     }
 
-    /// Accepts only the failures that the replaced system has too.
+    /// Fails the test if a failure does not match `isExpected`, or if there are more than
+    /// `failuresMax` failures. Use it to allow failures that also occur with the system that
+    /// Althing replaces.
     public void requireOnly(int failuresMax, Predicate<Throwable> isExpected) {
         List<Throwable> others = failures.stream().filter(isExpected.negate()).toList();
         if (!others.isEmpty() || failures.size() > failuresMax) {

@@ -18,14 +18,14 @@ import java.util.stream.IntStream;
 public final class RestartingCluster implements AutoCloseable {
     public static final int MEMBERS = 3;
 
-    /// Each member stops, and starts again.
+    /// The number of steps in a rolling restart: one stop and one start for each member.
     static final int STEPS = 2 * MEMBERS;
 
     private final TestCluster cluster;
     private int stepsDone;
     private volatile int restarting = -1;
 
-    /// @param cluster has three running members
+    /// Wraps a cluster, which must have three running members.
     public RestartingCluster(TestCluster cluster) {
         this.cluster = cluster;
     }
@@ -35,10 +35,10 @@ public final class RestartingCluster implements AutoCloseable {
                 TestCluster.inJvm(MEMBERS).withProtocols(protocols).startAll());
     }
 
-    /// Starts a cluster whose members tell their clients the addresses of all members.
+    /// Starts a cluster whose members advertise the addresses of all members to their clients.
     ///
-    /// @param flag takes `NAME=host:port` of all members
-    /// @param port as for [TestCluster#protocolPort(int, String)]
+    /// @param flag the flag that accepts a list of `NAME=host:port` for all members
+    /// @param port the name of a protocol or flag, as for [TestCluster#protocolPort(int, String)]
     public static TestCluster startAdvertising(TestCluster cluster, String flag, String port) {
         String all = IntStream.range(0, cluster.size())
                 .mapToObj(member -> "m" + member + "=" + address(cluster, member, port))
@@ -56,20 +56,21 @@ public final class RestartingCluster implements AutoCloseable {
 
     /// Returns `host:port` of each member, in the order of the members.
     ///
-    /// @param port as for [TestCluster#protocolPort(int, String)]
+    /// @param port the name of a protocol or flag, as for [TestCluster#protocolPort(int, String)]
     public List<String> addresses(String port) {
         return IntStream.range(0, MEMBERS)
                 .mapToObj(member -> address(cluster, member, port))
                 .toList();
     }
 
-    /// Returns whether a member has begun to stop and is not ready again yet. Any thread.
+    /// Returns whether a member has begun to stop and is not yet ready again. Any thread may call
+    /// this method.
     public boolean isRestarting(int member) {
         return restarting == member;
     }
 
-    /// Stops the next member as SIGTERM does. If a member is stopped, starts it instead, and waits
-    /// until it is ready.
+    /// Performs the next step of the rolling restart. It either stops the next member as SIGTERM
+    /// does, or starts the stopped member and waits until that member is ready.
     public void step() {
         int member = stepsDone++ / 2 % MEMBERS;
         if (cluster.isRunning(member)) {

@@ -16,12 +16,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Operations on sessions by the cluster or an operator.
+/// Simulates what the cluster or an operator can do to a client's session: expire it, or release
+/// its locks by force.
 final class SessionOperations {
     private static final long WAIT_SECONDS = 30;
     private static final int HOLDERS_MAX = 100_000;
 
-    /// The user name in the reason of a forced release.
+    /// The user name that is recorded for a forced release.
     private static final String NAME = "operator";
 
     private final Member leader;

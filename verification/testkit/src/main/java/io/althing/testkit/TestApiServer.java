@@ -31,10 +31,11 @@ public final class TestApiServer implements AutoCloseable {
         this.cluster = cluster;
     }
 
-    /// Starts a server on a free port, and returns when it serves.
+    /// Starts a server on a free port, and returns when it is ready.
     ///
-    /// @param flags more flags, as for `./althing serve`; they replace those of the same name
-    /// @throws IllegalStateException for an invalid flag
+    /// @param flags additional flags, as for `./althing serve`; each replaces a default flag with
+    ///     the same name
+    /// @throws IllegalStateException if a flag is invalid
     public static TestApiServer start(String... flags) {
         List<String> own = List.of(flags);
         Stream<String> usual = FLAGS.stream()
@@ -44,12 +45,12 @@ public final class TestApiServer implements AutoCloseable {
                 TestCluster.start(1, Stream.concat(usual, own.stream()).toArray(String[]::new)));
     }
 
-    /// Returns its address, without TLS.
+    /// Returns the server's URL, which does not use TLS.
     public URI url() {
         return URI.create("http://127.0.0.1:" + cluster.protocolPort(0, "kubernetes"));
     }
 
-    /// Returns the content of a kubeconfig file for it, with the namespace `default`.
+    /// Returns the content of a kubeconfig file for this server, with the namespace `default`.
     public String kubeconfig() {
         return """
             apiVersion: v1
@@ -67,21 +68,23 @@ public final class TestApiServer implements AutoCloseable {
             """.formatted(url());
     }
 
-    /// Ends all open watches of clients with `410 Expired`, so that their informers must list again.
+    /// Ends all open watches of clients with `410 Expired`, so that their informers must list
+    /// again.
     ///
-    /// @return how many there were
+    /// @return the number of watches that were ended
     public int expireWatches() {
         return faults().expireWatches();
     }
 
-    /// Refuses a client's next update, patch or deletion of an object of a resource with `409 Conflict`.
+    /// Rejects a client's next update, patch or deletion of any object of a resource with `409
+    /// Conflict`.
     ///
-    /// @param resource its plural, such as `deployments`
+    /// @param resource the plural name of the resource, such as `deployments`
     public void conflictOnNextWrite(String resource) {
         faults().conflictOnNextWrite(key -> key.plural().equals(resource));
     }
 
-    /// Like [#conflictOnNextWrite(String)], for the objects with one name.
+    /// Works like [#conflictOnNextWrite(String)], but only for objects with the given name.
     public void conflictOnNextWrite(String resource, String name) {
         faults().conflictOnNextWrite(
                         key -> key.plural().equals(resource) && key.name().equals(name));
@@ -91,12 +94,13 @@ public final class TestApiServer implements AutoCloseable {
         return ObjectApis.of(cluster.server(0).context()).faults();
     }
 
-    /// Returns its cluster of one member, to pause it or to shift its clock.
+    /// Returns the underlying single-member cluster, which a test can use to pause the server or
+    /// shift its clock.
     public TestCluster cluster() {
         return cluster;
     }
 
-    /// Stops it, and deletes its data.
+    /// Stops the server and deletes its data.
     @Override
     public void close() {
         cluster.close();

@@ -45,7 +45,8 @@ import java.util.stream.Stream;
 /// methods are thread-safe.
 public final class TestCluster implements AutoCloseable {
 
-    /// Another process may take a free port before a member binds it.
+    /// How often to try to start a cluster. A start can fail because another process takes a free
+    /// port before a member binds it.
     private static final int ATTEMPTS = 5;
 
     private final ClusterLayout layout;
@@ -81,9 +82,10 @@ public final class TestCluster implements AutoCloseable {
         throw new IllegalStateException("no cluster started in " + ATTEMPTS + " attempts", last);
     }
 
-    /// Creates a cluster whose members will run in this JVM. Closing it deletes its data.
+    /// Creates a cluster whose members will run in this JVM, but does not start it. Closing the
+    /// cluster deletes its data.
     ///
-    /// @param flags as for [#withFlags(String...)]
+    /// @param flags additional flags for each member, as for [#withFlags(String...)]
     public static TestCluster inJvm(int members, String... flags) {
         int size = ClusterLayout.checkedSize(members);
         try {
@@ -94,18 +96,18 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /// Creates a cluster whose members will be processes. The system property `althing.program` names
-    /// the folder that contains `althing.jar`.
+    /// Creates a cluster whose members will be processes, but does not start it. The system
+    /// property `althing.program` names the folder that contains `althing.jar`.
     ///
-    /// @param folder an existing folder for data and logs, which stay there after [#close()]
-    /// @param flags as for [#withFlags(String...)]
+    /// @param folder an existing folder for data and logs, which remain there after [#close()]
+    /// @param flags additional flags for each member, as for [#withFlags(String...)]
     public static TestCluster ofProcesses(Path folder, int members, String... flags) {
         var layout = new ClusterLayout(folder, ClusterLayout.checkedSize(members), false);
         return new TestCluster(layout, new ProcessMembers(layout)).withFlags(flags);
     }
 
-    /// Starts a process of `serve` that has only these flags, for example to see that it refuses them.
-    /// The caller must end the process.
+    /// Starts a `serve` process with exactly these flags, for example to test that the server
+    /// rejects them. The caller must stop the process.
     public static Process launch(Path log, List<String> flags) throws IOException {
         return ServerProgram.ofProperty()
                 .forShortRuns()
@@ -158,9 +160,11 @@ public final class TestCluster implements AutoCloseable {
         return this;
     }
 
-    /// Lets the members start with a copy of the data of a new cluster, so that they accept all requests
-    /// sooner. Call this before the first start. Of the clusters with the same size above 1, only one
-    /// may run at a time in this JVM, because they use the same peer ports.
+    /// Makes the members start from a copy of an already formed cluster's data, so that they are
+    /// ready sooner. Call this method before the first start.
+    ///
+    /// Such clusters with the same number of members share their peer ports, unless they have only
+    /// one member. So in one JVM, only one cluster of each size above 1 may run at a time.
     public TestCluster withPreparedData() {
         PreparedData.copyTo(layout);
         return this;
@@ -184,20 +188,21 @@ public final class TestCluster implements AutoCloseable {
         return this;
     }
 
-    /// Closes the cluster when this JVM ends, for a cluster that several test classes share.
+    /// Registers a shutdown hook that closes the cluster when this JVM exits. Use it for a cluster
+    /// that several test classes share.
     public TestCluster closedAtExit() {
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
         return this;
     }
 
-    /// Starts all members that do not run, and returns when all serve. If that fails, the cluster is
-    /// closed.
+    /// Starts all members that are not running, and returns when all members serve requests. If
+    /// that fails, the cluster is closed.
     public TestCluster startAll() {
         ClusterStart start = members instanceof JvmMembers ? ClusterStart.inProcess() : ClusterStart.ofProcesses();
         try {
             IntStream.range(0, size()).forEach(this::restart);
             IntStream.range(0, size()).forEach(this::awaitServing);
-            // A process reports that it is healthy only when it has a leader.
+            // Member processes need no such wait, because they report healthy only when they have a leader.
             if (members instanceof JvmMembers) {
                 leader();
             }
@@ -228,7 +233,7 @@ public final class TestCluster implements AutoCloseable {
         return layout.size;
     }
 
-    /// Returns the client addresses of all members, also of stopped ones.
+    /// Returns the client addresses of all members, including stopped members.
     public List<URI> endpoints() {
         return urls().stream().map(URI::create).toList();
     }
@@ -238,17 +243,17 @@ public final class TestCluster implements AutoCloseable {
         return URI.create(url(member));
     }
 
-    /// Returns [#endpoints()] as texts.
+    /// Returns [#endpoints()] as strings.
     public List<String> urls() {
         return IntStream.range(0, size()).mapToObj(this::url).toList();
     }
 
-    /// Returns [#endpoint(int)] as a text, such as `http://127.0.0.1:12379`.
+    /// Returns [#endpoint(int)] as a string, such as `http://127.0.0.1:12379`.
     public String url(int member) {
         return layout.url(member);
     }
 
-    /// Returns the encrypted client addresses of a cluster [#withTls].
+    /// Returns the TLS client addresses of all members. It requires [#withTls].
     public List<String> tlsUrls() {
         return IntStream.range(0, size()).mapToObj(layout::tlsUrl).toList();
     }
@@ -261,11 +266,12 @@ public final class TestCluster implements AutoCloseable {
         return layout.peerPorts.get(member);
     }
 
-    /// Returns a port of a protocol. The ports of [#withProtocols] are known before the start. For a
-    /// protocol that flags have enabled, the member must be running in this JVM.
+    /// Returns the port on which a member serves a protocol. If [#withProtocols] enabled the
+    /// protocol, the port is known before the start. If a flag enabled it, the member must be
+    /// running in this JVM.
     ///
-    /// @param name the protocol's name in `--protocols`, for its first port. After [#withProtocols], it
-    ///     can also be the name of a flag, such as `nacos-grpc-listen-urls`
+    /// @param name the protocol's name in `--protocols`, to get its first port. After
+    ///     [#withProtocols], it can also be the name of a flag, such as `nacos-grpc-listen-urls`
     public int protocolPort(int member, String name) {
         return layout.protocols
                 .port(member, name)
@@ -273,9 +279,10 @@ public final class TestCluster implements AutoCloseable {
                         () -> server(member).protocolAddresses(name).getFirst().getPort());
     }
 
-    /// Returns `127.0.0.1:PORT` for each running member that serves a protocol, with the leader first.
+    /// Returns `127.0.0.1:PORT` for each running member that serves a protocol, with the leader
+    /// first.
     ///
-    /// @param name as for [#protocolPort(int, String)]
+    /// @param name the name of a protocol or flag, as for [#protocolPort(int, String)]
     public List<String> protocolAddresses(String name) {
         int leader = leader();
         return IntStream.range(0, size())
@@ -295,14 +302,15 @@ public final class TestCluster implements AutoCloseable {
         return Althing.connect(urls(), options);
     }
 
-    /// Returns a running member, for its internal state.
+    /// Returns a member that runs in this JVM, so that a test can inspect its internal state.
     ///
-    /// @throws IllegalStateException if it is stopped
+    /// @throws IllegalStateException if the member is stopped
     public Member member(int member) {
         return server(member).member();
     }
 
-    /// Returns the server of a running member, for its routes and addresses.
+    /// Returns the server of a member that runs in this JVM, which gives access to its routes and
+    /// addresses.
     public AlthingServer server(int member) {
         return jvm().server(member);
     }
@@ -332,22 +340,23 @@ public final class TestCluster implements AutoCloseable {
         return members.logs();
     }
 
-    /// Returns an HTTP page of a member, or an empty text if the request fails.
+    /// Returns the body of a member's HTTP page, or an empty string if the request fails.
     public String page(int member, String path) {
         return MemberPages.page(url(member), path);
     }
 
-    /// Waits for the metrics page of a running member, which may stall for longer than one request.
+    /// Returns the metrics page of a running member. Failed requests are retried for up to 60 s,
+    /// because a busy member may stall.
     public String metrics(int member) {
         return MemberPages.awaitMetrics(url(member));
     }
 
-    /// Returns a value of the metrics page of a running member, or -1.
+    /// Returns the current value of a running member's metric, or -1 if the metric is missing.
     public long metric(int member, String name) {
         return MemberPages.metric(metrics(member), name);
     }
 
-    /// Waits until all members have applied the same entries, with the same result.
+    /// Waits until all members have the same applied index and the same state hash.
     public void awaitEqualStates() {
         MemberPages.awaitEqualStates(urls());
     }
@@ -356,7 +365,7 @@ public final class TestCluster implements AutoCloseable {
         return members.isRunning(member);
     }
 
-    /// Whether a member responds, and believes that it leads.
+    /// Returns whether a member responds and considers itself the leader.
     public boolean isLeader(int member) {
         return MemberPages.isLeader(url(member));
     }
@@ -374,21 +383,22 @@ public final class TestCluster implements AutoCloseable {
         return found[0];
     }
 
-    /// Ends a session or lease, as the cluster does after its TTL without a heartbeat: the next
-    /// waiter gets what it held, and its client does not know before its next request. So a test
-    /// can check how code behaves with a lock that it has lost without noticing.
+    /// Expires a session or lease, as if its TTL had passed without a heartbeat. Its locks go to
+    /// the next waiters, and its client does not notice before its next request. Use this method to
+    /// test how code behaves when it has lost a lock without knowing.
     ///
-    /// @param session its id, such as that of `grant.session()`
+    /// @param session the id of the session or lease, such as that of `grant.session()`
     /// @throws AssertionError if there is no such session
     public void expire(long session) {
         new SessionOperations(member(leader())).expire(session);
     }
 
-    /// Releases everything that a session holds under a name by force, as the user `operator`: the
-    /// next waiter gets it at once, and the holder learns of it with its next heartbeat.
+    /// Forcibly releases every lock or other resource with this name that a session holds, acting
+    /// as the user `operator`. The next waiter gets the resource at once. The former holder finds
+    /// out with its next heartbeat.
     ///
-    /// @param session its id
-    /// @throws AssertionError if it holds nothing with that name
+    /// @param session the id of the session
+    /// @throws AssertionError if the session holds nothing with that name
     public void forceRelease(long session, String name) {
         new SessionOperations(member(leader())).forceRelease(session, name);
     }
@@ -428,16 +438,16 @@ public final class TestCluster implements AutoCloseable {
         jvm().changeLinks(links -> links.cut(one, other));
     }
 
-    /// Loses all messages from one member to another, but not in the other direction. Connections
+    /// Drops all messages from one member to another, but not in the other direction. Connections
     /// stay open, and neither member sees an error.
     public void cutOneWay(int from, int to) {
         jvm().changeLinks(links -> links.lose(from, to));
     }
 
-    /// Delays all messages between two members, in both directions. None is lost, and their order
-    /// is kept.
+    /// Delays all messages between two members, in both directions. No message is lost, and the
+    /// order is kept.
     ///
-    /// @param way extra delay per message; zero ends the delay
+    /// @param way the extra one-way delay of each message; zero removes the delay
     public void slow(int one, int other, Duration way) {
         jvm().changeLinks(links -> links.slow(one, other, way));
     }
@@ -448,15 +458,17 @@ public final class TestCluster implements AutoCloseable {
         members.check();
     }
 
-    /// Sets a member's wall clock ahead of the true time, or behind it, until the member stops.
+    /// Shifts a member's wall clock by `error` from the real time, until the member stops. A
+    /// negative duration sets the clock back.
     public void shiftClock(int member, Duration error) {
         jvm().faultsOf(member).clockErrorMillis = error.toMillis();
     }
 
-    /// Stops a member cleanly; its data stays. A paused or isolated member is resumed and
-    /// reconnected first. Has no effect if it is stopped.
+    /// Stops a member gracefully and keeps its data. A paused or isolated member is resumed and
+    /// reconnected first. Has no effect if the member is already stopped.
     ///
-    /// @return the exit code of a process, which gets SIGTERM; 0 for a member in this JVM
+    /// @return the exit code of a member process, which receives SIGTERM; 0 for a member in this
+    ///     JVM
     public int stop(int member) {
         int exitCode = members.stop(member);
         members.check();
@@ -470,8 +482,8 @@ public final class TestCluster implements AutoCloseable {
         members.check();
     }
 
-    /// Starts a member with its data and ports, also for the first time. Has no effect if it runs. Use
-    /// [#awaitServing(int)] to wait for it.
+    /// Starts a member with its existing data and ports, or starts it for the first time. Has no
+    /// effect if the member is running. Use [#awaitServing(int)] to wait until it is ready.
     public void restart(int member) {
         if (!isClosed && !isRunning(member)) {
             members.start(member, flags(member));
@@ -497,7 +509,7 @@ public final class TestCluster implements AutoCloseable {
         throw new IllegalStateException("this needs members that are processes: use TestCluster.ofProcesses");
     }
 
-    /// Ends all members. The data of members in this JVM is deleted.
+    /// Stops all members. If they run in this JVM, their data is deleted.
     ///
     /// @throws AssertionError if a member halted at any time
     @Override

@@ -1,4 +1,5 @@
-/// Clusters within the process of a test, for Althing's own tests and those of its users.
+/// Starts real Althing clusters for tests, both for Althing's own tests and for those of its users.
+/// Begin with [io.althing.testkit.AlthingTest] or [io.althing.testkit.TestCluster].
 @NullMarked
 package io.althing.testkit;
 

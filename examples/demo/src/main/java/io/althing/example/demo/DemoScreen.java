@@ -7,12 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
 
-/// The demo's output and keys. On a terminal, a table below the lines is drawn again and again; in a
-/// log it is printed now and then. Thread-safe.
+/// Prints the demo's output and reads its key presses. On a terminal, a status table is redrawn
+/// below the printed lines. Otherwise the table is printed every ten seconds. Thread-safe.
 final class DemoScreen {
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
-    /// Lines that wrap could not be counted.
+    /// Turns line wrapping off. To erase the table, its lines are counted, and wrapped lines would
+    /// break that count.
     private static final String NO_WRAP = "\u001b[?7l";
 
     private static final String WRAP = "\u001b[?7h";
@@ -37,7 +38,8 @@ final class DemoScreen {
         return isTerminal;
     }
 
-    /// Reports each key of a terminal without waiting for Enter.
+    /// Passes each key that the user presses to `keys`, without waiting for Enter. Does nothing
+    /// without a terminal.
     synchronized void readKeys(IntConsumer keys) {
         if (!isTerminal || isClosed) {
             return;
@@ -55,7 +57,8 @@ final class DemoScreen {
         });
     }
 
-    /// Returns the output; an empty text if there is no such program, and keys need Enter then.
+    /// Runs `stty` and returns its output. If `stty` is missing, returns an empty string; the user
+    /// must then press Enter after each key.
     private static String stty(String... arguments) {
         List<String> command = new ArrayList<>(List.of("stty"));
         command.addAll(List.of(arguments));
@@ -69,7 +72,7 @@ final class DemoScreen {
         }
     }
 
-    /// Prints a line that stays.
+    /// Prints a permanent line above the table.
     synchronized void print(String line) {
         if (!isClosed) {
             out.print(erased() + line + "\n" + text(drawn));
@@ -97,7 +100,7 @@ final class DemoScreen {
         }
     }
 
-    /// Prints the table for the last time.
+    /// Prints the table permanently, and stops redrawing the previous table.
     synchronized void keep(List<String> table) {
         out.print(erased());
         drawn = List.of();
@@ -112,7 +115,7 @@ final class DemoScreen {
         return table.isEmpty() ? "" : NO_WRAP + String.join("\n", table) + "\n" + WRAP;
     }
 
-    /// Restores the terminal, and prints nothing more.
+    /// Restores the terminal's settings. Nothing is printed after this call.
     synchronized void close() {
         isClosed = true;
         if (!terminalSettings.isEmpty()) {

@@ -21,9 +21,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Kills the leader, one at a time, and starts it again after a while.
+/// Kills the current leader on request, and restarts it after a while. Only one kill is in progress
+/// at a time.
 final class LeaderKills {
-    /// Long enough to look at the console.
+    /// How long a killed member stays down. It gives the user time to look at the console.
     private static final Duration DOWN = Duration.ofSeconds(10);
 
     private static final Duration ELECTION_LIMIT = Duration.ofSeconds(30);
@@ -49,7 +50,8 @@ final class LeaderKills {
         }
     }
 
-    /// Returns at once. Returns false while the member of the last kill is not back.
+    /// Starts a kill in the background. Returns false, and does nothing, if the previously killed
+    /// member is not back yet.
     boolean begin() {
         if (!isBusy.compareAndSet(false, true)) {
             return false;
@@ -68,7 +70,7 @@ final class LeaderKills {
     }
 
     private void killAndRestart() throws LauncherException, IOException, InterruptedException {
-        // The user may have stopped one, and a second failure would end the majority.
+        // Start stopped members first. The user may have stopped one, and a second failure would lose the majority.
         startStopped();
         LocalMember leader = awaitLeader();
         long startNanos = System.nanoTime();
@@ -107,7 +109,7 @@ final class LeaderKills {
                         return each.getKey();
                     }
                 } catch (AlthingException _) {
-                    // Another member may lead.
+                    // This member does not respond, but another member may be the leader.
                 }
             }
             Waiting.pause(POLL_INTERVAL);
@@ -115,7 +117,7 @@ final class LeaderKills {
         throw LauncherException.failed("no member led within " + ELECTION_LIMIT.toSeconds() + " s");
     }
 
-    /// Starts a killed member without further delay.
+    /// Skips the remaining wait, so that a killed member restarts at once.
     void finish() {
         finishing.countDown();
     }

@@ -13,13 +13,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// `./althing demo`: starts three members in a temporary folder, runs the shop, and removes all of it.
+/// The main class of `./althing demo`. It starts three members in a temporary folder, runs the
+/// shop, and cleans up afterwards.
 public final class Main {
     private static final int MEMBERS = 3;
     private static final int SECONDS_MAX = 86_400;
     private static final int INTERRUPTED = 130;
 
-    /// The streams of the process. Those in [System] go to a log once clients run.
+    /// The original standard streams. `System.out` and `System.err` are redirected to a log file
+    /// before the clients start.
     private final PrintStream out = System.out;
 
     private final PrintStream err = System.err;
@@ -82,7 +84,8 @@ public final class Main {
         }
     }
 
-    /// Halts the process: the shutdown hooks of some clients would wait for the cluster for many seconds.
+    /// Stops the members, cleans up, and halts the JVM. A normal exit would run the shutdown hooks
+    /// of some clients, which wait many seconds for the stopped cluster.
     private synchronized void end(ClusterSupervisor supervisor, int exitCode) {
         try {
             screen.close();
@@ -91,7 +94,7 @@ public final class Main {
             if (exitCode == 1) {
                 out.println("The logs of the members and the clients are kept in " + supervisor.folder() + ".");
             } else {
-                // Clients that still run would create their files again.
+                // Rename the folder first, because clients that are still running would recreate their files in it.
                 Path removed = Path.of(supervisor.folder() + "-removed");
                 ClusterFolder.deleteTree(Files.move(supervisor.folder().path(), removed));
                 out.println(

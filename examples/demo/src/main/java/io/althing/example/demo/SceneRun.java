@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Runs one scene on a thread of its own, and measures what its client notices of a failure.
+/// Runs one scene on its own thread. It counts the retries and measures the slowest step, which
+/// shows how a failure affects the scene's client.
 final class SceneRun {
     static final String ROW = "%-9s %-14s %-38s %7s %7s";
     static final String TITLES = ROW.formatted("scene", "client", "counted", "retries", "slowest");
@@ -58,7 +59,7 @@ final class SceneRun {
         opening.await();
         boolean isLast;
         do {
-            // One step begins after the demo's end: it shows that the client still works.
+            // Run one more step after the demo is told to finish, to show that the client still works.
             isLast = finishing.await(created.interval().toNanos(), TimeUnit.NANOSECONDS);
             long startNanos = System.nanoTime();
             untilSuccess(step);
@@ -83,22 +84,23 @@ final class SceneRun {
         }
     }
 
-    /// Such as `orders (Seata)`.
+    /// Returns the names of the scene and its client, such as `orders (Seata)`.
     String name() {
         return entry.name() + " (" + entry.client() + ")";
     }
 
-    /// Whether its first step has succeeded.
+    /// Returns whether the scene's first step has succeeded.
     boolean isStarted() {
         return isStarted;
     }
 
-    /// Lets the scene continue after its first step. Clients that still start would slow it down.
+    /// Lets the scene continue after its first step. Scenes wait for this call, because clients
+    /// that are still starting would distort their timings.
     void open() {
         opening.countDown();
     }
 
-    /// Lets the scene do one more step, and settle.
+    /// Tells the scene to do one last step and then complete its outstanding work.
     void finish() {
         finishing.countDown();
         open();
@@ -113,7 +115,7 @@ final class SceneRun {
         return Optional.ofNullable(scene).flatMap(Scene::violation).or(() -> Optional.ofNullable(crash));
     }
 
-    /// Returns the [#failure], which includes a scene that has not settled.
+    /// Returns the [#failure], or a message if the scene has not completed its outstanding work.
     Optional<String> finalFailure() {
         String late = "it is not complete: " + counts() + "; last error: " + lastError;
         return failure().or(() -> isSettled ? Optional.empty() : Optional.of(late));

@@ -22,7 +22,8 @@ import io.althing.example.demo.scene.ServicesScene;
 import io.althing.example.demo.scene.ShippingScene;
 import java.util.List;
 
-/// The scenes of the demo. A new one is a subclass of [Scene], and an entry in [#ALL].
+/// Lists the scenes of the demo. To add a scene, write a subclass of [Scene] and add an entry to
+/// [#ALL].
 final class Scenes {
     private static final LocalProtocol APOLLO = LocalProtocol.named("apollo");
     private static final LocalProtocol CONSUL = LocalProtocol.named("consul");
@@ -36,14 +37,17 @@ final class Scenes {
     private static final String SDK = "SDK";
     private static final String PLAIN_HTTP = "Kubernetes API";
 
-    /// Connects the clients of a scene. After an exception it is called again.
+    /// Creates a scene and connects its clients. If it throws, it is called again.
     interface Setup {
         Scene of(Shop shop) throws Exception;
     }
 
-    /// @param protocols that a member must serve for it
+    /// Describes one scene and the client that it uses.
+    ///
+    /// @param protocols the protocols that the cluster must serve for this scene
     record Entry(String name, String client, Setup setup, List<LocalProtocol> protocols) {
-        /// Whether it needs the client of another system, which the archive does not contain.
+        /// Returns whether the scene needs another system's client library, which the release
+        /// archive does not contain.
         boolean isForeign() {
             return !client.equals(SDK) && !client.equals(PLAIN_HTTP);
         }

@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// What the scenes share: the addresses of the cluster, a client, and the orders. No client is ever
-/// closed; they end with the process.
+/// Holds what the scenes share: the cluster's addresses, a client and the orders. The clients are
+/// never closed; they end with the process.
 final class Shop {
     /// The orders that go through the clients of other systems.
     final OrderLedger webOrders = new OrderLedger();
@@ -23,7 +23,7 @@ final class Shop {
     final List<String> endpoints;
     final Althing althing;
 
-    /// For the logs and caches of clients.
+    /// The folder for the clients' logs and caches.
     final Path folder;
 
     private final Map<String, List<String>> addresses;
@@ -35,19 +35,20 @@ final class Shop {
         althing = connect();
     }
 
-    /// Returns a further client, with its own connection and session.
+    /// Creates an additional client with its own connection and session.
     Althing connect() {
-        // While all clients start, a small machine is busy for many seconds.
+        // Use long timeouts, because a small machine is busy for many seconds while all clients start.
         var patient = AlthingOptions.defaults().timeout(Duration.ofSeconds(60)).attemptTimeout(Duration.ofSeconds(15));
         return Althing.connect(endpoints, patient.lazily());
     }
 
-    /// Returns no addresses if other processes have the protocol's ports.
+    /// Returns the addresses at which the members serve a protocol. The list is empty if other
+    /// processes occupy the protocol's ports.
     List<String> addresses(LocalProtocol protocol) {
         return addresses.getOrDefault(protocol.label(), List.of());
     }
 
-    /// Returns the addresses as one text, as the protocol's clients expect it.
+    /// Returns a protocol's addresses as one string, in the format that its clients expect.
     String setting(LocalProtocol protocol) {
         return protocol.join(addresses(protocol));
     }

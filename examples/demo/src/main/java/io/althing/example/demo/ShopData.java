@@ -18,8 +18,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// What the shop has before it opens, so that each page of the console shows something, also without
-/// the clients of other systems.
+/// Creates the shop's initial data, so that every page of the console has content even without the
+/// clients of other systems.
 final class ShopData {
     private static final String OPENING_HOURS = "{\"from\": \"08:00\", \"until\": \"20:00\"}";
 

@@ -13,15 +13,20 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Runs the scenes on a cluster that serves, until the user or the time ends them, and checks them.
+/// Runs the scenes on a running cluster until the user quits or the time is up, and then checks
+/// their results.
 final class ShopRun {
     private static final Duration TICK = Duration.ofMillis(250);
     private static final Duration PUBLISH_INTERVAL = Duration.ofSeconds(2);
     private static final Duration START_LIMIT = Duration.ofMinutes(5);
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(90);
 
-    /// @param duration from the first step of the last scene on; empty to run until the user ends it
-    /// @param killInterval empty if only keys kill
+    /// The options of a run.
+    ///
+    /// @param duration how long to run after all scenes have done their first step; empty to run
+    ///     until the user quits
+    /// @param killInterval the time between automatic kills of the leader; empty to kill it only on
+    ///     a key press
     record Options(Optional<Duration> duration, Optional<Duration> killInterval) {}
 
     private final List<LocalMember> members;
@@ -155,7 +160,8 @@ final class ShopRun {
                         running.isEmpty() ? "" : running.getFirst().consoleUrl());
     }
 
-    /// Puts the table into a key, for the console. The next write replaces one that fails.
+    /// Writes the status table to a key, so that the console can show it. A failed write is
+    /// ignored, because the next write replaces it.
     private void publish() {
         if (System.nanoTime() - publishedNanos >= PUBLISH_INTERVAL.toNanos()) {
             publishedNanos = System.nanoTime();

@@ -1,6 +1,7 @@
 package io.althing.spring.example;
 
-/// The output of an instance, for readers and for tests.
+/// Receives the messages of one application instance, so that they can be printed or checked by a
+/// test.
 interface Output {
     String instance();
 

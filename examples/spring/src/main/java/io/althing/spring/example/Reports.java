@@ -17,10 +17,11 @@ import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
-/// Reports that one of all instances writes, numbered without gaps and without duplicates.
+/// Writes reports on only one instance of the application at a time, and numbers them without gaps
+/// or duplicates.
 ///
-/// An election selects the instance. The fencing token is checked where the report is stored: an
-/// instance that was paused and replaced may continue its method, but cannot write.
+/// An election selects the instance. The fencing token is checked where the report is stored. So an
+/// instance that was paused and replaced may continue to run its method, but cannot write.
 @Component
 class Reports {
     private final Althing althing;
@@ -50,7 +51,8 @@ class Reports {
         }
     }
 
-    /// Reads under the fence, too: after that, no write of an earlier leader can take effect.
+    /// Returns the number of the last report. This read also uses the fencing token, so that no
+    /// write of an earlier leader can take effect after it.
     private static long last(KvGuard guard, Fence fence) {
         Result read =
                 guard.commit(fence, Get.key("examples/reports/last")).await().get(0);

@@ -15,8 +15,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// `./althing example transfer` and `./althing example order`: see [RunOptions]. Also the main
-/// class of the processes that they start.
+/// The main class of `./althing example transfer` and `./althing example order`, and of the child
+/// processes that they start. [RunOptions] describes the arguments.
 public final class Main {
     private static final int FAILED = 1;
     private static final int MISUSED = 2;

@@ -1,5 +1,5 @@
-/// Transactions over three real databases, while processes are killed and calls are lost.
-/// `./althing example transfer` and `./althing example order` run it.
+/// An example that runs transactions across three real databases, while processes are killed and
+/// calls are lost. Run it with `./althing example transfer` or `./althing example order`.
 @NullMarked
 package io.althing.example.transfer;
 

@@ -21,7 +21,8 @@ public enum DatabaseKind {
         this.debianPackage = debianPackage;
     }
 
-    /// Names what is not installed and how to install it; empty if all are there.
+    /// Returns a message that lists the databases that are not installed and says how to install
+    /// them. The result is empty if all are installed.
     public static Optional<String> missing(DatabaseKind... kinds) {
         List<DatabaseKind> missing = Arrays.stream(kinds)
                 .distinct()
@@ -35,12 +36,14 @@ public enum DatabaseKind {
                         + missing.stream().map(kind -> kind.debianPackage).collect(Collectors.joining(" ")));
     }
 
-    /// The server program: the first one on PATH, or where packages put it.
+    /// Finds the server's executable on the `PATH`, or in the folders where Debian's packages
+    /// install it.
     Optional<Path> executable() {
         return ForeignPrograms.lookUp(program).map(DatabaseKind::withoutLinks);
     }
 
-    /// The other programs are beside the real file.
+    /// Resolves symbolic links, because tools such as `initdb` are in the folder of the real
+    /// executable.
     private static Path withoutLinks(Path file) {
         try {
             return file.toRealPath();

@@ -15,16 +15,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A process of a real database, with an empty database named `althing`. It listens on a free port
-/// of the loopback interface, accepts each user without a password, and has its data in a temporary
-/// folder. The class path needs the JDBC driver.
+/// Runs a real database server with an empty database named `althing`. The server listens on a free
+/// loopback port, accepts every user without a password, and keeps its data in a temporary folder.
+/// The JDBC driver must be on the class path.
 ///
-/// Started by root, it runs as a user without permissions: PostgreSQL refuses to run as root.
+/// If root starts the server, it runs as an unprivileged user, because PostgreSQL refuses to run as
+/// root.
 public final class DatabaseServer implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
     private static final String DATABASE = "althing";
 
-    /// The user and group without permissions on Linux.
+    /// The id of Linux's unprivileged user and group, `nobody`.
     private static final int UNPRIVILEGED = 65_534;
 
     private static final int CONNECTIONS_MAX = 200;
@@ -42,10 +43,10 @@ public final class DatabaseServer implements AutoCloseable {
         this.process = process;
     }
 
-    /// Returns when it accepts connections.
+    /// Starts a database server, and returns when it accepts connections.
     ///
     /// @throws IllegalStateException if the database is not installed; see [DatabaseKind#missing]
-    /// @throws AssertionError if it does not start; the message has the end of its log
+    /// @throws AssertionError if the server does not start; the message contains the end of its log
     public static DatabaseServer start(DatabaseKind kind) throws IOException {
         Path executable = kind.executable()
                 .orElseThrow(() ->
@@ -91,7 +92,8 @@ public final class DatabaseServer implements AutoCloseable {
                 "--no-sync");
     }
 
-    /// Nothing is synced to disk: the data need not survive a crash of the machine.
+    /// Returns the command that starts the server. It turns off syncing to disk, because the data
+    /// need not survive a crash of the machine.
     private static List<String> serve(DatabaseKind kind, Path executable, Path data, int port) {
         return switch (kind) {
             case POSTGRESQL ->
@@ -104,7 +106,7 @@ public final class DatabaseServer implements AutoCloseable {
                         "-cfsync=off",
                         "-cmax_prepared_transactions=" + CONNECTIONS_MAX,
                         "-cmax_connections=" + CONNECTIONS_MAX);
-            // Without tables for users it needs no installation, which takes long.
+            // With --skip-grant-tables, MariaDB needs no system tables, which take long to install.
             case MARIADB ->
                 List.of(
                         executable.toString(),
@@ -112,7 +114,8 @@ public final class DatabaseServer implements AutoCloseable {
                         "--skip-grant-tables",
                         "--basedir=" + executable.resolveSibling("..").normalize(),
                         "--datadir=" + data,
-                        // A starting server deletes the temporary tables that it finds, also those of others.
+                        // Use a private folder, because a starting server deletes all temporary tables in it, even
+                        // those of other servers.
                         "--tmpdir=" + data,
                         "--socket=" + data.resolve("socket"),
                         "--port=" + port,
@@ -158,7 +161,7 @@ public final class DatabaseServer implements AutoCloseable {
         }
     }
 
-    /// For `DriverManager.getConnection` and data sources; contains the user.
+    /// Returns the JDBC URL of the database, including the user name.
     public String url() {
         return url(DATABASE) + "?user=" + DATABASE;
     }
@@ -171,7 +174,7 @@ public final class DatabaseServer implements AutoCloseable {
     @Override
     public void close() throws IOException {
         if (kind == DatabaseKind.POSTGRESQL) {
-            // SIGINT, because after SIGTERM it waits for all clients to leave.
+            // Use SIGINT, because after SIGTERM PostgreSQL waits for all clients to disconnect.
             ChildProgram.signal(process.pid(), "INT");
         } else {
             process.destroy();

@@ -1,4 +1,5 @@
-/// Real database servers for tests and examples. Used by Althing's own tools; their API may change.
+/// Starts real database servers for tests and examples. These classes are meant for Althing's own
+/// tools, and their API may change.
 @NullMarked
 package io.althing.testkit.database;
 

@@ -29,10 +29,12 @@ import org.jspecify.annotations.Nullable;
 /// Standard error is part of the output unless you separate it. The methods that configure the
 /// program change this object and return it. Not thread-safe.
 public final class ChildProgram {
-    /// Even a busy machine needs less time, so more is a failure.
+    /// The default timeout. It is long enough for a busy machine, so exceeding it counts as a
+    /// failure.
     private static final Duration DEFAULT_LIMIT = Duration.ofSeconds(60);
 
-    /// Only the first JIT compiler, and no generated code for reflection.
+    /// JVM options that save CPU time in short runs: use only the C1 compiler, and generate no code
+    /// for reflection.
     static final List<String> SHORT_RUN =
             List.of("-XX:TieredStopAtLevel=1", "-Djdk.reflect.useNativeAccessorOnly=true");
 
@@ -45,9 +47,10 @@ public final class ChildProgram {
         builder = new ProcessBuilder(new ArrayList<>(command)).redirectErrorStream(true);
     }
 
-    /// How a program has ended.
+    /// The exit code and output of a program that has ended.
     ///
-    /// @param errors standard error after [#separateErrors()] or [#errorsTo(Path)]; else empty
+    /// @param errors the standard error output if [#separateErrors()] or [#errorsTo(Path)] was
+    ///     used; otherwise empty
     public record Result(List<String> command, int exitCode, String output, String errors) {
         /// Returns the output of a program that has succeeded.
         ///
@@ -68,17 +71,18 @@ public final class ChildProgram {
         return new ChildProgram(command);
     }
 
-    /// @param program for example, a result of [ForeignPrograms#find(String)]
+    /// Creates a program from the path of its executable, such as a result of
+    /// [ForeignPrograms#find(String)].
     public static ChildProgram of(Path program, String... arguments) {
         return of(program.toString()).arguments(arguments);
     }
 
-    /// A program of the JDK that runs this code, such as `java` or `jcmd`.
+    /// Creates a program that runs a tool of the current JDK, such as `java` or `jcmd`.
     public static ChildProgram jdk(String tool, String... arguments) {
         return of(Path.of(System.getProperty("java.home"), "bin", tool), arguments);
     }
 
-    /// A JVM that runs a main class with the class path of this JVM.
+    /// Creates a program that runs a main class in a new JVM, with the class path of this JVM.
     public static ChildProgram java(Class<?> main, String... arguments) {
         return jdk("java", "-cp", System.getProperty("java.class.path"), main.getName())
                 .arguments(arguments);
@@ -106,7 +110,7 @@ public final class ChildProgram {
         return jvmOptions(SHORT_RUN.toArray(String[]::new));
     }
 
-    /// Lets another command run this program, such as `ip netns exec NAME`.
+    /// Prefixes the command with a wrapper command that runs it, such as `ip netns exec NAME`.
     public ChildProgram wrappedIn(List<String> wrapper) {
         builder.command().addAll(0, wrapper);
         return this;
@@ -162,7 +166,8 @@ public final class ChildProgram {
         return this;
     }
 
-    /// Sets how long to wait for the end or for a text in the output. The default is 60 s.
+    /// Sets how long to wait for the program to exit or to print an expected text. The default is
+    /// 60 s.
     public ChildProgram limit(Duration time) {
         limit = time;
         return this;
@@ -185,9 +190,11 @@ public final class ChildProgram {
         return copy;
     }
 
-    /// Runs the program to its end. Its standard input is empty unless you have set one.
+    /// Runs the program and waits until it exits. Its standard input is empty unless [#input] has
+    /// set it.
     ///
-    /// @throws IOException if it cannot start or exceeds its time limit. It is then killed
+    /// @throws IOException if the program cannot start, or if it exceeds its time limit, in which
+    ///     case it is killed
     public Result run() throws IOException {
         Path output = log == null ? Files.createTempFile("althing-program", ".txt") : log;
         try (RunningProgram running = start(output)) {

@@ -6,9 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// Measures the start of a cluster for the report of `./althing test`, which names a file in the
-/// system property `althing.starts`. Without it nothing is written. The log is no alternative,
-/// because its level differs between modules.
+/// Measures how long a cluster takes to start, for the report of `./althing test`. The time is
+/// appended to the file that the system property `althing.starts` names. Without that property
+/// nothing is written. The log is not used, because its level differs between modules.
 ///
 /// @param kind `processes` or `in-process members`
 public record ClusterStart(String kind, long startNanos) {
@@ -20,7 +20,8 @@ public record ClusterStart(String kind, long startNanos) {
         return new ClusterStart("in-process members", System.nanoTime());
     }
 
-    /// Appends a line with the milliseconds so far and the kind. Several JVMs may do so at once.
+    /// Appends a line with the elapsed milliseconds and the kind of cluster to the file. Several
+    /// JVMs may append at the same time.
     public void end() {
         String file = System.getProperty("althing.starts");
         if (file == null) {

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// One version of a client library in a folder of its own, with a program that uses it.
+/// Downloads one version of a client library into its own folder, and runs a test program that uses
+/// the library.
 public final class DownloadedClient {
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
@@ -25,11 +26,13 @@ public final class DownloadedClient {
     private final Path folder;
     private final List<String> command;
 
-    /// Downloads the client. Skips the calling test if the language is not installed.
+    /// Downloads the client. Skips the calling test if the tools for its language are not
+    /// installed.
     ///
-    /// @param file the name of the program, whose ending tells the language
-    /// @param source the program. In Go, `"CLIENT` stands for the path of the client's module
-    /// @param client as pip, npm, `go.mod` or Maven name a version
+    /// @param file the file name of the program; its extension determines the language
+    /// @param source the source code of the program. In Go, `"CLIENT` is replaced by the path of
+    ///     the client's module
+    /// @param client the library and its version, in the syntax of pip, npm, `go.mod` or Maven
     public DownloadedClient(Path folder, String file, String source, String client) throws IOException {
         assumeAllowed();
         this.folder = folder;
@@ -74,7 +77,8 @@ public final class DownloadedClient {
                 .environment(Map.of("PYTHONPATH", "packages", "NODE_PATH", "", "GONOSUMDB", "*"));
     }
 
-    /// Returns the command of the program. What the client writes to its home goes to the folder.
+    /// Returns the program, ready to run. `HOME` is set to the client's folder, so that the client
+    /// writes its files there.
     public ChildProgram program(String... arguments) {
         return inFolder(command).arguments(arguments).environment("HOME", folder.toString());
     }

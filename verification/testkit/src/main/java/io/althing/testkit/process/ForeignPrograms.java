@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Finds programs and client libraries of other projects. The build does not need them, so each
-/// method but [#lookUp] skips the calling test if what it looks for is not installed. `.ci/run`
-/// installs them.
+/// Finds installed programs and client libraries of other projects. They are optional, so every
+/// method except [#lookUp] skips the calling test if they are not installed. `.ci/run` installs
+/// them.
 public final class ForeignPrograms {
     private ForeignPrograms() {}
 

@@ -6,7 +6,8 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A server of another project in a process of its own. Skips the calling test if it is not installed.
+/// Runs a server of another project as a process. The calling test is skipped if that server is not
+/// installed.
 public final class ForeignServer implements AutoCloseable {
     private final RunningProgram program;
 
@@ -14,10 +15,10 @@ public final class ForeignServer implements AutoCloseable {
         this.program = program;
     }
 
-    /// Returns when the server accepts connections.
+    /// Starts the server, and returns when it accepts connections.
     ///
-    /// @param folder its working directory and home, which gets its output
-    /// @param port where the arguments let it listen, on loopback
+    /// @param folder the server's working directory and home directory; its output is written there
+    /// @param port the loopback port on which `arguments` tell the server to listen
     public static ForeignServer start(Path folder, int port, String program, String... arguments) throws IOException {
         Path output = Files.createTempFile(folder, program, ".log");
         return new ForeignServer(ChildProgram.of(ForeignPrograms.find(program), arguments)

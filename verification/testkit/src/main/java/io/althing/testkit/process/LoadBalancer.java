@@ -6,11 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// HAProxy in front of the members, for clients that accept only one address. It has the
-/// configuration of docs/operate/rolling-restart.md.
+/// Runs HAProxy in front of the members, for clients that accept only one address. It uses the
+/// configuration from docs/operate/rolling-restart.md.
 public final class LoadBalancer {
     private LoadBalancer() {}
 
+    /// Starts HAProxy on a loopback port, and returns when it accepts connections.
+    ///
     /// @param addresses `host:port` of each member, to which connections are forwarded
     /// @param endpoints the client URL of each member, for the health check
     public static ForeignServer start(Path folder, int port, List<String> addresses, List<URI> endpoints)

@@ -4,24 +4,29 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/// Waits for conditions with a limit. The pauses between checks grow with the time waited so far:
-/// a member needs milliseconds to respond to a request, and many checks would delay what they wait
+/// Polls a condition until it is true or a timeout expires. The pause between checks grows with the
+/// time already waited, because frequent checks would slow down the member that the test is waiting
 /// for.
 public final class Polling {
     private static final long PAUSE_NANOS_MIN = Duration.ofMillis(20).toNanos();
     private static final long PAUSE_NANOS_MAX = Duration.ofMillis(250).toNanos();
 
-    /// Even a busy machine needs less time, so more is a failure.
+    /// The default timeout. It is long enough for a busy machine, so exceeding it counts as a
+    /// failure.
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private Polling() {}
 
-    /// @throws AssertionError if the condition is false for 60 s
+    /// Waits until the condition is true. `what` describes the condition in the failure message.
+    ///
+    /// @throws AssertionError if the condition stays false for 60 s
     public static void await(String what, BooleanSupplier condition) {
         await(what, PATIENCE, condition);
     }
 
-    /// @throws AssertionError if the condition is false for the whole time
+    /// Waits until the condition is true. `what` describes the condition in the failure message.
+    ///
+    /// @throws AssertionError if the condition stays false for the whole `limit`
     public static void await(String what, Duration limit, BooleanSupplier condition) {
         if (!isTrueWithin(limit, condition)) {
             throw new AssertionError("not within " + limit.toSeconds() + " s: " + what);
@@ -40,7 +45,9 @@ public final class Polling {
         return true;
     }
 
-    /// @param interval the pause between two checks of the condition
+    /// Returns whether the condition becomes true within `limit`.
+    ///
+    /// @param interval the fixed pause between two checks of the condition
     public static boolean isTrueWithin(Duration limit, Duration interval, BooleanSupplier condition) {
         long endNanos = System.nanoTime() + limit.toNanos();
         while (!condition.getAsBoolean()) {

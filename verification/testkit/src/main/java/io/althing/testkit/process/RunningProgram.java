@@ -36,7 +36,8 @@ public final class RunningProgram implements AutoCloseable {
         return read(output);
     }
 
-    /// Returns standard error so far; an empty text if it is part of the output.
+    /// Returns what the program has written to standard error so far. The result is empty if
+    /// standard error is merged into the output.
     public String errors() {
         return errors == null ? "" : read(errors);
     }
@@ -57,11 +58,11 @@ public final class RunningProgram implements AutoCloseable {
         return await("print '" + text + "'", () -> output().contains(text));
     }
 
-    /// Waits for a condition, for example that a server accepts connections.
+    /// Waits for a condition, for example until a server accepts connections.
     ///
-    /// @param what completes the message "the program did not …"
-    /// @throws IOException with the output, if the program ends first or exceeds its time limit. It
-    ///     is then killed
+    /// @param what the words that complete the message "the program did not …"
+    /// @throws IOException if the program exits first or exceeds its time limit. The program is
+    ///     then killed, and the message contains its output
     public RunningProgram await(String what, BooleanSupplier condition) throws IOException {
         boolean[] isMet = {false};
         Polling.isTrueWithin(limit, () -> {
@@ -75,9 +76,10 @@ public final class RunningProgram implements AutoCloseable {
         return this;
     }
 
-    /// Waits for the end of the program.
+    /// Waits until the program exits, and returns its result.
     ///
-    /// @throws IOException with the output, if the program exceeds its time limit. It is then killed
+    /// @throws IOException if the program exceeds its time limit. The program is then killed, and
+    ///     the message contains its output
     public ChildProgram.Result awaitResult() throws IOException {
         if (!ChildProgram.endsWithin(process, limit)) {
             throw killedFor("end within " + limit.toSeconds() + " s");

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A built server program, and how to start it as a process.
+/// Builds the commands that start a built Althing server, or its `ctl`, as a process.
 public final class ServerProgram {
 
     private final Path folder;
@@ -22,7 +22,9 @@ public final class ServerProgram {
         this.options = options;
     }
 
-    /// @throws IllegalStateException if the folder contains no program
+    /// Returns the program in a folder.
+    ///
+    /// @throws IllegalStateException if the folder contains no `althing.jar`
     public static ServerProgram in(Path folder) {
         if (!Files.exists(folder.resolve("althing.jar"))) {
             throw new IllegalStateException("no program in " + folder + ": build the server module first");
@@ -30,43 +32,49 @@ public final class ServerProgram {
         return new ServerProgram(folder, List.of(), List.of());
     }
 
-    /// The program that the property `althing.program` names.
+    /// Returns the program in the folder that the system property `althing.program` names. The
+    /// default is the server module's build output.
     public static ServerProgram ofProperty() {
         return in(Path.of(System.getProperty("althing.program", "programs/server/target/althing")));
     }
 
-    /// The same program for processes that run for seconds; see [ChildProgram#shortLived()].
+    /// Returns a copy with JVM options for processes that run for only seconds; see
+    /// [ChildProgram#shortLived()].
     public ServerProgram forShortRuns() {
         return with(ChildProgram.SHORT_RUN, plugins);
     }
 
-    /// The same program with more JVM options, which override all others, and with these additional
-    /// entries on its class path.
+    /// Returns a copy with additional JVM options, which override all others, and with these
+    /// additional entries on its class path.
     public ServerProgram with(List<String> jvmOptions, List<Path> classPath) {
         return new ServerProgram(
                 folder, Stream.concat(options.stream(), jvmOptions.stream()).toList(), List.copyOf(classPath));
     }
 
-    /// The command line that starts the program like the launcher does, up to its arguments.
+    /// Returns the command line that starts the server as the launcher does, without the server's
+    /// own arguments.
     ///
     /// @param more additional JVM options
     public List<String> javaCommand(List<String> more) throws IOException {
         return javaCommand("althing", more);
     }
 
-    /// The command line that starts `ctl` like the launcher does, up to its arguments.
+    /// Returns the command line that starts `ctl` as the launcher does, without the arguments of
+    /// `ctl`.
     public List<String> ctlCommand() throws IOException {
         return javaCommand("ctl", List.of());
     }
 
-    /// The class path that `althing classpath tasks` prints.
+    /// Returns the class path that `althing classpath tasks` prints.
     public String tasksClassPath() throws IOException {
         return Files.readString(folder.resolve("tasks.classpath"))
                 .strip()
                 .replace("lib/", folder.toAbsolutePath().resolve("lib") + "/");
     }
 
-    /// @param name of the jar and its ahead-of-time cache
+    /// Returns the command line that runs a jar.
+    ///
+    /// @param name the name of the jar and of its ahead-of-time cache, without the extension
     private List<String> javaCommand(String name, List<String> more) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -89,14 +97,16 @@ public final class ServerProgram {
         return command;
     }
 
-    /// A process with a small heap that runs a command, with standard error in standard output.
+    /// Returns a program that runs the server with these arguments and a small heap. Standard error
+    /// is merged into its output.
     public ChildProgram command(List<String> arguments) throws IOException {
         return ChildProgram.of(javaCommand(List.of("-Xmx256m")))
                 .arguments(arguments)
                 .environment("MALLOC_ARENA_MAX", "2");
     }
 
-    /// A cache of an earlier build would load its classes.
+    /// Returns whether the ahead-of-time cache exists and is not older than any jar. A stale cache
+    /// would load the classes of an earlier build.
     private boolean isCurrent(Path cache) throws IOException {
         if (!Files.exists(cache)) {
             return false;
@@ -113,7 +123,7 @@ public final class ServerProgram {
         return true;
     }
 
-    /// A process that runs `serve` and appends its output to a log.
+    /// Returns a program that runs `serve` and appends its output to `log`.
     public ChildProgram serve(Path log, List<String> flags) throws IOException {
         return command(List.of("serve")).arguments(flags).logTo(log);
     }

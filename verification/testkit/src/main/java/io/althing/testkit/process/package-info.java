@@ -1,5 +1,5 @@
-/// Helpers for programs and tests that run server processes: starting them, waiting for conditions,
-/// deleting folders. Used by Althing's own tools; their API may change.
+/// Helpers that start server processes, wait for conditions and delete folders. They are meant for
+/// Althing's own tools and tests, and their API may change.
 @NullMarked
 package io.althing.testkit.process;
 

@@ -10,8 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One connection that returns each reply as a line of text with its types, such as `*[$a, :1, _]`.
-/// A character stands for one byte. For one thread.
+/// A connection to a Redis server that returns each reply as one line of text with RESP's type
+/// markers, such as `*[$a, :1, _]`. Each character in a string stands for one byte. Not
+/// thread-safe.
 public final class RespClient implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 60_000;
 
@@ -30,7 +31,7 @@ public final class RespClient implements AutoCloseable {
         this.in = new BufferedInputStream(socket.getInputStream());
     }
 
-    /// Returns the bytes of a command.
+    /// Encodes a command in RESP, as a string with one character per byte.
     public static String encode(List<String> words) {
         var text = new StringBuilder("*").append(words.size()).append("\r\n");
         words.forEach(word -> text.append('$')
@@ -57,7 +58,7 @@ public final class RespClient implements AutoCloseable {
         socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /// Returns the next reply or message. A null of RESP2 is `$-1` or `*-1`.
+    /// Reads the next reply or pushed message. A RESP2 null is returned as `$-1` or `*-1`.
     ///
     /// @throws EOFException if the server has closed the connection
     public String read() throws IOException {

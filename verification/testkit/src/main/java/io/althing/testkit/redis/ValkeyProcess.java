@@ -7,12 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A real server on a free port of loopback. Closing it kills it.
+/// A real Valkey or Redis server on a free loopback port. Closing this object kills the server.
 public record ValkeyProcess(Process process, int port) implements AutoCloseable {
-    /// Starts it without snapshots, and waits until it responds.
+    /// Starts the server with snapshots turned off, and waits until it responds.
     ///
-    /// @param program `valkey-server` or `redis-server`
-    /// @param folder for its files; it is created
+    /// @param program the path of `valkey-server` or `redis-server`
+    /// @param folder the folder for the server's files; it is created if it is missing
     public static ValkeyProcess start(Path program, Path folder, String... options) throws IOException {
         int port = FreePorts.take(1).getFirst();
         RunningProgram server = ChildProgram.of(

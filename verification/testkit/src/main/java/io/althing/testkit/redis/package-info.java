@@ -1,4 +1,5 @@
-/// A plain client for Redis' protocol, and a real server to compare with.
+/// A minimal client for the Redis protocol, and a real Valkey or Redis server for tests that
+/// compare behaviour.
 @NullMarked
 package io.althing.testkit.redis;
 

@@ -13,13 +13,13 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Ray itself, from the wheel that `python3` can import. It is stopped by its process ids, because
-/// `ray stop` kills processes by their names.
+/// Runs a real Ray head node, from the Ray package that `python3` can import. Its processes are
+/// stopped by pid, because `ray stop` kills processes by name and would hit unrelated ones.
 public final class RayHead implements AutoCloseable {
     private static final String FIND_JAR = "import importlib.util as u;"
             + " print(u.find_spec('ray').submodule_search_locations[0] + '/jars/ray_dist.jar')";
 
-    /// Ray's serialiser needs these packages.
+    /// JVM options that open the JDK packages that Ray's serialiser needs.
     private static final String OPENS = Stream.of(
                     "base/java.lang",
                     "base/java.math",
@@ -36,9 +36,10 @@ public final class RayHead implements AutoCloseable {
     private final String jar = jar();
     private final RunningProgram head;
 
-    /// Starts a head and waits until it serves.
+    /// Starts a head node and waits until it is ready.
     ///
-    /// @param folder for its files. Its path must be short, because it has Unix sockets
+    /// @param folder the folder for Ray's files. Its path must be short, because Ray creates Unix
+    ///     sockets in it
     public RayHead(Path folder, int cpus) throws IOException {
 
         head = withEnvironment(ChildProgram.of(
@@ -80,7 +81,8 @@ public final class RayHead implements AutoCloseable {
         }
     }
 
-    /// Returns the process of a program with Ray's own jar.
+    /// Returns a driver program that runs with Ray's own jar and connects to this head node. The
+    /// program is not started.
     ///
     /// @param code the folder with the program's classes
     public ChildProgram driver(Path code, String mainClass, String... arguments) {

@@ -11,7 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Starts agents that offer workers, and drivers. Closing it kills all with their descendants.
+/// Starts worker agents and drivers as processes. Closing this object stops the processes that it
+/// has started.
 public final class TaskProcesses implements AutoCloseable {
     static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
@@ -22,8 +23,10 @@ public final class TaskProcesses implements AutoCloseable {
     private final List<String> jvmOptions;
     private final List<Process> started = new ArrayList<>();
 
-    /// @param folder for data and logs
-    /// @param classPath of the runtime
+    /// Creates an instance that has started no process yet.
+    ///
+    /// @param folder the folder for data and logs
+    /// @param classPath the class path of the tasks runtime
     public TaskProcesses(Path folder, String classPath, List<String> jvmOptions) {
         this.folder = folder;
         this.classPath = classPath;
@@ -63,9 +66,10 @@ public final class TaskProcesses implements AutoCloseable {
         }
     }
 
-    /// Returns the process of a program with Ray's API.
+    /// Returns a driver program that uses Ray's API on Althing's runtime. The program is not
+    /// started.
     ///
-    /// @param address of the cluster; empty for none
+    /// @param address the address of the cluster; empty to run without a cluster
     /// @param code the folder with the program's classes
     public ChildProgram driver(String address, Path code, String mainClass, String... arguments) {
         List<String> command = new ArrayList<>(List.of(JAVA));

@@ -1,4 +1,5 @@
-/// Processes for programs with Ray's API: Althing's agents, and Ray itself.
+/// Starts the processes for testing programs that use Ray's API, either on Althing's agents or on
+/// Ray itself.
 @NullMarked
 package io.althing.testkit.tasks;
 

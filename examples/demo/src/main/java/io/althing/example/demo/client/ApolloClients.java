@@ -7,13 +7,14 @@ import io.althing.example.demo.scene.CanaryScene;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 
-/// The scenes' calls with `apollo-client`.
+/// Implements the scenes' calls with `apollo-client`.
 public final class ApolloClients {
     private ApolloClients() {}
 
-    /// Returns the edition of the price list that a client with the canary's label has.
+    /// Connects a client that has the canary label. Returns a function that reads which edition of
+    /// the price list this client sees.
     ///
-    /// @param folder for the client's copy of the configuration
+    /// @param folder the folder for the client's cache of the configuration
     public static Callable<Integer> canaryEdition(String meta, ConfigName name, Path folder) {
         System.setProperty("apollo.meta", meta);
         System.setProperty("app.id", name.application());

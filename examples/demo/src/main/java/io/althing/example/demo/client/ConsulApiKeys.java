@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Consul's keys with `consul-api`. It has one address, usually
-/// that of an agent; here the next member is used after a failure.
+/// Reads and writes Consul's keys with `consul-api`. That library accepts only one address, usually
+/// a local agent, so this class switches to the next member after a failure.
 public final class ConsulApiKeys implements KeysScene.KeyClient {
     private final Deque<ConsulClient> members = new ArrayDeque<>();
 

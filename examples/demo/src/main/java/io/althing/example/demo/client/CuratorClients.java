@@ -13,7 +13,7 @@ import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.ExponentialBackoffRetry;
 import org.apache.zookeeper.KeeperException;
 
-/// The scenes' calls with Curator, on one session of ZooKeeper's client.
+/// Implements the scenes' calls with Curator, using one ZooKeeper session.
 public final class CuratorClients implements KeysScene.KeyClient {
     private final CuratorFramework curator;
 

@@ -11,8 +11,8 @@ import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisSentinelClient;
 import redis.clients.jedis.params.SetParams;
 
-/// The usual lock of Redis, with Jedis: `SET NX` with an expiry, and a script that deletes only
-/// one's own key.
+/// Implements the usual Redis lock with Jedis. It locks with `SET NX` and an expiry, and unlocks
+/// with a script that deletes the key only if this worker holds it.
 public final class JedisMutex implements LockScene.Mutex {
     private static final long LEASE_MILLIS = 30_000;
     private static final Duration RETRY = Duration.ofMillis(50);
@@ -37,7 +37,7 @@ public final class JedisMutex implements LockScene.Mutex {
 
     @Override
     public void hold(Runnable work) throws TimeoutException {
-        // The last attempt may have failed with the lock in this worker's name.
+        // Unlock first, because a failed earlier attempt may have left this worker holding the lock.
         unlock();
         long startNanos = System.nanoTime();
         while (redis.set(key, worker, SetParams.setParams().nx().px(LEASE_MILLIS)) == null) {

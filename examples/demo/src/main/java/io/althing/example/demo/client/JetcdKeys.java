@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/// etcd's keys with jetcd.
+/// Reads and writes keys through etcd's API with jetcd.
 public final class JetcdKeys implements KeysScene.KeyClient {
     private final KV kv;
 

@@ -78,7 +78,8 @@ public final class KubernetesWebTier implements RolloutScene.WebTier {
         return path.toString().replace("'", "''").replace("$", "$$");
     }
 
-    /// After a failure, the next call goes to another member.
+    /// Applies a manifest and returns the response. After a failure, the next call goes to another
+    /// member.
     private String apply(String group, String plural, String manifest) throws IOException, InterruptedException {
         String member = members.get(attempts++ % members.size());
         var request = HttpRequest.newBuilder(
@@ -95,7 +96,8 @@ public final class KubernetesWebTier implements RolloutScene.WebTier {
         return response.body();
     }
 
-    /// The JDK's clients would repeat a request that has failed.
+    /// Sends one request over a plain socket, because the JDK's HTTP clients would retry a failed
+    /// request and hide the failure.
     @Override
     @SuppressWarnings("AddressSelection") // The host is a literal loopback address.
     public int request() throws IOException {

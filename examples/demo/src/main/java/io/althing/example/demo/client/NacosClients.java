@@ -17,11 +17,14 @@ import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// The scenes' calls with `nacos-client`.
+/// Implements the scenes' calls with `nacos-client`.
 public final class NacosClients {
     private final String serverAddr;
 
-    /// @param folder for the client's files, which it would write to the home directory
+    /// Configures the client library.
+    ///
+    /// @param folder the folder for the client's files, which would otherwise go to the home
+    ///     directory
     public NacosClients(String serverAddr, Path folder) {
         this.serverAddr = serverAddr;
         System.setProperty("JM.SNAPSHOT.PATH", folder.toString());
@@ -32,7 +35,7 @@ public final class NacosClients {
     public ServicesScene.Discovery discovery(String service) throws NacosException {
         NamingService caller = NacosFactory.createNamingService(serverAddr);
         return new ServicesScene.Discovery() {
-            // By port, as a client has one instance of a service.
+            // One client for each port, because a Nacos client can register only one instance of a service.
             private final Map<Integer, NamingService> registrants = new HashMap<>();
 
             @Override
@@ -47,7 +50,7 @@ public final class NacosClients {
                 registrant.registerInstance(service, instance);
             }
 
-            // Asks the cluster: the client's own copy would hide what is missing there.
+            // Query the cluster, because the client's cache would hide an instance that is missing in the cluster.
             @Override
             public List<Integer> ports() throws NacosException {
                 return caller.selectInstances(service, true, false).stream()
@@ -57,7 +60,8 @@ public final class NacosClients {
         };
     }
 
-    /// Returns the edition of the price list that a listener has received; 0 before the first.
+    /// Adds a listener for the price list. Returns a function that reads the latest edition that
+    /// the listener has received, or 0 if it has received none.
     public Callable<Integer> edition(ConfigName name) throws NacosException {
         var text = new AtomicReference<>("");
         NacosFactory.createConfigService(serverAddr)

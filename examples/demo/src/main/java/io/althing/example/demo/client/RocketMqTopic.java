@@ -12,14 +12,17 @@ import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.apis.producer.Producer;
 
-/// One topic with `rocketmq-client-java`.
+/// Sends and receives the messages of one topic with `rocketmq-client-java`.
 public final class RocketMqTopic implements ShippingScene.Messages {
     private final ClientServiceProvider provider;
     private final ClientConfiguration configuration;
     private final String topic;
     private final Producer producer;
 
-    /// @param folder for the client's log, which it would write to the home directory
+    /// Connects a producer for the topic.
+    ///
+    /// @param folder the folder for the client's log, which would otherwise go to the home
+    ///     directory
     public RocketMqTopic(String endpoints, String topic, Path folder) throws ClientException {
         System.setProperty("rocketmq.log.root", folder.toString());
         this.provider = ClientServiceProvider.loadService();

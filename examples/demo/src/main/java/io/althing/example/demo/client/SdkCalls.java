@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
-/// The scenes' calls with Althing's SDK.
+/// Implements the scenes' calls with Althing's SDK.
 public final class SdkCalls {
     private SdkCalls() {}
 
@@ -56,7 +56,7 @@ public final class SdkCalls {
         };
     }
 
-    /// Returns the edition of the price list that a client has.
+    /// Subscribes to the price list. Returns a function that reads which edition this client sees.
     public static Callable<Integer> edition(Althing althing, ConfigName name, String client, String... labels) {
         var view = althing.configs()
                 .subscribe(
@@ -77,12 +77,13 @@ public final class SdkCalls {
                     boolean isCommitted =
                             althing.transactions().run(saga).await().isCommitted();
                     if (isCommitted) {
-                        // A saga has no second phase: what it has not undone is final.
+                        // A saga has no confirmation phase, so confirm its steps in the ledger once it has
+                        // committed.
                         List.of(OrderLedger.Part.values()).forEach(part -> ledger.confirm(part, order));
                     }
                     return isCommitted;
                 } catch (UnavailableException | UnknownOutcomeException _) {
-                    // A saga with the same id runs once, and has the same outcome.
+                    // Retrying is safe: a saga with the same id runs only once, and returns the same outcome.
                 }
             }
         };

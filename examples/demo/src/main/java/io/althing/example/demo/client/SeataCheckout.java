@@ -36,7 +36,8 @@ public final class SeataCheckout implements OrdersScene.Checkout {
         boolean cancel(BusinessActionContext context);
     }
 
-    /// Seata makes a subclass of it, with a constructor without arguments.
+    /// Implements the reservation on the ledger. Seata generates a subclass of this class, so it
+    /// needs a constructor without arguments.
     public static class LedgerReservation implements Reservation {
         private OrderLedger ledger = new OrderLedger();
 
@@ -79,7 +80,8 @@ public final class SeataCheckout implements OrdersScene.Checkout {
         reservation = ProxyUtil.createProxy(target);
     }
 
-    /// After an exception, the cluster rolls the transaction back at its timeout, unless it is committed.
+    /// Places an order. If this method throws before the commit takes effect, the cluster rolls the
+    /// transaction back at its timeout.
     @Override
     public boolean place(long order) throws TransactionException {
         GlobalTransaction transaction = GlobalTransactionContext.createNew();

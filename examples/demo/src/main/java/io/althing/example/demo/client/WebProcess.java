@@ -14,7 +14,9 @@ public final class WebProcess {
 
     private WebProcess() {}
 
-    /// @param arguments the address, the port and the version
+    /// Serves HTTP requests until the process is stopped.
+    ///
+    /// @param arguments the IP address and port to listen on, and the version to respond with
     public static void main(String[] arguments) throws IOException {
         byte[] response = "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n"
                 .concat(arguments[2])
@@ -31,7 +33,7 @@ public final class WebProcess {
                     }
                     client.getOutputStream().write(response);
                 } catch (IOException _) {
-                    // A probe only connects.
+                    // Ignore the error, because a readiness probe only connects and then disconnects.
                 }
             }
         }

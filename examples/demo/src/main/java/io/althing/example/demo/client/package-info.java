@@ -1,4 +1,5 @@
-/// The clients of the scenes: the SDK, and the unchanged clients of other systems.
+/// Implements the scenes' calls with Althing's SDK and with the unmodified client libraries of
+/// other systems.
 @NullMarked
 package io.althing.example.demo.client;
 

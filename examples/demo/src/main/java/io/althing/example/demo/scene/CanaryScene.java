@@ -7,12 +7,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/// Each new price list goes to a canary first, and is then promoted. Other clients must not see it before.
+/// Releases each new price list to canary clients first, and then promotes it to all clients. It
+/// checks that other clients do not see a price list before its promotion.
 public final class CanaryScene extends Scene {
-    /// The label of the clients that get the canary, and its name.
+    /// The name of the canary release, and also the label of the clients that receive it.
     public static final String CANARY = "canary";
 
-    /// The item with the number of the price list.
+    /// The name of the configuration item that holds the price list's edition number.
     public static final String EDITION = "edition";
 
     private final ConfigAdmin admin;
@@ -21,9 +22,11 @@ public final class CanaryScene extends Scene {
     private final Callable<Integer> atOthers;
     private volatile int promoted;
 
-    /// @param name of a namespace that [#publishFirst] has created
-    /// @param atCanary returns the edition that a client with the label has
-    /// @param atOthers returns the edition that a client without it has
+    /// Creates the scene.
+    ///
+    /// @param name the name of a namespace that [#publishFirst] has created
+    /// @param atCanary returns the edition that a client with the canary label sees
+    /// @param atOthers returns the edition that a client without that label sees
     public CanaryScene(ConfigAdmin admin, ConfigName name, Callable<Integer> atCanary, Callable<Integer> atOthers) {
         this.admin = admin;
         this.name = name;
@@ -42,8 +45,9 @@ public final class CanaryScene extends Scene {
                 EDITION + "=" + edition + "\ncurrency=EUR\ndiscount-percent=" + edition % 4 * 5 + "\n");
     }
 
-    /// Continues from the cluster's state, as a step may have failed anywhere. A canary runs between
-    /// two steps, so that the console shows one.
+    /// Promotes the current canary and starts the next one, so the console shows a canary between
+    /// steps. It first reads the cluster's state, because the previous step may have failed at any
+    /// point.
     @Override
     public void step() throws Exception {
         int seen = atOthers.call();

@@ -3,11 +3,12 @@ package io.althing.example.demo.scene;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Shopping carts are written in turn. Each acknowledged write must be there until it is replaced.
+/// Writes shopping carts to keys in rotation. It checks that each acknowledged write can be read
+/// until it is overwritten.
 public final class KeysScene extends Scene {
     private static final int CARTS = 20;
 
-    /// One key space. Keys have no slash at their beginning.
+    /// A client that reads and writes keys. Keys do not begin with a slash.
     public interface KeyClient {
         void put(String key, String value) throws Exception;
 
@@ -43,7 +44,8 @@ public final class KeysScene extends Scene {
         return true;
     }
 
-    /// An attempt to replace the value may have succeeded without a response.
+    /// Checks that a key has the value of the given write. The next value for that key is also
+    /// accepted, because a write may have succeeded although its response was lost.
     private void verify(long write) throws Exception {
         String found = keys.get(key(write)).orElse("nothing");
         if (!found.equals(value(write)) && !found.equals(value(write + CARTS))) {

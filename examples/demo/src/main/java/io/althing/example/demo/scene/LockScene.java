@@ -9,13 +9,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Workers with their own connections compete for one lock. It must never have two holders.
+/// Lets workers with separate connections compete for one lock, and checks that the lock never has
+/// two holders.
 public final class LockScene extends Scene {
     private static final Duration WORK = Duration.ofMillis(400);
 
     /// One worker's client of the lock.
     public interface Mutex {
-        /// Runs the work while it holds the lock.
+        /// Acquires the lock, runs the work, and releases the lock.
         void hold(Runnable work) throws Exception;
     }
 

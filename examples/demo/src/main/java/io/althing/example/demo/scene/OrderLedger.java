@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// What the stock and the payment service have done for each order; it stands for their databases.
-/// The cluster may repeat a call, and a reservation may arrive after its cancellation. Thread-safe.
+/// Records what the stock and payment services have done for each order, in place of their
+/// databases. It tolerates repeated calls, and a reservation that arrives after its cancellation.
+/// Thread-safe.
 public final class OrderLedger {
     /// The card of every seventh order is declined, so that transactions are undone too.
     private static final int DECLINED_EVERY = 7;
@@ -24,8 +25,11 @@ public final class OrderLedger {
         CANCELLED
     }
 
-    /// @param open orders that a service has still reserved
-    /// @param inconsistent orders of which a part is confirmed that is not reserved, or is cancelled
+    /// The numbers of orders by outcome.
+    ///
+    /// @param open the orders for which a service still holds a reservation
+    /// @param inconsistent the number of violations, such as a part that was confirmed without a
+    ///     reservation, or an order that was both confirmed and cancelled
     record Totals(long placed, long undone, long open, long inconsistent) {}
 
     private final Map<Long, Map<Part, State>> orders = new HashMap<>();
@@ -33,7 +37,8 @@ public final class OrderLedger {
     private long illegalCalls;
     private volatile boolean isClosed;
 
-    /// Returns false if the service refuses.
+    /// Reserves one part of an order. Returns false if the card is declined or the part was already
+    /// cancelled.
     public synchronized boolean reserve(Part part, long order) {
         boolean isDeclined = part == Part.PAYMENT && order % DECLINED_EVERY == 0;
         return !isDeclined && parts(order).computeIfAbsent(part, _ -> State.RESERVED) != State.CANCELLED;
@@ -58,7 +63,7 @@ public final class OrderLedger {
         return orders.computeIfAbsent(order, _ -> new EnumMap<>(Part.class));
     }
 
-    /// Whether both services have confirmed it.
+    /// Returns whether both services have confirmed the order.
     synchronized boolean isPlaced(long order) {
         Map<Part, State> parts = orders.getOrDefault(order, Map.of());
         return parts.get(Part.STOCK) == State.CONFIRMED && parts.get(Part.PAYMENT) == State.CONFIRMED;

@@ -3,12 +3,14 @@ package io.althing.example.demo.scene;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Each order is a transaction of the stock and the payment service. It must take effect in both or
-/// in none, and as the customer was told.
+/// Places each order as a transaction across the stock and payment services. It checks that an
+/// order takes effect in both services or in neither, and that this matches what the customer was
+/// told.
 public final class OrdersScene extends Scene {
     /// Runs transactions whose participants write to the ledger.
     public interface Checkout {
-        /// Returns whether the order is committed. After an exception its outcome is unknown.
+        /// Places an order and returns whether it was committed. If this method throws, the outcome
+        /// is unknown.
         boolean place(long order) throws Exception;
     }
 

@@ -4,16 +4,18 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The shop's web processes are replaced by a new version again and again. No request may fail.
+/// Repeatedly rolls out a new version of the shop's web processes, and checks that no request
+/// fails.
 public final class RolloutScene extends Scene {
-    /// So many responses of a version in a row show that it has replaced the last one.
+    /// How many consecutive responses must come from a new version before its rollout counts as
+    /// complete.
     private static final int RESPONSES_PER_VERSION = 50;
 
     /// A Deployment behind a Service.
     public interface WebTier {
         void deploy(int version) throws Exception;
 
-        /// Returns the version that has responded. It does not repeat a request.
+        /// Sends one request without retries, and returns the version that has responded.
         int request() throws IOException;
     }
 
@@ -57,7 +59,7 @@ public final class RolloutScene extends Scene {
         return Duration.ofMillis(200);
     }
 
-    /// The last version must arrive.
+    /// Sends a request, and returns whether the most recently deployed version has responded.
     @Override
     public boolean settle() throws IOException {
         request();

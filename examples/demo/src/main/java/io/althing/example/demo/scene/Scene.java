@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 public abstract class Scene {
     private final AtomicReference<@Nullable String> violation = new AtomicReference<>();
 
-    /// Does a small piece of work. After an exception it is called again, as an application repeats a
-    /// call that has failed.
+    /// Does a small piece of work. If it throws, it is called again, just as an application retries
+    /// a failed call.
     public abstract void step() throws Exception;
 
     /// Returns what was counted so far, in at most 38 characters.
@@ -22,7 +22,8 @@ public abstract class Scene {
         return Duration.ofMillis(500);
     }
 
-    /// Is called after the last step until it returns true: all work is complete, and the counts agree.
+    /// Returns whether all outstanding work is complete and the counts agree. After the last step,
+    /// it is called repeatedly until it returns true.
     public boolean settle() throws Exception {
         return true;
     }
@@ -32,7 +33,9 @@ public abstract class Scene {
         return Optional.ofNullable(violation.get());
     }
 
-    /// @param otherwise what has happened if the condition is false
+    /// Records a violation if the condition is false. Only the first violation is kept.
+    ///
+    /// @param otherwise the message that describes the violation
     final void check(boolean condition, String otherwise) {
         if (!condition) {
             violation.compareAndSet(null, otherwise);

@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Two instances of a service register, and a caller finds them. Neither may ever be missing.
+/// Registers two instances of a service, and checks that a caller always discovers both.
 public final class ServicesScene extends Scene {
     public static final String HOST = "127.0.0.1";
 
     private static final int INSTANCES = 2;
 
-    /// The instances of one service.
+    /// A client that registers and discovers the instances of one service.
     public interface Discovery {
         void register(int port, String zone) throws Exception;
 

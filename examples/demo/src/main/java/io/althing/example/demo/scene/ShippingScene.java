@@ -5,11 +5,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// Each placed order becomes a message to the warehouse. Every one must be shipped, and no other.
+/// Sends a message to the warehouse for each placed order. It checks that every placed order is
+/// shipped, and that no other order is.
 public final class ShippingScene extends Scene {
     private static final String PREFIX = "order ";
 
-    /// One topic.
+    /// A client that sends and receives the messages of one topic.
     public interface Messages {
         void send(String text) throws Exception;
 
@@ -19,14 +20,14 @@ public final class ShippingScene extends Scene {
     private final OrderLedger ledger;
     private final Messages messages;
 
-    /// A set, as a message can arrive twice.
+    /// The shipped orders. This is a set because a message can be delivered twice.
     private final Set<Long> shipped = ConcurrentHashMap.newKeySet();
 
     public ShippingScene(OrderLedger ledger, Messages messages, String group) throws Exception {
         this.ledger = ledger;
         this.messages = messages;
         messages.subscribe(group, text -> {
-            // Users may send their own messages to the topic.
+            // Ignore other messages, because users may send their own messages to the topic.
             if (text.matches(PREFIX + "\\d{1,18}")) {
                 long order = Long.parseLong(text.substring(PREFIX.length()));
                 check(ledger.isPlaced(order), text + " was shipped, but not placed");

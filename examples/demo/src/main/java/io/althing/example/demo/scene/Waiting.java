@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
-/// Pauses, and waits for conditions that clients do not signal.
+/// Helpers that sleep, and that poll for conditions for which the clients offer no notification.
 public final class Waiting {
     /// The time after which a call counts as failed, and is repeated.
     public static final Duration CALL_LIMIT = Duration.ofSeconds(10);
@@ -19,7 +19,9 @@ public final class Waiting {
         }
     }
 
-    /// @throws TimeoutException after [#CALL_LIMIT]
+    /// Polls until the condition is true.
+    ///
+    /// @throws TimeoutException if the condition is still false after [#CALL_LIMIT]
     public static void until(String what, Callable<Boolean> condition) throws Exception {
         long endNanos = System.nanoTime() + CALL_LIMIT.toNanos();
         while (!condition.call()) {

@@ -1,4 +1,4 @@
-/// What the shop does and checks, whichever client it uses.
+/// The shop's activities and their checks, independent of the client library that they use.
 @NullMarked
 package io.althing.example.demo.scene;
 

@@ -1,9 +1,9 @@
 package io.althing.example.transfer.business;
 
-/// Input of a call: how much of what. The text is `ID AMOUNT`.
+/// The input of a call: an amount for one account or item. Its text form is `ID AMOUNT`.
 ///
-/// @param id of an account or an item
-/// @param amount in cents or pieces
+/// @param id the id of an account or an item
+/// @param amount the amount in cents or pieces
 record Amount(int id, long amount) {
     static Amount parse(String text) {
         String[] parts = text.split(" ");

@@ -15,7 +15,7 @@ final class Bank implements Service {
     static final int ACCOUNTS = 100;
     static final long CENTS = 10_000;
 
-    /// Each account whose number can be divided by this is closed: it accepts no deposits.
+    /// Accounts whose number is divisible by this value are closed and accept no deposits.
     private static final int CLOSED = 20;
 
     private final String name;
@@ -44,7 +44,7 @@ final class Bank implements Service {
         Amount amount = Amount.parse(call.input().utf8());
         boolean isWithdrawal = call.branch().equals(WITHDRAW);
         if (call.direction() == Call.Direction.BACKWARD) {
-            // An undo must succeed: the account may be overdrawn by it.
+            // An undo must always succeed, even if it overdraws the account.
             change(connection, "UPDATE account SET cents = cents + ? WHERE id = ?", isWithdrawal, amount);
             return Reply.done();
         }

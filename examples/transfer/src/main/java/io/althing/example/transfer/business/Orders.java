@@ -63,7 +63,7 @@ final class Orders implements Scenario {
             order.attempt(stock, call -> HttpCalls.post(http, urls.get(2), call));
             order.commit();
         } catch (IOException | RefusedException _) {
-            // A service cannot be reached, or has not enough money or pieces: closing rolls back.
+            // A service is unreachable, or lacks the money or pieces. Closing the transaction rolls it back.
         }
         transactions.whenOver(id(number)).await();
     }

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// A service that reserves something before it is used: money of customers, or pieces of items.
+/// A service that reserves an amount before it is used: either customers' money or pieces of items.
 ///
-/// @param rows number of accounts or items
-/// @param amount that each has at the beginning
+/// @param rows the number of accounts or items
+/// @param amount the initial amount of each account or item
 record Reservations(String name, int rows, long amount) implements Service {
     private static final String TRY =
             "UPDATE supply SET free = free - ?, reserved = reserved + ? WHERE id = ? AND free >= ?";

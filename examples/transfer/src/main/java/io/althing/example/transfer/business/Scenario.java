@@ -6,25 +6,26 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 
-/// Services and a program that begins transactions over them.
+/// A business case of the example: a set of services, and the code that runs transactions across
+/// them.
 public interface Scenario {
-    /// What its transactions are called.
+    /// Returns the plural noun for this scenario's transactions, such as `orders`.
     String noun();
 
     List<Service> services();
 
-    /// Id of a transaction in the cluster.
+    /// Returns the id under which the cluster stores the transaction with this number.
     String id(int number);
 
-    /// Executes a transaction and returns when it is over. A repeated call with the same number
-    /// continues the same transaction: the program may have been killed before.
+    /// Executes a transaction and returns when it has finished. Calling this method again with the
+    /// same number continues the same transaction, which is needed after the program was killed.
     ///
-    /// @param urls of the services, in their order
+    /// @param urls the URLs of the services, in the order of [#services]
     void execute(Transactions transactions, List<URI> urls, int number);
 
-    /// Reads what must hold when no transaction is open.
+    /// Reads the totals that must match when no transaction is open.
     ///
-    /// @param databases of the services, in their order
+    /// @param databases connections to the services' databases, in the order of [#services]
     List<Balance> balances(List<Connection> databases) throws SQLException;
 
     /// Two figures that must be equal.
@@ -34,9 +35,9 @@ public interface Scenario {
         }
     }
 
-    /// The scenario that the command line names.
+    /// Returns the scenario with the name that was given on the command line.
     ///
-    /// @throws IllegalArgumentException if there is none
+    /// @throws IllegalArgumentException if there is no such scenario
     static Scenario of(String name) {
         return switch (name) {
             case "transfer" -> new Transfers();

@@ -10,10 +10,10 @@ import java.util.List;
 public interface Service {
     String name();
 
-    /// The statements that create its tables and their first rows.
+    /// Returns the SQL statements that create the service's tables and their initial rows.
     List<String> schema();
 
-    /// Does the work of a call in a database transaction, once for each call, however often it
-    /// arrives.
+    /// Does the work of a call inside a database transaction. The work takes effect only once, even
+    /// if the call arrives several times.
     Reply execute(Connection connection, Call call) throws SQLException;
 }

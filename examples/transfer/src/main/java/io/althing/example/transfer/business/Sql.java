@@ -5,11 +5,11 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 
-/// Short forms of JDBC.
+/// Helpers that run a JDBC statement in one call.
 final class Sql {
     private Sql() {}
 
-    /// Returns the number of changed rows.
+    /// Executes a statement, and returns the number of changed rows.
     static int update(Connection connection, String statement, Object... parameters) throws SQLException {
         try (PreparedStatement prepared = connection.prepareStatement(statement)) {
             for (int i = 0; i < parameters.length; i++) {
@@ -19,7 +19,7 @@ final class Sql {
         }
     }
 
-    /// Returns the only number that the query selects.
+    /// Executes a query that selects a single number, and returns that number.
     static long number(Connection connection, String query) throws SQLException {
         try (PreparedStatement prepared = connection.prepareStatement(query);
                 ResultSet rows = prepared.executeQuery()) {

@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// Transfers between accounts of three banks. Each is a saga: if the account of the receiver is
-/// closed, the cluster has the money returned.
+/// Transfers money between accounts of three banks. Each transfer is a saga: if the receiver's
+/// account is closed, the cluster undoes the withdrawal.
 final class Transfers implements Scenario {
     private static final List<String> BANKS = List.of("north", "south", "west");
     private static final long CENTS_MAX = 2_000;

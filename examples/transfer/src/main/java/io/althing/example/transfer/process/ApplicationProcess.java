@@ -14,23 +14,24 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 
-/// The process that begins the transactions. It prints the number of each one that is over. It
-/// keeps nothing itself: after a restart, it begins with the first number that is missing, and
-/// those that the cluster knows already have no second effect.
+/// The process that starts the transactions. It prints the number of each transaction that has
+/// finished. It stores no state: after a restart, it continues with the first number that was not
+/// reported. Repeating a transaction that the cluster already knows has no second effect.
 public final class ApplicationProcess {
     private static final int AT_ONCE = 64;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Duration PAUSE = Duration.ofMillis(200);
 
-    /// Calls are repeated sooner than by default, so that the example ends sooner.
+    /// Retries calls sooner than the default policy does, so that the example finishes sooner.
     private static final RetryPolicy RETRY = new RetryPolicy(Duration.ofMillis(200), Duration.ofSeconds(2), 10, 0);
 
     private ApplicationProcess() {}
 
-    /// Executes the transactions from one number to another and returns when all are over.
+    /// Executes the transactions with the numbers from `first` to `last`, and returns when all have
+    /// finished.
     ///
-    /// @param last exclusive
-    /// @param urls of the services, in their order
+    /// @param last the end of the range, exclusive
+    /// @param urls the URLs of the services, in the order of [Scenario#services]
     public static void run(Scenario scenario, List<String> endpoints, List<URI> urls, int first, int last)
             throws InterruptedException {
         TransactionOptions options =

@@ -7,8 +7,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Map;
 
-/// What a service has done: a row for each effect, written in the same database transaction. Unlike
-/// the barrier's table it has no key, so an effect that happens twice leaves two rows.
+/// Records each effect of a service as a row, in the same database transaction as the effect.
+/// Unlike the barrier's table, this table has no unique key, so an effect that happens twice leaves
+/// two rows.
 public final class EffectLog {
     public static final String TABLE = "CREATE TABLE journal (transaction_id VARCHAR(128) NOT NULL,"
             + " branch VARCHAR(128) NOT NULL, direction VARCHAR(8) NOT NULL)";
@@ -43,7 +44,7 @@ public final class EffectLog {
         }
     }
 
-    /// Adds the effects in one database to those in others.
+    /// Reads the effects that one database has recorded, and adds them to `all`.
     public static void read(Connection connection, Map<Part, Effects> all) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(SELECT);
                 ResultSet rows = statement.executeQuery()) {

@@ -24,7 +24,7 @@ import javax.sql.DataSource;
 
 /// A process with one service: it receives calls over HTTP and works in its own database.
 public final class ServiceProcess {
-    /// How long after it was sent an unreliable call can arrive.
+    /// The longest time by which a call is delayed when unreliable calls are simulated.
     public static final Duration DELAY_MAX = UnreliableCalls.DELAY_MAX;
 
     private static final int CONNECTIONS = 8;
@@ -49,15 +49,16 @@ public final class ServiceProcess {
         HikariConfig config = new HikariConfig();
         config.setJdbcUrl(database);
         config.setMaximumPoolSize(CONNECTIONS);
-        // With its default level, MariaDB locks gaps between the barrier's rows, and calls wait for each other.
+        // At its default isolation level, MariaDB locks the gaps between the barrier's rows, so calls would block
+        // each other.
         config.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
         return new HikariDataSource(config);
     }
 
-    /// Serves until the process ends.
+    /// Starts the service's HTTP server, which runs until the process ends.
     ///
-    /// @param database its JDBC URL
-    /// @param isUnreliable whether calls are lost, repeated and delayed
+    /// @param database the JDBC URL of the service's database
+    /// @param isUnreliable whether to simulate lost, repeated and delayed calls
     public static void serve(Service service, String database, int port, boolean isUnreliable) throws IOException {
         CallHandler handler = handler(service, open(database));
         CallHandler reached = isUnreliable ? new UnreliableCalls(handler) : handler;
@@ -67,7 +68,8 @@ public final class ServiceProcess {
         server.start();
     }
 
-    /// The barrier makes each call take effect once.
+    /// Returns a handler that runs each call through a [JdbcBarrier], so that a repeated call takes
+    /// effect only once.
     private static CallHandler handler(Service service, DataSource dataSource) {
         JdbcBarrier barrier = new JdbcBarrier(dataSource);
         return call -> barrier.run(call, connection -> execute(service, connection, call));

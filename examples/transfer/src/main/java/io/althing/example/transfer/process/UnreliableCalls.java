@@ -8,12 +8,12 @@ import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 
-/// Does to calls what networks do: some are lost before or after the work, some arrive late, and
-/// some arrive a second time, seconds later.
+/// Simulates an unreliable network. Some calls are lost before the work is done, and some replies
+/// are lost after it. Other calls arrive late, or arrive a second time seconds later.
 record UnreliableCalls(CallHandler handler) implements CallHandler {
     private static final int PERCENT = 100;
 
-    /// Longer than the caller waits.
+    /// The longest delay of a call. It is deliberately longer than the caller's timeout.
     static final Duration DELAY_MAX = Duration.ofSeconds(4);
 
     @Override
@@ -41,7 +41,7 @@ record UnreliableCalls(CallHandler handler) implements CallHandler {
             delay();
             handler.handle(call);
         } catch (Exception _) {
-            // There is no caller to tell.
+            // No caller waits for the duplicate call, so its error is ignored.
         }
     }
 

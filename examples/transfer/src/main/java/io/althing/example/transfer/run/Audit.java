@@ -12,9 +12,10 @@ import java.util.Map;
 
 /// Compares what the cluster has decided with what the services have done.
 ///
-/// @param committed number of transactions
-/// @param rolledBack number of transactions
-/// @param mistakes one for each branch whose effect is missing, happened twice, or was not undone
+/// @param committed the number of committed transactions
+/// @param rolledBack the number of transactions that were rolled back
+/// @param mistakes a message for each branch whose effect is missing, happened twice, or was not
+///     undone
 record Audit(int committed, int rolledBack, List<String> mistakes) {
     private static final int PAGE = 1_000;
 
@@ -30,7 +31,9 @@ record Audit(int committed, int rolledBack, List<String> mistakes) {
         return all;
     }
 
-    /// @param transactions all of the cluster; each is over
+    /// Checks each transaction against the effects that the services have recorded.
+    ///
+    /// @param transactions all transactions in the cluster, which must have finished
     static Audit of(List<TransactionSummary> transactions, Map<Part, Effects> journal) {
         Map<String, List<Part>> parts = new HashMap<>();
         journal.keySet()

@@ -19,16 +19,18 @@ final class ChildProcess {
     private @Nullable Process process;
     private boolean isClosed;
 
-    /// @param log for what it writes to standard error
-    /// @param arguments asked for at each start
-    /// @param lines receives what it writes to standard output
+    /// Creates the handle, but does not start the process.
+    ///
+    /// @param log the file to which the process's standard error is appended
+    /// @param arguments supplies the arguments at each start
+    /// @param lines receives each line that the process writes to standard output
     ChildProcess(Path log, Supplier<List<String>> arguments, Consumer<String> lines) {
         this.log = log;
         this.arguments = arguments;
         this.lines = lines;
     }
 
-    /// Does nothing after [#close()].
+    /// Starts the process. Does nothing after [#close()].
     synchronized void start() throws IOException {
         if (isClosed) {
             return;
@@ -41,7 +43,7 @@ final class ChildProcess {
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
                 "-Dslf4j.internal.verbosity=ERROR",
-                // Without it, responses wait for the acknowledgement of their headers.
+                // Without this option, the body of a response waits until TCP has acknowledged the headers.
                 "-Dsun.net.httpserver.nodelay=true",
                 "-cp",
                 System.getProperty("java.class.path"),
@@ -58,11 +60,11 @@ final class ChildProcess {
         try (BufferedReader output = started.inputReader(StandardCharsets.UTF_8)) {
             output.lines().forEach(lines);
         } catch (IOException | RuntimeException _) {
-            // It was killed.
+            // The process was killed.
         }
     }
 
-    /// SIGKILL; returns when it has ended.
+    /// Kills the process with SIGKILL, and waits until it has exited.
     synchronized void kill() {
         if (process != null) {
             process.destroyForcibly();
@@ -70,7 +72,7 @@ final class ChildProcess {
         }
     }
 
-    /// Kills it for good.
+    /// Kills the process, and prevents it from being started again.
     synchronized void close() {
         isClosed = true;
         kill();

@@ -36,9 +36,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// One run: three databases with a service each, a cluster of three members, and an application.
+/// One run of the example. It starts three services with their databases, a cluster of three
+/// members and an application, and checks the result.
 public final class ExampleRun implements AutoCloseable {
-    /// The databases of the services, in their order.
+    /// The kind of database for each service, in the order of the services.
     public static final List<DatabaseKind> DATABASES =
             List.of(DatabaseKind.POSTGRESQL, DatabaseKind.POSTGRESQL, DatabaseKind.MARIADB);
 
@@ -62,6 +63,8 @@ public final class ExampleRun implements AutoCloseable {
     private boolean isPassed;
     private boolean isClosed;
 
+    /// Prepares a run, but starts no process.
+    ///
     /// @param out receives the progress, line by line
     public ExampleRun(RunOptions options, ServerProgram serverProgram, Consumer<String> out) throws IOException {
         this.options = options;
@@ -97,10 +100,10 @@ public final class ExampleRun implements AutoCloseable {
                 .toList();
     }
 
-    /// Returns whether all money is there, no transaction is open, and each effect happened once or
-    /// was undone.
+    /// Runs the example. Returns whether all balances match, no transaction is open, and each
+    /// effect happened exactly once or was undone.
     ///
-    /// @throws AssertionError if something does not start, or transactions do not end
+    /// @throws AssertionError if a process does not start, or if transactions do not finish
     public boolean run() throws IOException, SQLException {
         out.accept("starting PostgreSQL twice, MariaDB, and " + MEMBERS + " members; logs in " + folder);
         start();
@@ -119,7 +122,7 @@ public final class ExampleRun implements AutoCloseable {
         kills.stop();
         report(kills);
         if (options.isChaos()) {
-            // Calls that arrive now must find that they are late.
+            // Wait for delayed calls, so that the check also shows that they had no effect.
             LockSupport.parkNanos(ServiceProcess.DELAY_MAX.toNanos());
         }
         isPassed = check();

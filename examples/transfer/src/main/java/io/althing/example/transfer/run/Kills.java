@@ -11,17 +11,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Kills processes at random until it is stopped, one after another. Each is started again after
-/// some seconds, and works before the next one is killed.
+/// Kills randomly chosen processes, one at a time, until it is stopped. It restarts each process
+/// after a few seconds, and waits for it to be ready before the next kill.
 final class Kills {
     private static final Duration BETWEEN_MAX = Duration.ofSeconds(6);
     private static final Duration DOWN_MAX = Duration.ofSeconds(3);
     private static final Duration READY_LIMIT = Duration.ofSeconds(60);
 
-    /// A process that can be killed.
+    /// A process that can be killed and restarted.
     ///
-    /// @param kind for the report
-    /// @param isReady whether it works again after a start
+    /// @param kind the category under which the report counts the process
+    /// @param isReady returns whether the process works again after a restart
     record Victim(String kind, Runnable kill, Start start, BooleanSupplier isReady) {}
 
     interface Start {
@@ -70,12 +70,12 @@ final class Kills {
         counts.merge(kind, 1, Integer::sum);
     }
 
-    /// How many processes of each kind were killed.
+    /// Returns how many processes of each kind were killed.
     synchronized Map<String, Integer> counts() {
         return new TreeMap<>(counts);
     }
 
-    /// Returns when all processes run again.
+    /// Stops killing processes, and returns when the last killed process was started again.
     void stop() {
         isStopped = true;
         LockSupport.unpark(thread);

@@ -2,7 +2,7 @@ package io.althing.example.transfer.run;
 
 import java.util.BitSet;
 
-/// Which transactions are over, as the application reports them.
+/// Tracks which transactions the application has reported as finished.
 final class Progress {
     private final int all;
     private final BitSet over = new BitSet();
@@ -11,7 +11,9 @@ final class Progress {
         this.all = all;
     }
 
-    /// @param line the number of a transaction
+    /// Marks a transaction as finished.
+    ///
+    /// @param line a line of the application's output, which holds the number of the transaction
     synchronized void finished(String line) {
         over.set(Integer.parseInt(line));
     }

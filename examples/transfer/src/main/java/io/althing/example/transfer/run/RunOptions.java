@@ -4,12 +4,12 @@ import io.althing.example.transfer.business.Scenario;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// What to run.
+/// The command-line options of the example.
 ///
 /// @param scenario `transfer` or `order`
-/// @param transactions how many
-/// @param isChaos whether processes are killed, and calls lost, repeated and delayed
-/// @param seed of the choice of processes to kill
+/// @param transactions the number of transactions to run
+/// @param isChaos whether to kill processes and to lose, repeat and delay calls
+/// @param seed the random seed that chooses the processes to kill
 public record RunOptions(String scenario, int transactions, boolean isChaos, long seed) {
     public static final String USAGE = """
             usage: ./althing example transfer|order [--transfers N | --orders N] [--chaos] [--seed N]
@@ -25,7 +25,9 @@ public record RunOptions(String scenario, int transactions, boolean isChaos, lon
     private static final int TRANSACTIONS = 1_000;
     private static final int SEED_MAX = 1_000_000;
 
-    /// @throws IllegalArgumentException if they are not valid
+    /// Parses the command-line arguments.
+    ///
+    /// @throws IllegalArgumentException if the arguments are not valid
     public static RunOptions parse(List<String> arguments) {
         String named = arguments.isEmpty() ? "transfer" : arguments.getFirst();
         RunOptions options = new RunOptions(
