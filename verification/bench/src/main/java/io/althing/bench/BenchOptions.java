@@ -14,14 +14,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// The options of the command line.
+/// The parsed options of `./althing bench`.
 ///
-/// @param endpoints of a running cluster; empty to start new clusters
-/// @param systems the systems to compare with
-/// @param api what Althing's clients use
-/// @param turns lists of loads; each list runs on a new cluster, its loads one after the other
-/// @param members sizes of clusters; all loads and trials run with each of them
-/// @param scales each trial runs at each of them
+/// @param endpoints the endpoints of a running cluster to measure; if empty, new clusters are
+///     started
+/// @param systems the names of the systems to compare with Althing
+/// @param api the API that Althing's clients use
+/// @param turns lists of loads; each list runs on a new cluster, one load after the other
+/// @param members the cluster sizes; all loads and trials run with each size
+/// @param scales the scales at which each trial runs
 record BenchOptions(
         List<String> endpoints,
         List<String> systems,
@@ -119,9 +120,11 @@ record BenchOptions(
 
     private static final List<String> ALL_PEERS = List.of("etcd", "etcd37", "zookeeper", "limit");
     private static final int OUTSTANDING_MAX = 50_000;
-    /// The shorter warm-up of later loads on the same cluster.
+    /// The longest warm-up for later loads on the same cluster, which is warm already.
     private static final double WARM_SECONDS = 8;
 
+    /// Parses the arguments.
+    ///
     /// @throws IllegalArgumentException if an argument is wrong; the message names it
     static BenchOptions parse(List<String> arguments) {
         Values values = new Values();
@@ -225,7 +228,7 @@ record BenchOptions(
                     for (double outstanding : values.numbers("outstanding", 1, OUTSTANDING_MAX)) {
                         turn.add(new LoadProfile(
                                 RequestMix.PUT,
-                                // A limit is useless without requests.
+                                // Open no more connections than there are outstanding requests.
                                 (int) Math.min(connections, outstanding),
                                 (int) outstanding,
                                 rate,
@@ -249,7 +252,7 @@ record BenchOptions(
                 .toList();
     }
 
-    /// Flags by name.
+    /// The values of all flags, by name, including the defaults.
     private static final class Values {
         final Map<String, String> given = new TreeMap<>(DEFAULTS);
 
@@ -282,7 +285,7 @@ record BenchOptions(
                     return number;
                 }
             } catch (NumberFormatException _) {
-                // Reported below.
+                // The exception below covers this case too.
             }
             throw new IllegalArgumentException(
                     String.format("--%s must be a number from %.0f to %.0f, not %s", name, least, most, value));

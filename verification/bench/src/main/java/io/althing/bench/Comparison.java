@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Runs the same loads on several systems in turns: A B C, A B C. Each run starts a new cluster, so
-/// that no run uses files or memory of an earlier one.
+/// Runs the same loads on several systems, alternating between them: A B C, A B C. Each run starts
+/// a new cluster, so that no run uses files or memory of an earlier one.
 final class Comparison {
     private final List<ComparedSystem> comparedSystems;
     private final BenchOptions benchOptions;
@@ -85,7 +85,7 @@ final class Comparison {
         return plan;
     }
 
-    /// One run of one system.
+    /// Runs one load or trial on the given system.
     private interface Turn {
         void of(ComparedSystem comparedSystem) throws IOException;
     }

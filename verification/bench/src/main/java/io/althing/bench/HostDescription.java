@@ -24,8 +24,9 @@ final class HostDescription {
                 Runtime.version().feature());
     }
 
-    /// The model name of the processor, where the system reports it. Page table isolation makes
-    /// system calls slower, which matters most for servers that make many of them.
+    /// Returns the processor's model name, or an empty string if the system does not report it. The
+    /// text also says if page table isolation is on, because that slows servers that make many
+    /// system calls.
     private static String processor() {
         try (Stream<String> lines = Files.lines(PROCESSORS)) {
             String model = lines.filter(line -> line.startsWith("model name"))

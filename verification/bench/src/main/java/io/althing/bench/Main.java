@@ -48,12 +48,12 @@ import java.util.logging.Logger;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// `./althing bench`: see [BenchOptions].
+/// The entry point of `./althing bench`. See [BenchOptions] for its options.
 public final class Main {
     private static final int MISUSED = 2;
     private static final int ANSWER_SECONDS = 5;
 
-    /// Three members on two cores need this long to compile their code.
+    /// The time that three members on two cores need for JIT compilation.
     private static final Duration WARM_UP = Duration.ofSeconds(90);
 
     private static final Duration MEASURED = Duration.ofSeconds(8);
@@ -64,7 +64,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) {
-        // A signal to this process alone would leave the servers running.
+        // Kill the child processes on exit, because a signal to this process alone would leave the servers running.
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
                         () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
@@ -100,7 +100,8 @@ public final class Main {
         }
     }
 
-    /// Returns false if the arguments name no measurement that has its own word or flag.
+    /// Runs the benchmark that the first argument names, such as `kubernetes` or `--sdk`. Returns
+    /// false if it names none.
     private static boolean runByName(List<String> arguments) throws IOException {
         String name = arguments.isEmpty() ? "overview" : arguments.getFirst();
         List<String> flags = arguments.stream().skip(1).toList();
@@ -157,7 +158,8 @@ public final class Main {
         FileTrees.delete(folder);
     }
 
-    /// The same additional options as in the launcher.
+    /// Returns the additional JVM options for members from `ALTHING_JVM_OPTIONS`, which the
+    /// launcher uses too.
     private static List<String> jvmOptions() {
         String more = System.getenv("ALTHING_JVM_OPTIONS");
         return more == null || more.isBlank() ? List.of() : List.of(more.strip().split("\\s+", -1));
@@ -238,7 +240,8 @@ public final class Main {
         }
     }
 
-    /// Fails early if the cluster does not respond; a load would wait forever.
+    /// Checks that the endpoint answers a read. Without this check, a load would wait forever for
+    /// an unreachable cluster.
     private static void awaitResponse(String endpoint, @Nullable SslContext tls) throws IOException {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         try (BenchConnection benchConnection = new EtcdConnection(endpoint, 0, 0, tls)) {

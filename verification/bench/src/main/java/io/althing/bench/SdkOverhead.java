@@ -19,9 +19,9 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// `./althing bench --sdk`: one thread sends requests to a server that does nothing, through gRPC's
-/// stub and through the SDK in turns. The difference is the overhead of the SDK. Then measures how
-/// many ids each generator creates per second.
+/// Implements `./althing bench --sdk`, which measures the overhead of the SDK. One thread sends
+/// requests to a server that does nothing, alternately through gRPC's stubs and through the SDK.
+/// Afterwards it measures how many ids each id generator creates per second.
 public final class SdkOverhead {
     private static final int ROUNDS = 75;
     private static final int WARM_UP_ROUNDS = 25;

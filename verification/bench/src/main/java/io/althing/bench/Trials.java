@@ -76,6 +76,8 @@ public final class Trials {
         return ALL.stream().map(Trial::label).collect(Collectors.joining(", "));
     }
 
+    /// Returns the trial with the given name.
+    ///
     /// @throws IllegalArgumentException if the name is unknown
     public static Trial of(String word) {
         return ALL.stream()

@@ -8,18 +8,22 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Passes a failure on the clients' thread to the trial's thread when that waits.
+/// Passes a failure from the clients' thread to the trial's thread, which receives it as an
+/// exception from `await`.
 public final class AsyncFailures {
     public static final double LIMIT_SECONDS = 300;
 
     private final CompletableFuture<IOException> first = new CompletableFuture<>();
 
-    /// Keeps the first failure: the others follow from it.
+    /// Records a failure. Only the first one is kept, because later ones usually result from it.
     public void fail(String what, @Nullable Throwable cause) {
         first.complete(new IOException(cause == null ? what : what + ": " + cause.getMessage(), cause));
     }
 
-    /// @param missing the message if the time limit is exceeded
+    /// Waits for `end` to complete, for at most [#LIMIT_SECONDS].
+    ///
+    /// @param missing supplies the error message for the case that `end` fails or times out
+    /// @throws IOException if a client has failed, `end` fails, or the time limit passes
     public void await(CompletableFuture<?> end, Supplier<String> missing) throws IOException {
         await(end, LIMIT_SECONDS, missing);
     }

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
-/// A client that puts one key repeatedly and records the latency. A failed put is repeated, and its
-/// latency includes the failure.
+/// A client that puts one key repeatedly, and records the latency. A failed put is retried, and its
+/// latency includes the failed attempts.
 public final class BackgroundWriter implements AutoCloseable {
     private static final long AGAIN_NANOS = 1_000_000L;
     private static final int ANSWER_SECONDS = 60;
@@ -16,7 +16,7 @@ public final class BackgroundWriter implements AutoCloseable {
     private final EtcdClient etcdClient;
     private final Thread thread;
 
-    /// Used by the writer's thread only, until that has ended.
+    /// The latencies. Only the writer's thread may access them until that thread has ended.
     private final Histogram micros = new Histogram(3);
 
     private volatile boolean isCounting;
@@ -67,7 +67,7 @@ public final class BackgroundWriter implements AutoCloseable {
                     .put(EtcdClient.put("steady", EtcdClient.ALL));
             return true;
         } catch (StatusRuntimeException _) {
-            // The put is repeated; its latency includes this failure.
+            // The caller retries the put.
             return false;
         }
     }

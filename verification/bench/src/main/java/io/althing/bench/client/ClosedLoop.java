@@ -6,7 +6,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 
-/// Executes a task many times with a limited number in progress: each end starts the next.
+/// Runs an asynchronous task many times, with a limited number in flight. Each completion starts
+/// the next execution.
 public final class ClosedLoop {
     private final int times;
     private final IntFunction<CompletionStage<?>> task;
@@ -20,10 +21,13 @@ public final class ClosedLoop {
         this.left = new AtomicInteger(times);
     }
 
+    /// Runs the task `times` times, with at most `underWay` in flight, and waits until all have
+    /// completed.
+    ///
     /// @param what the name of the task, for error messages
-    /// @param task starts the task with a number from 0 on
+    /// @param task starts one execution, given its number; numbers start at 0
     /// @return the duration in seconds
-    /// @throws IOException if one task fails or the time limit is exceeded
+    /// @throws IOException if an execution fails or the time limit is exceeded
     public static double run(
             String what, int times, int underWay, double limitSeconds, IntFunction<CompletionStage<?>> task)
             throws IOException {

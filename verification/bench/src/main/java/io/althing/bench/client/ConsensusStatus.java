@@ -9,14 +9,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Queries the state of consensus of members.
+/// Queries the Raft status of members through etcd's API.
 public final class ConsensusStatus {
     private static final int ANSWER_SECONDS = 5;
     private static final double LIMIT_SECONDS = 60;
 
     private ConsensusStatus() {}
 
-    /// Uses a new connection: after a failure an existing one would wait before it reconnects.
+    /// Returns a member's status. It opens a new connection, because an existing one would back off
+    /// after a failure.
     ///
     /// @throws StatusRuntimeException if the member does not respond
     public static StatusResponse status(String endpoint) {
@@ -27,13 +28,13 @@ public final class ConsensusStatus {
         }
     }
 
-    /// @return the current term of the member
+    /// Returns the member's current term.
     public static long term(String endpoint) throws IOException {
         return TimedWait.until("reading the term", LIMIT_SECONDS, () -> status(endpoint), _ -> true)
                 .getRaftTerm();
     }
 
-    /// @return the index of the leader, once there is one
+    /// Waits until there is a leader, and returns its index in `endpoints`.
     public static int leader(List<String> endpoints) throws IOException {
         return TimedWait.until("a leader", LIMIT_SECONDS, () -> leading(endpoints), Optional::isPresent)
                 .orElseThrow();

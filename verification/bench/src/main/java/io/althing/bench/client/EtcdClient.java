@@ -9,14 +9,14 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.grpc.ManagedChannel;
 import java.nio.charset.StandardCharsets;
 
-/// A client with its own connection to one member.
+/// A client of etcd's API, with its own connection to one member.
 public final class EtcdClient implements AutoCloseable {
     /// The smallest key; as both ends of a range it selects all keys.
     public static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
     private final ManagedChannel channel;
 
-    /// @param endpoint `host:port`
+    /// Creates a client for an endpoint of the form `host:port`.
     public EtcdClient(String endpoint) {
         this.channel = EtcdChannels.open(endpoint, null);
     }
@@ -29,7 +29,8 @@ public final class EtcdClient implements AutoCloseable {
         return PutRequest.newBuilder().setKey(bytes(key)).setValue(value).build();
     }
 
-    /// A read of all keys, for callers to restrict.
+    /// Returns a builder for a request that reads all keys. Callers may add options, such as a
+    /// limit.
     public static RangeRequest.Builder all() {
         return RangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL);
     }
@@ -38,17 +39,17 @@ public final class EtcdClient implements AutoCloseable {
         return channel;
     }
 
-    /// Waits for responses, and until the member is reachable.
+    /// Returns a blocking stub whose calls wait until the member is reachable.
     public KVGrpc.KVBlockingStub kv() {
         return KVGrpc.newBlockingStub(channel).withWaitForReady();
     }
 
-    /// Fails at once while the member is not reachable.
+    /// Returns a blocking stub whose calls fail at once if the member is not reachable.
     public KVGrpc.KVBlockingStub kvOnce() {
         return KVGrpc.newBlockingStub(channel);
     }
 
-    /// Asynchronous.
+    /// Returns an asynchronous stub whose calls wait until the member is reachable.
     public KVGrpc.KVStub kvs() {
         return KVGrpc.newStub(channel).withWaitForReady();
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Connected clients, spread evenly over the members.
+/// A set of connected [EtcdClient]s, spread evenly over the members.
 public final class EtcdClients implements AutoCloseable {
     private static final int CONNECT_SECONDS = 30;
 
@@ -39,7 +39,7 @@ public final class EtcdClients implements AutoCloseable {
         return etcdClients;
     }
 
-    /// Selects a client by number, in rotation.
+    /// Returns the client with the given number. Numbers wrap around after the last client.
     public EtcdClient of(int number) {
         return all.get(number % all.size());
     }
@@ -52,9 +52,9 @@ public final class EtcdClients implements AutoCloseable {
         return all.getFirst();
     }
 
-    /// Creates watches, spread evenly over one stream of each client.
+    /// Creates watches, spread evenly over the clients. Each client uses one stream.
     ///
-    /// @return completed when all watches are created
+    /// @return a future that completes when all watches are created
     public CompletableFuture<Void> watch(
             List<WatchCreateRequest> watches, Consumer<PartialWatchResponse.Put> events, AsyncFailures asyncFailures) {
         List<CompletableFuture<Void>> created = new ArrayList<>();

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// A client that puts one key every other millisecond. After a failure or a timeout it continues at
-/// the next member.
+/// A client that puts one key every 2 ms, to measure outages. After a failure or a timeout it
+/// switches to the next member.
 public final class FailoverWriter implements AutoCloseable {
     private static final long EVERY_NANOS = 2_000_000L;
     private static final long ANSWER_MILLIS = 100;
@@ -46,7 +46,8 @@ public final class FailoverWriter implements AutoCloseable {
         }
     }
 
-    /// The writer's thread updates the counts that the measuring thread reads, so both use a lock.
+    /// Records a successful put. The method is synchronized, because the measuring thread reads
+    /// these counts.
     private synchronized void acknowledged() {
         long nowNanos = System.nanoTime();
         longestNanos = Math.max(longestNanos, nowNanos - lastNanos);
@@ -80,7 +81,7 @@ public final class FailoverWriter implements AutoCloseable {
         longestNanos = 0;
     }
 
-    /// The longest time between two acknowledged puts.
+    /// Returns the longest time between two acknowledged puts.
     public synchronized long longestNanos() {
         return longestNanos;
     }

@@ -4,7 +4,8 @@ import io.althing.bench.load.LoadGenerator;
 import java.io.IOException;
 import org.HdrHistogram.Histogram;
 
-/// Counts events during the measurement and records their latency. All events arrive on one thread.
+/// Counts events during a measurement, and records their latency. Callers must record all events on
+/// one thread or under one lock.
 public final class LatencyRecorder implements LoadGenerator.MeasurementListener {
     private static final double SECOND = 1e9;
 
@@ -15,6 +16,8 @@ public final class LatencyRecorder implements LoadGenerator.MeasurementListener 
     private long beginNanos;
     private long endNanos;
 
+    /// Creates a recorder.
+    ///
     /// @param things the name of the events, for error messages
     public LatencyRecorder(String things) {
         this.things = things;
@@ -37,7 +40,7 @@ public final class LatencyRecorder implements LoadGenerator.MeasurementListener 
         endNanos = System.nanoTime();
     }
 
-    /// Records an event that was caused at `sentNanos`.
+    /// Records the latency from `sentNanos` until now. Does nothing outside the measurement.
     public void record(long sentNanos) {
         if (isCounting) {
             micros.recordValue(Math.max(0, System.nanoTime() - sentNanos) / 1_000);
@@ -45,7 +48,8 @@ public final class LatencyRecorder implements LoadGenerator.MeasurementListener 
         }
     }
 
-    /// Whether no event was recorded. Call it where events are recorded, or under the same lock.
+    /// Returns whether no event was recorded. Call it on the thread that records events, or under
+    /// the same lock.
     public boolean isEmpty() {
         return micros.getTotalCount() == 0;
     }
@@ -58,7 +62,10 @@ public final class LatencyRecorder implements LoadGenerator.MeasurementListener 
         return micros.getTotalCount() * SECOND / (endNanos - beginNanos);
     }
 
-    /// @param percentile 0 to 100
+    /// Returns a percentile of the latency, in milliseconds.
+    ///
+    /// @param percentile from 0 to 100
+    /// @throws IOException if no event was recorded
     public double millis(double percentile) throws IOException {
         if (micros.getTotalCount() == 0) {
             throw new IOException("no " + things + " during the measurement");

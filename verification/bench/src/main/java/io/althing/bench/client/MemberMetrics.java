@@ -11,8 +11,9 @@ import java.util.List;
 public final class MemberMetrics {
     private MemberMetrics() {}
 
-    /// @param counter with its labels, if it has some
-    /// @return its sum over all members
+    /// Returns the sum of a metric over all members.
+    ///
+    /// @param counter the name of the metric, with its labels if it has any
     public static double sum(List<String> endpoints, String counter) throws IOException {
         double sum = 0;
         try (HttpClient http = HttpClient.newHttpClient()) {

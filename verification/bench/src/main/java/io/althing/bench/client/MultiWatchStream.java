@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// One stream with many watches, open until its client is closed.
+/// A gRPC stream that carries many watches. It stays open until its client is closed.
 public final class MultiWatchStream implements StreamObserver<PartialWatchResponse> {
-    /// The number of create requests without a response.
+    /// The maximum number of requests to create a watch that are in flight at once.
     private static final int CREATIONS = 100;
 
     private static final MethodDescriptor<WatchRequest, PartialWatchResponse> WATCH =
@@ -42,8 +42,10 @@ public final class MultiWatchStream implements StreamObserver<PartialWatchRespon
                 etcdClient.channel().newCall(WATCH, CallOptions.DEFAULT.withWaitForReady()), this);
     }
 
-    /// @param events receives the events on the clients' thread
-    /// @return completed when all watches are created
+    /// Opens a stream and creates the watches on it.
+    ///
+    /// @param events receives the events, on the clients' thread
+    /// @return a future that completes when all watches are created
     public static CompletableFuture<Void> open(
             EtcdClient etcdClient,
             List<WatchCreateRequest> watches,
@@ -63,7 +65,8 @@ public final class MultiWatchStream implements StreamObserver<PartialWatchRespon
         return WatchCreateRequest.newBuilder().setKey(EtcdClient.bytes(key)).build();
     }
 
-    /// The first responses arrive while further watches are requested.
+    /// Requests the next watch. The method is synchronized, because the first responses arrive
+    /// while the caller is still sending requests.
     private synchronized void askNext() {
         if (asked < watches.size()) {
             requests.onNext(WatchRequest.newBuilder()

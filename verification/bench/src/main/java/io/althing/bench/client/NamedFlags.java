@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/// The flags of a comparison that has its own word on the command line. All methods throw
-/// [IllegalArgumentException] for a wrong argument.
+/// Parses the flags of a benchmark that is a subcommand, such as `./althing bench kubernetes`. All
+/// methods throw [IllegalArgumentException] for a wrong argument.
 public final class NamedFlags {
     private final Map<String, String> values;
 
-    /// @param defaults all known flags
+    /// Parses the arguments.
+    ///
+    /// @param defaults all known flags, with their default values
     public NamedFlags(List<String> arguments, Map<String, String> defaults) {
         values = new HashMap<>(defaults);
         for (int i = 0; i < arguments.size(); i += 2) {
@@ -37,7 +39,8 @@ public final class NamedFlags {
         return Integer.parseInt(text(name));
     }
 
-    /// Returns the words of a list with commas, or all known ones for the word `all`.
+    /// Returns the items of a flag whose value is a comma-separated list. The value `all` stands
+    /// for all `known` items.
     public List<String> choice(String name, List<String> known) {
         List<String> words =
                 text(name).equals("all") ? known : List.of(text(name).split(",", -1));

@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The parts of a watch response that trials need. Decoding whole messages would take a third of
-/// the client's CPU time, which the members on the same machine would lack.
+/// the client's CPU time, and take that time away from the members on the same machine.
 ///
-/// @param cancelReason empty if the watch continues
+/// @param cancelReason the reason why the watch was canceled, or an empty string
 public record PartialWatchResponse(boolean isCreated, boolean isCanceled, String cancelReason, List<Put> puts) {
     public record Put(long version, long modRevision, ByteString value) {}
 

@@ -9,16 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/// Clients of Althing's SDK, each with its own connections.
+/// A set of clients of Althing's SDK, each with its own connections.
 public final class SdkClients implements AutoCloseable {
     private static final double SERVE_SECONDS = 60;
 
-    /// On a busy machine new JVMs respond slowly.
+    /// The timeout of requests. It is long, because new JVMs respond slowly on a busy machine.
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final List<Althing> clients = new ArrayList<>();
 
-    /// Callbacks run on network threads, as in the clients of other systems.
+    /// Returns the SDK options for benchmarks. Callbacks run on network threads, as in the clients
+    /// of other systems.
     public static AlthingOptions options() {
         return AlthingOptions.defaults()
                 .timeout(TIMEOUT)
@@ -31,9 +32,10 @@ public final class SdkClients implements AutoCloseable {
         clients.add(Althing.connect(endpoints, options));
     }
 
-    /// Members refuse requests to a state machine until the whole cluster supports it.
+    /// Waits until the cluster serves a request for every client. Members reject requests to a
+    /// state machine module until the whole cluster supports it.
     ///
-    /// @param request that is repeated until all clients get a response
+    /// @param request sends the request; it is retried until it succeeds for all clients
     public void awaitServed(Function<Althing, Answer<?>> request) throws IOException {
         TimedWait.until(
                 "the cluster serves the SDK",
@@ -46,7 +48,8 @@ public final class SdkClients implements AutoCloseable {
                 isServed -> isServed);
     }
 
-    /// Selects a client in rotation; users share clients.
+    /// Returns the client for a user's number. Numbers wrap around, so several users may share a
+    /// client.
     public Althing of(int user) {
         return clients.get(user % clients.size());
     }

@@ -13,17 +13,20 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Waits with a limit.
+/// Waits for futures and conditions with a time limit. Timeouts and failures are thrown as
+/// [IOException].
 public final class TimedWait {
-    /// Short, as it limits the precision of measurements.
+    /// The polling interval. It is short, because it limits the precision of measurements.
     private static final Duration INTERVAL = Duration.ofMillis(10);
 
-    /// A pause can be this much longer on a busy machine.
+    /// How much longer than requested a pause may take on a busy machine before it fails.
     private static final double PAUSE_LIMIT_SECONDS = 60;
 
     private TimedWait() {}
 
-    /// @param what the awaited condition, for error messages
+    /// Waits for a future, and returns its result.
+    ///
+    /// @param what describes the awaited condition, for error messages
     public static <A> A get(String what, double limitSeconds, CompletableFuture<A> future) throws IOException {
         try {
             return future.get((long) (limitSeconds * 1e3), TimeUnit.MILLISECONDS);

@@ -13,8 +13,10 @@ public final class Timing {
         return (System.nanoTime() - nanos) / SECOND;
     }
 
-    /// @param warmUp seconds of executions that are not measured; 5 at most
-    /// @return the median, in milliseconds
+    /// Runs an action `times` times, and returns its median duration in milliseconds.
+    ///
+    /// @param warmUp how many seconds to run the action before the measurement; values above 5
+    ///     count as 5
     public static double medianMillis(double warmUp, int times, Runnable thing) {
         long warmNanos = System.nanoTime() + (long) (Math.min(warmUp, WARM_UP_MOST) * SECOND);
         while (System.nanoTime() - warmNanos < 0) {

@@ -16,6 +16,8 @@ public final class UnaryResponse<A> implements StreamObserver<A> {
         this.bad = bad;
     }
 
+    /// Starts a call, and returns a future for its response.
+    ///
     /// @param ask sends the request with the given observer
     public static <A> CompletableFuture<A> to(Consumer<StreamObserver<A>> ask) {
         CompletableFuture<A> answer = new CompletableFuture<>();

@@ -10,17 +10,21 @@ import io.etcd.jetcd.api.lock.UnlockRequest;
 import io.etcd.jetcd.api.lock.UnlockResponse;
 import java.util.concurrent.CompletionStage;
 
-/// One client of the contended lock.
+/// One client's handle for the lock that all clients of a trial compete for.
 interface BenchLock {
-    /// @param revision the revision from which on the lock is held
+    /// An acquired lock.
+    ///
+    /// @param revision the revision from which the lock is held, or 0 if this client does not
+    ///     report revisions
     record Held(long revision, ByteString key) {}
 
     CompletionStage<Held> acquire();
 
-    /// Returns the revision at which the lock was released.
+    /// Releases the lock. The result is the revision of the release, or 0 if this client does not
+    /// report revisions.
     CompletionStage<Long> release(Held held);
 
-    /// Uses etcd's lock service.
+    /// Returns a handle that uses etcd's lock service.
     static BenchLock ofEtcd(EtcdClient etcdClient, long lease) {
         LockRequest request = LockRequest.newBuilder()
                 .setName(EtcdClient.bytes("lock"))

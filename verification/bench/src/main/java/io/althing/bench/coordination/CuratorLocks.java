@@ -27,7 +27,7 @@ final class CuratorLocks implements AutoCloseable {
     private final List<ExecutorService> threads = new ArrayList<>();
     private final MutualExclusionCheck mutualExclusionCheck = new MutualExclusionCheck();
 
-    /// @param count the number of connections, spread evenly over the members
+    /// Opens `count` connections, spread evenly over the members.
     static CuratorLocks connect(BenchCluster benchCluster, int count) throws IOException {
         CuratorLocks curatorLocks = new CuratorLocks();
         for (int i = 0; i < count; i++) {
@@ -62,7 +62,7 @@ final class CuratorLocks implements AutoCloseable {
                 return on(thread, () -> {
                     mutex.acquire();
                     mutualExclusionCheck.enter();
-                    // ZooKeeper returns ids of transactions, which do not identify holders.
+                    // Report no revision: ZooKeeper's transaction ids do not identify lock holders.
                     return new Held(0, ByteString.EMPTY);
                 });
             }
@@ -94,7 +94,7 @@ final class CuratorLocks implements AutoCloseable {
         return end;
     }
 
-    /// Interrupts clients that still wait.
+    /// Closes all connections, and interrupts the clients that still wait for the lock.
     @Override
     public void close() {
         threads.forEach(ExecutorService::shutdownNow);

@@ -26,11 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/// Many leases expire within one second, as when a site loses its network. Measures how long the
-/// deletion of their keys takes, and the effect on other clients.
+/// A trial in which many leases expire within one second, as when a site loses its network. It
+/// measures how long the deletion of their keys takes, and the effect on other clients.
 ///
-/// A lease gets a shorter TTL the later it is granted, so that all of them expire within one
-/// second.
+/// The later a lease is granted, the shorter its TTL, so that all leases expire together.
 public final class LeaseExpiryTrial implements Trial {
     private static final String PREFIX = "expiry/";
     private static final int LEAST_TTL_SECONDS = 5;
@@ -66,7 +65,7 @@ public final class LeaseExpiryTrial implements Trial {
         }
     }
 
-    /// @return seconds until the first lease may expire
+    /// Grants all leases, each with a key. Returns the seconds until the first lease may expire.
     private static double fill(EtcdClients etcdClients, Scale scale) throws IOException {
         LoadProfile loadProfile = scale.loadProfile();
         int few = Math.clamp(scale.leases(), 1, CALIBRATION_MOST);
@@ -74,7 +73,7 @@ public final class LeaseExpiryTrial implements Trial {
         // count.
         grantAndRevoke(etcdClients, few, loadProfile);
         double fewSeconds = grantAndRevoke(etcdClients, few, loadProfile);
-        // Twice the measured time, for which each grant did more work.
+        // Allow twice the extrapolated time. That is generous, because the calibration also revoked each lease.
         double limitSeconds = LEAST_TTL_SECONDS + 2 * fewSeconds * scale.leases() / few;
         long fromNanos = System.nanoTime();
         ClosedLoop.run("granting leases", scale.leases(), loadProfile.outstanding(), limitSeconds, number -> {
@@ -88,7 +87,8 @@ public final class LeaseExpiryTrial implements Trial {
         return limitSeconds - Timing.secondsSince(fromNanos);
     }
 
-    /// @return the duration in seconds
+    /// Grants and revokes leases to measure the speed of the cluster. Returns the duration in
+    /// seconds.
     private static double grantAndRevoke(EtcdClients etcdClients, int leases, LoadProfile loadProfile)
             throws IOException {
         return ClosedLoop.run(
@@ -120,7 +120,7 @@ public final class LeaseExpiryTrial implements Trial {
         return UnaryResponse.to(answer -> etcdClient.leases().leaseRevoke(request, answer));
     }
 
-    /// The number of remaining keys at one time.
+    /// The number of keys that were left at the time of one query.
     private record KeyCount(long askedNanos, long left) {
         static KeyCount at(EtcdClient etcdClient) {
             RangeRequest count = RangeRequest.newBuilder()
@@ -139,7 +139,8 @@ public final class LeaseExpiryTrial implements Trial {
         }
     }
 
-    /// @return seconds from the first deleted key to the last
+    /// Waits until the keys have expired. Returns the seconds from the first deleted key to the
+    /// last.
     private static double storm(EtcdClient etcdClient, int keys, double untilSeconds, BackgroundWriter others)
             throws IOException {
         KeyCount all = TimedWait.until("counting keys", LIMIT_SECONDS, () -> KeyCount.at(etcdClient), _ -> true);

@@ -6,11 +6,11 @@ import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 
-/// Keeps some leases alive once over one stream: each response triggers the next request.
+/// Renews each of a set of leases once, over one stream. Each response triggers the next request.
 final class LeaseKeepAlive implements StreamObserver<LeaseKeepAliveResponse> {
     private static final int OUTSTANDING_MAX = 1_000;
 
-    /// The number of leases that had expired.
+    /// Completes after the last response, with the number of leases that had already expired.
     final CompletableFuture<Integer> end = new CompletableFuture<>();
 
     private final long[] leases;
@@ -20,8 +20,7 @@ final class LeaseKeepAlive implements StreamObserver<LeaseKeepAliveResponse> {
     private int underWay;
     private int gone;
 
-    /// @param first the number of the first lease
-    /// @param step the distance to the next one
+    /// Opens a stream for the leases at the indexes `first`, `first + step`, and so on.
     LeaseKeepAlive(EtcdClient etcdClient, long[] leases, int first, int step) {
         this.leases = leases;
         this.next = first;
@@ -29,7 +28,8 @@ final class LeaseKeepAlive implements StreamObserver<LeaseKeepAliveResponse> {
         this.asks = etcdClient.leases().leaseKeepAlive(this);
     }
 
-    /// Responses arrive on another thread than the first requests, so both use a lock.
+    /// Sends the first requests. The method is synchronized, because responses arrive on another
+    /// thread meanwhile.
     synchronized LeaseKeepAlive begin() {
         for (int i = 0; i < OUTSTANDING_MAX; i++) {
             ask();

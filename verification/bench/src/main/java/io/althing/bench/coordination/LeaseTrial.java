@@ -19,10 +19,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
-/// Many leases: measures how fast they are granted, and how long it takes to keep all of them alive
-/// once. That limits how many leases a cluster can have.
+/// Measures how fast many leases are granted, and how long it takes to renew each of them once.
+/// That time limits how many leases a cluster can keep alive.
 public final class LeaseTrial implements Trial {
-    /// Longer than it takes to grant all leases, so that none expires before it is renewed.
+    /// The TTL of the leases. It exceeds the time that granting all leases takes, so that none
+    /// expires before it is renewed.
     private static final int TTL_SECONDS = 600;
     private static final double LIMIT_SECONDS = 300;
     private static final double MIB = 1 << 20;
@@ -74,7 +75,7 @@ public final class LeaseTrial implements Trial {
         return UnaryResponse.to(answer -> etcdClient.leases().leaseGrant(request, answer));
     }
 
-    /// @return the number of leases that had expired
+    /// Renews every lease once, and returns the number of leases that had already expired.
     private static int keepAlive(EtcdClients etcdClients, long[] leases) throws IOException {
         List<LeaseKeepAlive> streams = new ArrayList<>();
         int count = etcdClients.all().size();

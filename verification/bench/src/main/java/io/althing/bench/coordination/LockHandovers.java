@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.HdrHistogram.Histogram;
 
-/// Clients that contend for one lock. Responses arrive on other threads than the measuring one, so
-/// all of them use a lock.
+/// Lets clients compete for one lock, and measures how long it takes to pass from one holder to the
+/// next. Thread-safe.
 final class LockHandovers {
     /// Completes with the first failure.
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
@@ -44,7 +44,8 @@ final class LockHandovers {
         return released;
     }
 
-    /// Holders release at once, so times cannot prove mutual exclusion; revisions do.
+    /// Checks mutual exclusion: the new holder's revision must not precede the previous release.
+    /// Times could not prove this, because holders release the lock at once.
     private void check(long released, long held) {
         if (held < released) {
             failure.completeExceptionally(new IllegalStateException("two clients held the lock at once: one from"
@@ -61,7 +62,8 @@ final class LockHandovers {
         return micros.getTotalCount() == 0;
     }
 
-    /// The time from the release request to the next holder's response.
+    /// Stops recording, and returns the hand-over times in microseconds. Each lasts from a release
+    /// request until the next holder receives its grant.
     synchronized Histogram counted() {
         isCounting = false;
         return micros;

@@ -17,12 +17,16 @@ import java.util.Locale;
 import java.util.Set;
 import org.HdrHistogram.Histogram;
 
-/// Many clients contend for one lock, with etcd's lock service or with the best service of each
-/// system. A holder releases at once and queues again, so each hand-over moves the queue by one.
+/// A trial in which many clients compete for one lock. It uses either etcd's lock service or the
+/// best lock of each system. A holder releases the lock at once and joins the queue again, so the
+/// queue keeps its length.
 public final class LockTrial implements Trial {
     private final boolean isOwn;
 
-    /// @param isOwn whether to use Althing's native API where it exists
+    /// Creates the trial.
+    ///
+    /// @param isOwn whether to use each system's best lock, such as Althing's native API, instead
+    ///     of etcd's lock service
     public LockTrial(boolean isOwn) {
         this.isOwn = isOwn;
     }

@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Clients that contend for one lock through Althing's SDK. As in real programs each client knows
-/// all members and has one session for all of its locks.
+/// Clients that compete for one lock through Althing's SDK. As in real programs, each client knows
+/// all members and has one session for all its locks.
 final class SdkLocks implements AutoCloseable {
     private static final Duration TTL = Duration.ofSeconds(60);
 

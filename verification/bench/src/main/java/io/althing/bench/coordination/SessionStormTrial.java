@@ -21,8 +21,8 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.CreateRequest;
 
-/// All clients of ZooKeeper's protocol connect at the same time, and again at other members after
-/// their connections broke, as after the failure of a switch.
+/// A trial in which all clients of ZooKeeper's protocol connect at the same time. Then all their
+/// connections break, as when a switch fails, and they reconnect to other members.
 public final class SessionStormTrial implements Trial {
     private static final double LIMIT_SECONDS = 300;
 

@@ -25,9 +25,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/// Many sessions with ten locks each, like many processes. One heartbeat keeps a session and all
-/// its locks alive; SDK clients share sessions. No session may expire, and other clients should
-/// hardly be affected.
+/// A trial with many sessions that hold ten locks each, as many processes would. A few SDK clients
+/// carry all sessions, and one heartbeat keeps a session and all its locks alive. No session should
+/// expire, and other clients should hardly be affected.
 public final class SessionTrial implements Trial {
     private static final int LOCKS = 10;
     private static final int TTL_SECONDS = 10;
@@ -134,8 +134,8 @@ public final class SessionTrial implements Trial {
             });
         }
 
-        /// The locks of one session are not acquired one right after the other, as real processes
-        /// would not do so either.
+        /// Acquires one lock. Consecutive numbers belong to different sessions, because a real
+        /// process would not acquire all its locks in a burst.
         private CompletionStage<?> take(int number) {
             int session = number % sessions.length;
             return clients.of(session)

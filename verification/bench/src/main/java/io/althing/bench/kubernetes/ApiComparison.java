@@ -15,7 +15,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// `./althing bench kubernetes`: one server after the other, each on a new folder.
+/// Implements `./althing bench kubernetes`. It measures Althing and then kube-apiserver, each with
+/// a new data folder.
 public final class ApiComparison {
     private static final Map<String, String> DEFAULTS = Map.of(
             "--objects",
@@ -37,7 +38,9 @@ public final class ApiComparison {
 
     private ApiComparison() {}
 
-    /// @param arguments those after the word `kubernetes`
+    /// Runs the comparison, and prints a table.
+    ///
+    /// @param arguments the arguments after the word `kubernetes`
     /// @param peers the folder with the sources of other systems
     /// @throws IllegalArgumentException if an argument is wrong
     public static void run(

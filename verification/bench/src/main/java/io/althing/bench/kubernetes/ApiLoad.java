@@ -28,7 +28,8 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the same requests against one server: ConfigMaps of 1 KB in namespaces that have five watches each.
+/// Runs the load of the Kubernetes comparison against one server. It writes and lists ConfigMaps of
+/// 1 KB, in namespaces that have five watches each.
 final class ApiLoad implements AutoCloseable {
     private static final int WATCHES_PER_NAMESPACE = 5;
     private static final int LISTERS = 8;
@@ -36,13 +37,15 @@ final class ApiLoad implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final double MEGA = 1 << 20;
 
-    /// One of several threads.
+    /// The work of one of several threads, each with its own number and connection.
     private interface Task {
         void run(int number, LeanHttpClient connection) throws IOException;
     }
 
-    /// @param writers connections that each have one write under way
-    /// @param rate writes per second while the latency of events is measured
+    /// The size of the load.
+    ///
+    /// @param writers the number of connections that each keep one write in flight
+    /// @param rate the writes per second while the latency of events is measured
     record Size(int objects, int watches, int writers, int seconds, int rate) {}
 
     private final ApiServerProcesses server;
@@ -169,9 +172,11 @@ final class ApiLoad implements AutoCloseable {
         expectedEvents.add(Math.ceilDiv(size.watches - namespace, namespaces));
     }
 
-    /// Returns the writes per second, once each watch has all their events.
+    /// Updates objects for the configured time, waits until all watches have received the events,
+    /// and returns the writes per second.
     ///
-    /// @param periodNanos between two writes of one writer; 0 for as fast as possible
+    /// @param periodNanos the time between two writes of one writer, or 0 to write as fast as
+    ///     possible
     private double update(long periodNanos) throws IOException {
         long before = writes.sum();
         long startNanos = System.nanoTime();

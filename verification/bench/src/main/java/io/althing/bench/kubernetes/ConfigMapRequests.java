@@ -19,14 +19,16 @@ public final class ConfigMapRequests {
 
     private ConfigMapRequests() {}
 
-    /// Returns the JSON of an object that contains the present time.
+    /// Returns the JSON of a ConfigMap. It contains the current time, so that a watcher can measure
+    /// the latency.
     public static String body(String name) {
         return "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"" + name
                 + "\",\"labels\":{\"app\":\"bench\"}},\"data\":{\"filling\":\"" + FILLING + "\"," + SENT
                 + System.nanoTime() + "\"}}";
     }
 
-    /// Each writer creates its objects, and then replaces one after the other.
+    /// Measures the rate of writes. Each writer creates its objects, and then replaces them one
+    /// after the other.
     public static TurnFigures measure(ApiServerProcesses server, LoadMeter meter) throws IOException {
         SSLContext tls = LeanHttpClient.trustingAll();
         return BlockingClient.measure(server.processes(), meter, WRITERS, writer -> {

@@ -1,6 +1,6 @@
 package io.althing.bench.load;
 
-/// One request of a client.
+/// The kinds of requests that a load can send.
 public enum BenchOperation {
     PUT,
     /// Writes a key that does not exist yet.
@@ -11,8 +11,8 @@ public enum BenchOperation {
     STALE_GET,
     /// Reads a key, and writes it if it has not changed.
     GUARDED_PUT,
-    /// The number of keys.
+    /// Counts all keys.
     COUNT,
-    /// The first 500 pairs.
+    /// Reads the first 500 keys with their values.
     PAGE
 }

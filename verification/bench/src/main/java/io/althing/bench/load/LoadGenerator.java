@@ -21,11 +21,12 @@ public final class LoadGenerator {
     private static final long SECOND = 1_000_000_000L;
     private static final long RESULTS_LIMIT_NANOS = 60 * SECOND;
 
-    /// Called at the begin and the end of the measurement.
+    /// Is notified at the start and the end of the measurement.
     public interface MeasurementListener {
         void begins();
 
-        /// Until then, the measurement continues after its time, but not for longer than a minute.
+        /// Returns whether the listener has recorded a result. The measurement is extended until it
+        /// has, for up to about a minute in total.
         default boolean hasResults() {
             return true;
         }
@@ -78,7 +79,7 @@ public final class LoadGenerator {
         }
     }
 
-    /// Writes keys 0 to `load.keys()` and waits for all responses.
+    /// Writes the keys from 0 to `loadProfile.keys() - 1`, and waits for all responses.
     ///
     /// @throws IOException if a write failed
     public static void fill(LoadProfile loadProfile, List<BenchConnection> benchConnections) throws IOException {
@@ -156,7 +157,7 @@ public final class LoadGenerator {
         return new LoadResult(seconds, answers, all, errors);
     }
 
-    /// A thread may wake up early from parking, so this repeats it.
+    /// Sleeps for the given time. It parks in a loop, because a thread may wake up early.
     private static void await(double seconds) {
         long endNanos = System.nanoTime() + (long) (seconds * SECOND);
         for (long left = endNanos - System.nanoTime(); left > 0; left = endNanos - System.nanoTime()) {
@@ -187,8 +188,8 @@ public final class LoadGenerator {
         }
     }
 
-    /// Sends requests when they are due, up to the limit of outstanding ones. Later ones wait,
-    /// which counts as latency.
+    /// Sends requests at the fixed rate. At the limit of outstanding requests, further requests
+    /// wait, and that wait counts as latency.
     private void pace() {
         SplittableRandom random = new SplittableRandom(connectionLoads.size());
         AtomicInteger permits = new AtomicInteger(loadProfile.outstanding());

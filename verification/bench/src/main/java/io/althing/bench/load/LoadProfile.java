@@ -1,13 +1,15 @@
 package io.althing.bench.load;
 
-/// The amount of load.
+/// The parameters of one load.
 ///
-/// @param connections spread evenly over the members
-/// @param outstanding concurrent requests (closed loop); with a rate, the largest number of them
-/// @param rate requests per second, independent of responses (open loop); 0 for none
+/// @param connections the number of connections, which are spread evenly over the members
+/// @param outstanding the number of concurrent requests (closed loop), or their maximum if there is
+///     a rate
+/// @param rate the requests per second, independent of responses (open loop), or 0 for a closed
+///     loop
 /// @param keys the number of keys that requests use
-/// @param warmUpSeconds the time before the measurement
-/// @param seconds the time of the measurement
+/// @param warmUpSeconds how long the load runs before the measurement
+/// @param seconds the duration of the measurement
 public record LoadProfile(
         RequestMix workload,
         int connections,

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
-/// The requests that clients repeat.
+/// The mix of requests that the clients of a load send.
 public enum RequestMix {
     PUT(BenchOperation.PUT, BenchOperation.PUT, 100),
     GET(BenchOperation.GET, BenchOperation.GET, 100),
@@ -36,21 +36,23 @@ public enum RequestMix {
         return most == others || random.nextInt(100) < mostPercent ? most : others;
     }
 
-    /// Whether a system with these operations supports it.
+    /// Returns whether a system that supports the `known` operations can run this mix.
     public boolean isWithin(Set<BenchOperation> known) {
         return known.contains(most) && known.contains(others);
     }
 
-    /// Whether keys must exist before.
+    /// Returns whether the keys must be written before this mix runs.
     public boolean needsKeys() {
         return this != PUT && this != CREATE;
     }
 
-    /// The name on the command line.
+    /// Returns the name that is used on the command line.
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    /// Returns the mix with the given name.
+    ///
     /// @throws IllegalArgumentException if the name is unknown
     public static RequestMix of(String word) {
         return Arrays.stream(values())

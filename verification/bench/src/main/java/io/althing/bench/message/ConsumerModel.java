@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/// The ways to get messages.
+/// The ways in which a consumer can receive messages.
 enum ConsumerModel {
     PUSH("push"),
     LONG_POLLING("long polling"),
@@ -79,7 +79,10 @@ enum ConsumerModel {
         }
     }
 
-    /// @param receiver acknowledges when it returns
+    /// Starts a consumer of this kind.
+    ///
+    /// @param receiver receives each message's body; push and long polling acknowledge the message
+    ///     after it returns
     Running start(Topic topic, String group, Consumer<byte[]> receiver) {
         Running running = new Running(topic, group, receiver);
         switch (this) {

@@ -21,8 +21,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/// Compares push, long polling and pull: consumers of each kind receive the same messages at the same
-/// time. Then measures what members need for consumers that do not continue.
+/// Compares push, long polling and pull. First, one consumer of each kind receives the same
+/// messages at the same time. Then the trial measures how much heap the members need for consumers
+/// that are stuck.
 public final class ConsumerModelTrial implements Trial {
     private static final String TOPIC = "consumers";
     private static final double RATE = 10;
@@ -49,7 +50,7 @@ public final class ConsumerModelTrial implements Trial {
 
     @Override
     public List<Measurement> run(BenchCluster benchCluster, Scale scale) throws IOException {
-        // With the default threads for callbacks: slow consumers block them.
+        // Use the default threads for callbacks instead of the network threads, because slow consumers block them.
         try (Althing althing = Althing.connect(benchCluster.endpoints(), SdkMessages.options())) {
             SdkMessages.createTopic(althing, TOPIC);
             Topic topic = althing.topic(TOPIC);
@@ -107,7 +108,8 @@ public final class ConsumerModelTrial implements Trial {
         return measurements;
     }
 
-    /// Each takes its first messages and acknowledges none of them.
+    /// Returns the members' heap usage for each stuck consumer. Each such consumer receives its
+    /// first messages and acknowledges none of them.
     private static double slowConsumerBytes(BenchCluster benchCluster, Topic topic, ConsumerModel model, int count)
             throws IOException {
         long before = benchCluster.liveHeapBytes();
@@ -124,7 +126,7 @@ public final class ConsumerModelTrial implements Trial {
             }));
         }
         TimedWait.until("slow consumers have messages", LIMIT_SECONDS, begun::get, with -> with == count);
-        // Other needs of the members can shrink meanwhile.
+        // The difference can be negative, because other heap usage can shrink meanwhile.
         double bytes = Math.max(0, benchCluster.liveHeapBytes() - before);
         consumers.forEach(ConsumerModel.Running::close);
         end.countDown();

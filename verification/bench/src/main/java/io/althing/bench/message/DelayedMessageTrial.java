@@ -71,7 +71,7 @@ public final class DelayedMessageTrial implements Trial {
             // The first requests of new JVMs are several times slower.
             fill(client, "calibration", few, System.currentTimeMillis() + YEAR_MILLIS);
             double fewSeconds = fill(client, "calibration", few, System.currentTimeMillis() + YEAR_MILLIS);
-            // Twice the measured time, as for the leases that expire at once.
+            // Allow twice the extrapolated time for sending all messages.
             long dueMillis = System.currentTimeMillis() + LEAST_MILLIS + (long) (2e3 * fewSeconds * batches / few);
             double fillSeconds = fill(client, TOPIC, batches, dueMillis);
             if (System.currentTimeMillis() > dueMillis) {
@@ -102,9 +102,8 @@ public final class DelayedMessageTrial implements Trial {
         }
     }
 
-    /// The messages of a batch have the same time.
-    ///
-    /// @return the duration in seconds
+    /// Publishes batches of delayed messages, and returns how many seconds that took. All messages
+    /// of a batch have the same due time.
     private static double fill(EtcdClient client, String topic, int batches, long dueMillis) throws IOException {
         return ClosedLoop.run("sending delayed messages", batches, UNDER_WAY, LIMIT_SECONDS, number -> {
             long itsMillis = dueMillis + (long) number * 7 % SPREAD_MILLIS;
@@ -121,11 +120,11 @@ public final class DelayedMessageTrial implements Trial {
         });
     }
 
-    /// The messages that were received. They can come more than once.
+    /// Tracks which messages were received. A message may be delivered more than once.
     private static final class Arrivals {
         final CompletableFuture<Void> all = new CompletableFuture<>();
 
-        /// The times of the messages by offset.
+        /// The due time of each received message, by offset.
         private final long[] dueMillis;
 
         private int left;

@@ -26,14 +26,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Measures how much a flood of one user delays the lock of another, and how two floods share the
-/// cluster. Authentication is on.
+/// Measures how much one user's flood of requests delays another user's lock, and how two floods
+/// share the cluster. Authentication is on.
 public final class FloodTrial implements Trial {
     private static final String TOPIC = "flood";
     private static final String PASSWORD = "bench";
     private static final double LIMIT_SECONDS = 120;
 
-    /// The warm-up of all loads but the first.
+    /// The longest warm-up before each measurement, after the initial warm-up.
     private static final double WARM_SECONDS = 1;
 
     private static final double WARM_UP_TURN_SECONDS = 4;
@@ -48,7 +48,8 @@ public final class FloodTrial implements Trial {
     private static final List<Flood> FLOODS = List.of(
             SMALL_MESSAGES, messages("256 of 64 KiB", 256, 64 << 10), messages("64 of 1 MB", 64, 1_000_000), PUTS);
 
-    /// Small requests come more often, since code is compiled by the number of its calls.
+    /// The floods of the warm-up. Small requests appear more often, because the JIT compiles code
+    /// after a certain number of calls.
     private static final List<Flood> WARM_UP = Stream.concat(
                     FLOODS.stream(), Stream.of(SMALL_MESSAGES, PUTS, SMALL_MESSAGES, PUTS))
             .toList();
@@ -61,9 +62,11 @@ public final class FloodTrial implements Trial {
         this(1);
     }
 
-    /// For tests of the trial, which would mostly wait for the end of each flood.
+    /// Creates a trial with smaller floods. This is for tests, which would otherwise mostly wait
+    /// for each flood to end.
     ///
-    /// @param reduction divides the outstanding requests of all floods
+    /// @param reduction the factor by which the number of outstanding requests of all floods is
+    ///     divided
     public FloodTrial(int reduction) {
         this.reduction = reduction;
     }
@@ -74,7 +77,7 @@ public final class FloodTrial implements Trial {
         return new Flood(
                 name,
                 outstanding,
-                // The SDK would join calls of publish into few requests.
+                // Use publishTo, because the SDK would batch calls of publish into a few requests.
                 client -> client.topic(TOPIC)
                         .publishTo(0, List.of(NewMessage.of(body)))
                         .future());
@@ -102,7 +105,7 @@ public final class FloodTrial implements Trial {
         List<Althing> clients = new ArrayList<>();
         try {
             clients.add(connect(endpoints.getFirst(), "locker"));
-            // gRPC assigns its network threads in turn: the next client never has that of the lock.
+            // gRPC assigns network threads round-robin, so the next client never shares the lock client's thread.
             endpoints.reversed().forEach(endpoint -> clients.add(connect(endpoint, "heavy")));
             List<Althing> heavy = List.copyOf(clients.subList(1, clients.size()));
             clients.add(connect(endpoints.getLast(), "light"));
@@ -138,7 +141,9 @@ public final class FloodTrial implements Trial {
                 List.of(endpoint), SdkMessages.options().login(user, PASSWORD).callbacks(Runnable::run));
     }
 
-    /// @param heavy clients of one user, one at each member
+    /// Runs all measurements.
+    ///
+    /// @param heavy the clients of the flooding user, one for each member
     private List<Measurement> measure(LoadProfile profile, Althing locker, Althing light, List<Althing> heavy)
             throws IOException {
         Supplier<Loop> lock = () -> new Loop(
@@ -182,8 +187,8 @@ public final class FloodTrial implements Trial {
         return all;
     }
 
-    /// Runs all loads in short turns at all members. The JVMs compile their code again for each kind of
-    /// request that is new to them, and on few cores that takes more time than the requests.
+    /// Warms up all members by running all loads in short turns. The JIT recompiles code for each
+    /// new kind of request, and on few cores that takes more time than the requests.
     private void warmUp(double seconds, Supplier<Loop> lock, Althing light, List<Althing> heavy) throws IOException {
         for (int turn = 0; turn * WARM_UP_TURN_SECONDS <= seconds; turn++) {
             Flood flood = WARM_UP.get(turn % WARM_UP.size());
@@ -192,14 +197,16 @@ public final class FloodTrial implements Trial {
         }
     }
 
-    /// @param divisor of the number of outstanding requests
+    /// Creates a loop that sends the flood's requests through the given clients.
+    ///
+    /// @param divisor the factor by which the flood's number of outstanding requests is divided
     private Loop loop(Flood flood, int divisor, List<Althing> clients) {
         List<Supplier<CompletableFuture<?>>> requests = new ArrayList<>();
         clients.forEach(client -> requests.add(() -> flood.request.apply(client)));
         return new Loop(Math.max(1, flood.outstanding / divisor / reduction), requests);
     }
 
-    /// Keeps a number of requests outstanding.
+    /// Keeps a fixed number of requests in flight, and records their latency.
     private static final class Loop {
         final LatencyRecorder latencies = new LatencyRecorder("responses");
         private final List<CompletableFuture<?>> ends = new ArrayList<>();

@@ -18,8 +18,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
-/// Messages through Kafka's client with its default settings, such as `acks=all`. The topic has one partition,
-/// with a replica on each broker.
+/// Sends and receives messages through Kafka's client with its default settings, such as
+/// `acks=all`. The topic has one partition, with a replica on each broker.
 final class KafkaMessages implements MessageClient {
     private static final Duration POLL = Duration.ofMillis(200);
 

@@ -19,7 +19,7 @@ interface MessageClient extends AutoCloseable {
         };
     }
 
-    /// Completes when the message is acknowledged.
+    /// Sends a message. The result completes when the system has acknowledged it.
     CompletionStage<?> send(byte[] body);
 
     /// Begins to consume, as the only consumer of a group. A message is acknowledged when the receiver
@@ -31,7 +31,8 @@ interface MessageClient extends AutoCloseable {
     @Override
     void close();
 
-    /// Returns a time followed by random bytes, so that no system gains by compression.
+    /// Returns a message body that consists of a timestamp and random bytes. The bytes are random
+    /// so that no system gains from compression.
     static byte[] body(int bytes, long nanos) {
         byte[] body = new byte[bytes];
         ThreadLocalRandom.current().nextBytes(body);

@@ -32,9 +32,9 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// `./althing bench --messages`: applies requests of producers and consumers to the state of one member,
-/// without network and journal, and measures the CPU time of the thread that applies them. Unlike
-/// throughput, it is nearly the same on a busy machine.
+/// Implements `./althing bench --messages`. It applies requests of producers and consumers directly
+/// to one store, without network and journal, and measures the CPU time of the applying thread.
+/// Unlike throughput, that time is nearly the same on a busy machine.
 public final class MessageCost implements AutoCloseable {
     private static final String TOPIC = "orders";
     private static final String GROUP = "mail";
@@ -132,7 +132,8 @@ public final class MessageCost implements AutoCloseable {
                 TOPIC, GROUP, delivery.messages().stream().map(delivery::handle).toList());
     }
 
-    /// Returns the number of requests, as the following methods.
+    /// Publishes, delivers and acknowledges one message at a time. Returns the number of requests,
+    /// as the following methods do.
     private int single() {
         sumNanos = 0;
         maxNanos = 0;
@@ -147,7 +148,8 @@ public final class MessageCost implements AutoCloseable {
         return 3 * SINGLE;
     }
 
-    /// Producers with one message each, a consumer that takes all of them, and acknowledges each by itself.
+    /// Applies 100 requests in each log entry. Each producer publishes one message, and a consumer
+    /// takes all of them and acknowledges each separately.
     private int together() {
         sumNanos = 0;
         maxNanos = 0;

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Sends messages that contain their time, and records how old they are when they are received.
+/// Sends messages that contain a timestamp, and records their latency when they are received.
 final class MessageLoad {
     private static final double SECOND = 1e9;
     private static final double DRAIN_SECONDS = 180;
@@ -27,7 +27,9 @@ final class MessageLoad {
     private volatile LatencyRecorder latencies = new LatencyRecorder("messages");
     private volatile boolean isOver;
 
-    /// @param bytes the size of a message, at least 8
+    /// Creates the load, and starts its consumer.
+    ///
+    /// @param bytes the size of a message; values below 8 count as 8
     MessageLoad(BenchCluster benchCluster, MessageClient client, int bytes) throws IOException {
         this.benchCluster = benchCluster;
         this.client = client;
@@ -35,7 +37,9 @@ final class MessageLoad {
         client.receive(this::received);
     }
 
-    /// @param cpuNanos of the system, from the begin of the measurement to its end
+    /// The result of one measurement.
+    ///
+    /// @param cpuNanos the CPU time that the system's processes used during the measurement
     record Result(LatencyRecorder latencies, long cpuNanos) {}
 
     private void received(byte[] body) {
@@ -56,7 +60,8 @@ final class MessageLoad {
         });
     }
 
-    /// Each producer sends its next message when the last one is acknowledged.
+    /// Measures a closed loop: each producer sends its next message when the previous one is
+    /// acknowledged.
     Result closedLoop(int producers, double warmUpSeconds, double seconds) throws IOException {
         isOver = false;
         for (int i = 0; i < producers; i++) {
@@ -67,7 +72,8 @@ final class MessageLoad {
 
     private void next() {
         if (!isOver) {
-            // Another thread, as a client may complete a request at once, and must not wait in its own one.
+            // Continue on another thread: a client may complete a request at once, and its own thread must not
+            // block.
             send(System.nanoTime()).whenCompleteAsync((_, cause) -> {
                 if (cause == null) {
                     next();
@@ -76,7 +82,8 @@ final class MessageLoad {
         }
     }
 
-    /// Messages are due at a fixed rate, and their time is that.
+    /// Measures an open loop: messages are sent at a fixed rate, and latency counts from the time
+    /// at which each was due.
     Result openLoop(double perSecond, double warmUpSeconds, double seconds) throws IOException {
         isOver = false;
         Thread sender = Thread.ofPlatform().daemon().name("steady messages").start(() -> {

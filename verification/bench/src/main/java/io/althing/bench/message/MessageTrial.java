@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// Measures how many messages pass a topic from producers to one consumer, and how long each needs.
+/// Measures the throughput and latency of messages from producers through a topic to one consumer.
 public final class MessageTrial implements Trial {
     private static final double DEFAULT_RATE = 1_000;
 
-    /// The warm-up of later loads on the same system.
+    /// The longest warm-up for later loads on the same cluster, which is warm already.
     private static final double WARM_SECONDS = 5;
 
     @Override
@@ -46,7 +46,7 @@ public final class MessageTrial implements Trial {
         List<Measurement> measurements = new ArrayList<>();
         try (MessageClient client = MessageClient.connect(benchCluster)) {
             MessageLoad load = new MessageLoad(benchCluster, client, loadProfile.valueBytes());
-            // The largest number first: it lets the JVMs compile their code.
+            // Start with the most producers, because that load warms up the JVMs fastest.
             for (int producers : List.of(1_000, 100, 1)) {
                 MessageLoad.Result result = load.closedLoop(producers, warmUpSeconds, loadProfile.seconds());
                 warmUpSeconds = Math.min(warmUpSeconds, WARM_SECONDS);

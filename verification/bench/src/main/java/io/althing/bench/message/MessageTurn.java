@@ -5,7 +5,8 @@ import io.althing.bench.turn.LoadMeter;
 import io.althing.bench.turn.TurnFigures;
 import java.io.IOException;
 
-/// Each producer sends its next message when the last one is acknowledged. A message counts when the consumer has it.
+/// The messaging load of the overview. Each producer sends its next message when the previous one
+/// is acknowledged. A message is counted when the consumer receives it.
 public final class MessageTurn {
     public static final int PRODUCERS = 100;
     private static final int BYTES = 1_024;
@@ -24,7 +25,8 @@ public final class MessageTurn {
 
     private static void produce(MessageClient client, LoadMeter meter) {
         if (!meter.isOver()) {
-            // Another thread, as a client may complete a request at once, and must not wait in its own one.
+            // Continue on another thread: a client may complete a request at once, and its own thread must not
+            // block.
             client.send(MessageClient.body(BYTES, System.nanoTime())).whenCompleteAsync((_, cause) -> {
                 if (cause != null) {
                     meter.failed(cause.toString());

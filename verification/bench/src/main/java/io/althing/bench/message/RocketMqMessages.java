@@ -17,11 +17,12 @@ import org.apache.rocketmq.client.apis.consumer.PushConsumer;
 import org.apache.rocketmq.client.apis.producer.Producer;
 import org.jspecify.annotations.Nullable;
 
-/// Messages through the client of RocketMQ 5.
+/// Sends and receives messages through the client of RocketMQ 5.
 final class RocketMqMessages implements MessageClient {
     private static final double SERVE_SECONDS = 120;
 
-    /// As Kafka's: on a busy machine new JVMs respond slowly.
+    /// The timeout of requests. It is long, like Kafka's, because new JVMs respond slowly on a busy
+    /// machine.
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final ClientServiceProvider provider;
@@ -30,7 +31,7 @@ final class RocketMqMessages implements MessageClient {
     private @Nullable PushConsumer consumer;
 
     RocketMqMessages(String endpoint) throws IOException {
-        // Otherwise it would write to the home directory.
+        // Otherwise RocketMQ's client would write its logs to the home directory.
         System.setProperty("rocketmq.log.root", System.getProperty("java.io.tmpdir"));
         System.setProperty("rocketmq.log.level", "off");
         this.provider = ClientServiceProvider.loadService();
@@ -49,7 +50,8 @@ final class RocketMqMessages implements MessageClient {
         T start() throws ClientException;
     }
 
-    /// A new broker accepts connections before it knows its topics.
+    /// Retries starting a client until that succeeds. A new broker accepts connections before it
+    /// knows its topics.
     private static <T> T untilServed(Start<T> client) throws IOException {
         AtomicReference<@Nullable T> started = new AtomicReference<>();
         TimedWait.until(
@@ -101,7 +103,7 @@ final class RocketMqMessages implements MessageClient {
                 consumer.close();
             }
         } catch (IOException _) {
-            // The system ends, too.
+            // Ignore the error, because the broker is about to be stopped too.
         }
     }
 }

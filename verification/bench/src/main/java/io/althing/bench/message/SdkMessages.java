@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/// Messages through Althing's SDK. The consumer has the default options.
+/// Sends and receives messages through Althing's SDK. The consumer has the default options.
 final class SdkMessages implements MessageClient {
     private static final double SERVE_SECONDS = 60;
 
-    /// As Kafka's: on a busy machine new JVMs respond slowly.
+    /// The timeout of requests. It is long, like Kafka's, because new JVMs respond slowly on a busy
+    /// machine.
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Althing althing;
@@ -37,12 +38,13 @@ final class SdkMessages implements MessageClient {
         return AlthingOptions.defaults().timeout(TIMEOUT).attemptTimeout(TIMEOUT);
     }
 
-    /// Callbacks run on network threads, as in the other clients.
+    /// Connects a client whose callbacks run on network threads, as in the clients of other
+    /// systems.
     static Althing open(List<String> endpoints) {
         return Althing.connect(endpoints, options().callbacks(Runnable::run));
     }
 
-    /// Members refuse topics until the whole cluster supports them.
+    /// Creates a topic, with retries. Members reject topics until the whole cluster supports them.
     static void createTopic(Althing althing, String name) throws IOException {
         createTopic(althing, TopicSettings.of(name));
     }

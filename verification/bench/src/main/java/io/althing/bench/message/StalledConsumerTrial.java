@@ -26,8 +26,8 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/// Measures the latency of a consumer before, while and after another one has unlimited credit and reads
-/// nothing from its stream.
+/// Measures how a stalled consumer affects the latency of a healthy one: before, during and after
+/// the stall. The stalled consumer requests unlimited messages, but does not read its stream.
 public final class StalledConsumerTrial implements Trial {
     private static final String TOPIC = "stalled";
     private static final String UNSENT = "althing_budget_held_bytes{budget=\"answers\"}";
@@ -93,7 +93,8 @@ public final class StalledConsumerTrial implements Trial {
                 Measurement.lower(when + ": p99 ms", latencies.millis(99)));
     }
 
-    /// Reads one response, which shows that the consumer is served, and none after that.
+    /// Opens the stalled consumer. It reads one response, to prove that it is served, and nothing
+    /// after that.
     private static void stall(EtcdClient client) throws IOException {
         var served = new CompletableFuture<Void>();
         var call = client.channel().newCall(MessagingGrpc.getConsumeMethod(), CallOptions.DEFAULT.withWaitForReady());

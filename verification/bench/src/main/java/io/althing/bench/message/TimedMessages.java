@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
-/// Sends messages that contain their time until it is closed.
+/// Publishes messages that contain a timestamp at a fixed rate, until it is closed.
 final class TimedMessages implements AutoCloseable {
     private static final double SECOND = 1e9;
 
@@ -16,7 +16,9 @@ final class TimedMessages implements AutoCloseable {
     private volatile boolean isOver;
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
-    /// @param bytes the size of a message, at least 8
+    /// Starts sending.
+    ///
+    /// @param bytes the size of a message; values below 8 count as 8
     private TimedMessages(Topic topic, int bytes, double perSecond) {
         this.topic = topic;
         this.bytes = Math.max(Long.BYTES, bytes);
@@ -44,9 +46,9 @@ final class TimedMessages implements AutoCloseable {
         return ByteBuffer.wrap(body).getLong();
     }
 
-    /// Ends when all messages are acknowledged.
+    /// Stops sending, and waits until all messages are acknowledged.
     ///
-    /// @throws java.util.concurrent.CompletionException if one was refused
+    /// @throws java.util.concurrent.CompletionException if a message was rejected
     @Override
     public void close() {
         isOver = true;

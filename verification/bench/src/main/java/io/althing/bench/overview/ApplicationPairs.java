@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The rows in which a system calls the code of an application: Seata and Ray.
+/// Defines the overview's rows for systems that call an application's code: Seata and Ray.
 final class ApplicationPairs {
     private static final int CONNECTIONS = 32;
     private static final String NOT_SYNCED = "in the memory of the actor, neither synced nor replicated";

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The result of a measurement, or the reason why there is none.
 ///
-/// @param reason one line; empty if there is a value
+/// @param reason one line that says why there is no value, or an empty string if there is one
 record Attempted<T>(@Nullable T value, String reason) {
     private static final int REASON_CHARACTERS_MAX = 300;
 
@@ -18,7 +18,8 @@ record Attempted<T>(@Nullable T value, String reason) {
         return new Attempted<>(null, line.substring(0, Math.min(line.length(), REASON_CHARACTERS_MAX)));
     }
 
-    /// The clients of other systems throw unchecked exceptions too, and none may end the whole run.
+    /// Runs a step, and turns its failure into a reason. It catches unchecked exceptions too,
+    /// because the clients of other systems throw them, and one failure must not end the whole run.
     static <T> Attempted<T> of(Step<T> step) {
         try {
             return new Attempted<>(step.run(), "");

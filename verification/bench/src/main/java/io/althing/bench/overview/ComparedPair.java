@@ -7,13 +7,14 @@ import java.nio.file.Path;
 
 /// One row of the overview: the same load on Althing and on another system.
 ///
-/// @param name on the command line
-/// @param title in the chart
-/// @param load a sentence about the requests
-/// @param ourGuarantee what Althing has done with the data when it responds
-/// @param guarantee the same for the other system
-/// @param members of Althing
-/// @param version of the other system
+/// @param name the row's name on the command line
+/// @param title the row's title in the chart
+/// @param load a sentence that describes the requests
+/// @param ourGuarantee what Althing has done with the data when it responds, such as "synced by one
+///     member"
+/// @param guarantee what the other system has done with the data when it responds
+/// @param members the number of Althing's members
+/// @param version finds the version of the other system
 record ComparedPair(
         String name,
         String title,
@@ -24,7 +25,8 @@ record ComparedPair(
         Version version,
         Side ours,
         Side theirs) {
-    /// A row whose requests are writes.
+    /// Creates a row whose requests are writes, so that Althing's guarantee follows from the number
+    /// of members.
     ComparedPair(
             String name,
             String title,
@@ -47,9 +49,9 @@ record ComparedPair(
     }
 
     interface Version {
-        /// Builds or downloads the system if necessary.
+        /// Returns the system's name and version. It builds or downloads the system if necessary.
         ///
-        /// @throws IOException if it cannot run here, with the reason
+        /// @throws IOException if the system cannot run here; the message gives the reason
         String find() throws IOException;
     }
 
@@ -58,10 +60,11 @@ record ComparedPair(
         TurnFigures run(Path folder, int members, LoadMeter meter) throws IOException;
     }
 
-    /// Rows that have the same side share its figures.
+    /// One system's half of a row. If several rows have the same side, it is measured only once.
     ///
-    /// @param isLong whether its turn has the full length; otherwise a short warm part follows the cold one
-    /// @param hasOwnClient whether another system needs another client than Althing
+    /// @param isLong whether the measurement has the full length; otherwise a short warm part
+    ///     directly follows the cold part
+    /// @param hasOwnClient whether the other system needs a different client library than Althing
     record Side(Turn turn, boolean isLong, boolean hasOwnClient) {
         static Side ofAlthing(Turn turn) {
             return new Side(turn, true, false);

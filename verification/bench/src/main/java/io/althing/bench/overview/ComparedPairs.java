@@ -32,14 +32,15 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of the overview.
+/// Defines the rows of the overview.
 final class ComparedPairs {
     static final int CONNECTIONS = 30;
     static final int OUTSTANDING = 256;
     static final int VALUE_BYTES = 256;
     static final int KEYS = 100_000;
 
-    /// Few, as the first write of a node needs two requests.
+    /// The number of ZooKeeper nodes. It is small, because the first write of a node needs two
+    /// requests.
     private static final int NODES = 1_000;
 
     private static final int CONSUL_CONNECTIONS = 63;
@@ -53,6 +54,8 @@ final class ComparedPairs {
     private final Path peers;
     private @Nullable EtcdSystem etcd;
 
+    /// Creates the definitions.
+    ///
     /// @param peers the folder with the sources of other systems
     ComparedPairs(Path program, List<String> jvmOptions, Path peers) {
         this.program = program;
@@ -109,7 +112,7 @@ final class ComparedPairs {
                 3,
                 () -> version(etcd()),
                 Side.ofAlthing(puts(althing(), KEYS)),
-                // Long for the figure of the first minute.
+                // etcd gets a long turn too, because the page also compares the rates of the first minute.
                 new Side((folder, members, meter) -> puts(etcd(), KEYS).run(folder, members, meter), true, false));
     }
 

@@ -17,14 +17,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// The rows of Nacos and Apollo. Each compares one server with one member.
+/// Defines the overview's rows for Nacos and Apollo. Each compares one server with one member of
+/// Althing.
 final class ConfigurationPairs {
     private static final int CONNECTIONS = 32;
     private static final List<String> APPLICATIONS = names("app-", 10);
     private static final List<String> KEYS = names("key-", 10);
     private static final String VALUE = randomText(90);
 
-    /// A released namespace, as both servers write it in a response.
+    /// The items of a released namespace, in the JSON form that both servers return.
     private static final String ITEMS =
             KEYS.stream().map(key -> "\"" + key + "\":\"" + VALUE + "\"").collect(Collectors.joining(",", "{", "}"));
 
@@ -56,10 +57,11 @@ final class ConfigurationPairs {
     private static TurnFigures publish(BenchCluster cluster, int port, LoadMeter meter) throws IOException {
         return BlockingClient.measure(cluster, meter, CONNECTIONS, client -> {
             var http = new LeanHttpClient(port, null, "");
-            // Few files: Nacos creates them one at a time, as each updates the same counter of its quota.
+            // Use few files. Nacos creates files one at a time, because each creation updates the same quota
+            // counter.
             String path = "/nacos/v1/cs/configs?group=bench&dataId=file-" + client + "&content=";
             BlockingClient.Request request = _ -> {
-                // A server could skip the write of a content that it has already.
+                // Send new content each time, because a server could skip a write that changes nothing.
                 String response = http.call("POST", path + randomText(256), "");
                 if (!response.equals("true")) {
                     throw new IOException("a file was not published: " + response);

@@ -13,14 +13,14 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 
-/// What three members with etcd's API need at rest, and after failures.
+/// The idle memory and the recovery times of a three-member cluster with etcd's API.
 ///
 /// @param idleBytes the mean resident memory of a member that has had no request
-/// @param keys how many the cluster has when members are killed
-/// @param restartSeconds from the start of a killed follower until it acknowledges a put
-/// @param failoverSeconds without an acknowledged put after the leader was killed
+/// @param keys the number of keys in the cluster when members are killed
+/// @param restartSeconds the time from the restart of a killed follower until it acknowledges a put
+/// @param failoverSeconds the time without an acknowledged put after the leader was killed
 record OperatingFigures(double idleBytes, long keys, double restartSeconds, double failoverSeconds) {
-    /// Times are the median of this many.
+    /// How often each recovery is repeated. The median is reported.
     static final int TIMES = 3;
 
     static final int MEMBERS = 3;
@@ -39,7 +39,7 @@ record OperatingFigures(double idleBytes, long keys, double restartSeconds, doub
                 keys,
                 0,
                 0);
-        // Puts wait for a member that has stopped, so the limit needs another thread.
+        // Fill on another thread, so that the time limit applies even if puts wait forever for a stopped member.
         TimedWait.get("writing the keys", FILL_SECONDS_MAX, CompletableFuture.runAsync(() -> fill(cluster, load)));
         double[] restarts = new double[TIMES];
         for (int i = 0; i < TIMES; i++) {

@@ -9,7 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// The overview in Markdown, with its chart in a file beside it. It has no other links, so it can be anywhere.
+/// Writes the overview as a Markdown page, with its chart in a file beside it. The page has no
+/// other links, so it can be stored anywhere.
 final class OverviewPage {
     private static final double MIB = 1 << 20;
 
@@ -46,8 +47,10 @@ final class OverviewPage {
     private final StringBuilder operation = new StringBuilder();
     private final StringBuilder missing = new StringBuilder();
 
-    /// @param circumstances the machine and the date
-    /// @param jvmOptions those that Althing's members had besides their default ones
+    /// Creates an empty page.
+    ///
+    /// @param circumstances a description of the machine and the date
+    /// @param jvmOptions the JVM options that Althing's members had in addition to their defaults
     OverviewPage(String command, String circumstances, Schedule schedule, List<String> jvmOptions) {
         this.command = command;
         this.circumstances = circumstances;

@@ -2,11 +2,12 @@ package io.althing.bench.overview;
 
 import io.althing.bench.turn.TurnFigures;
 
-/// A pair that was measured on both sides.
+/// The measured figures of one row, for both Althing and the other system.
 ///
-/// @param version of the other system, with its name
+/// @param version the name and version of the other system
 record OverviewRow(ComparedPair pair, String version, TurnFigures ours, TurnFigures theirs) {
-    /// Althing's rate as a multiple of the other's. It is not finite if the other has served nothing.
+    /// Returns Althing's cold rate divided by the other system's. The result is not finite if the
+    /// other system has served nothing.
     double coldRatio() {
         return ours.cold().perSecond() / theirs.cold().perSecond();
     }

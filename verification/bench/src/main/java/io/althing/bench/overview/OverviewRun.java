@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// `./althing bench`: measures one row after the other. The page is written anew after each.
+/// Implements `./althing bench overview`, the default command. It measures one row after the other,
+/// and rewrites the page after each row.
 public final class OverviewRun {
-    /// All but those whose servers open a port on all interfaces, without authentication.
+    /// The rows that run by default. Left out are the systems whose servers open a port on all
+    /// interfaces without authentication.
     private static final String DEFAULT_ROWS =
             "etcd,zookeeper,consul,apollo,redis,redis-unsynced,kafka,kafka-unsynced,ray,kubernetes";
 
@@ -40,9 +42,11 @@ public final class OverviewRun {
         this.out = out;
     }
 
-    /// @param arguments those after the word `overview`
-    /// @param checkout the root of the sources
-    /// @param machine its description
+    /// Runs the chosen rows, and writes the page.
+    ///
+    /// @param arguments the arguments after the word `overview`
+    /// @param checkout the root of the source tree
+    /// @param machine a description of the machine
     /// @throws IllegalArgumentException if an argument is wrong
     public static void run(
             List<String> arguments,
@@ -88,7 +92,8 @@ public final class OverviewRun {
             String version = pair.version().find();
             boolean hasTwoClients = pair.theirs().hasOwnClient();
             if (!measured.containsKey(pair.ours())) {
-                // Most other systems are faster in their first seconds, and so give the client more work.
+                // If both sides use the same client, warm it up on the other system. Most others are faster in
+                // their first seconds, and so give the client more work.
                 warmClient(pair, hasTwoClients ? pair.ours() : pair.theirs());
             }
             TurnFigures ours = turn(pair, pair.ours(), "Althing");
@@ -104,7 +109,8 @@ public final class OverviewRun {
         return row;
     }
 
-    /// This process is a JVM too. It compiles the client beside one member, whose figures and failures do not matter.
+    /// Warms up the client code in this JVM, with a short load on a single server. The figures and
+    /// failures of that load are ignored.
     private void warmClient(ComparedPair pair, Side side) {
         say(pair.name() + ": warming the client");
         var meter = new LoadMeter(Schedule.of(schedule.coldSeconds() / 2));

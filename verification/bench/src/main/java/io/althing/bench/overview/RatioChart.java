@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.DoubleStream;
 
-/// Two bars for each row, which begin at the ratio 1 on a logarithmic scale. The chart has its own background, so
-/// that it is readable on a dark page too.
+/// Draws the overview's chart as SVG. Each row has two bars, for the cold and the warm ratio, which
+/// start at 1 on a logarithmic scale. The chart has its own background, so that it is readable on a
+/// dark page too.
 final class RatioChart {
     private static final int WIDTH = 760;
     private static final int LEFT = 290;
@@ -16,7 +17,8 @@ final class RatioChart {
     private static final int ROW_HEIGHT = 46;
     private static final int BAR_HEIGHT = 15;
 
-    /// More doublings than this do not fit side by side; a longer bar ends at the edge.
+    /// The most doublings that the axis shows in each direction. A longer bar is cut off at the
+    /// edge.
     private static final int DOUBLINGS_MAX = 7;
 
     private static final String COLD = "#1c7ed6";
@@ -42,7 +44,7 @@ final class RatioChart {
         return new RatioChart(rows).draw();
     }
 
-    /// Returns a ratio with two or three digits.
+    /// Formats a ratio for display, such as `1.25 ×`.
     static String ratio(double value) {
         if (!Double.isFinite(value)) {
             return "no ratio";

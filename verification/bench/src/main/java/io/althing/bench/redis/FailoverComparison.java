@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
-/// `./althing bench --redis-failover`: one program and one fault, first on Redis with a replica and
-/// then on three members. The server of the client A is cut off from the others, and one of these
-/// takes over.
+/// Implements `./althing bench --redis-failover`. It runs the same clients and the same fault first
+/// on Redis with a replica, and then on three members of Althing. The fault cuts client A's server
+/// off from the others, and another server takes over.
 public final class FailoverComparison {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /// What the clients were told.
+    /// The clients that were granted the lock, and the ids that clients received.
     record Observed(List<String> holders, List<String> ids) {
         boolean repeatsAnId() {
             return ids.stream().distinct().count() < ids.size();
@@ -34,12 +34,13 @@ public final class FailoverComparison {
         this.out = out;
     }
 
-    /// Prints what happens, and returns it for Redis and for Althing.
+    /// Runs both scenarios and prints their events. Returns the observations for Redis and for
+    /// Althing, in that order.
     static List<Observed> observe(Path folder, Consumer<String> out) throws Exception {
         return List.of(new FailoverComparison(out).onRedis(folder), new FailoverComparison(out).onAlthing());
     }
 
-    /// Prints what happens.
+    /// Runs both scenarios and prints their events.
     public static void run(Path folder, Consumer<String> out) throws Exception {
         observe(folder, out);
     }
@@ -60,7 +61,7 @@ public final class FailoverComparison {
             }
             link.cut();
             return afterCut(first, () -> {
-                // This is what Sentinels send.
+                // Promote the replica with the command that Redis Sentinel would send.
                 operator.run("REPLICAOF NO ONE");
                 return replica.port();
             });
@@ -79,7 +80,10 @@ public final class FailoverComparison {
         }
     }
 
-    /// @param failover returns the port of the server that has taken over
+    /// Runs client A on the isolated server, and then client B on the server that takes over.
+    ///
+    /// @param failover completes the failover, and returns the port of the server that has taken
+    ///     over
     private Observed afterCut(RespClient first, Callable<Integer> failover) throws Exception {
         out.accept("  the server of A is cut off from the others");
         work("A", first);

@@ -19,10 +19,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// `./althing bench --locks`: the same two measurements with the locks of each system that is
-/// installed.
+/// Implements `./althing bench --locks`. It measures the rate of uncontended locks and the
+/// hand-over time on each installed system.
 ///
-/// @param warmUp for servers in a JVM; the others warm up for as long as they are measured
+/// @param warmUp the warm-up time for servers that run in a JVM; the others warm up for as long as
+///     they are measured
 public record LockComparison(Path folder, Duration warmUp, Duration measured, Consumer<String> out) {
     private static final int MEMBERS = 3;
     private static final String[] SYNCED = {"--appendonly", "yes", "--appendfsync", "always"};
@@ -53,7 +54,7 @@ public record LockComparison(Path folder, Duration warmUp, Duration measured, Co
         out.accept(LockFigures.measure(connector, warming, measured).row(system));
     }
 
-    /// Clients of Sentinels use the leader.
+    /// Measures Althing. The clients connect to the leader, as clients of Redis Sentinel do.
     private void althing(Path program) throws Exception {
         List<Integer> ports = FreePorts.take(MEMBERS);
         try (var _ = new AlthingSystem(program, SystemApi.ALTHING, List.of())

@@ -14,15 +14,16 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
-/// The speed of one system's locks.
+/// The measured speed of one system's locks.
 ///
-/// @param perSecond how often clients take and release a lock that no other client wants
-/// @param handOverMicros from the call that releases a lock until the call of a waiting client
+/// @param perSecond how often per second the clients acquire and release locks that no other client
+///     wants
+/// @param handOverMicros the times from the call that releases a lock until a waiting client's call
 ///     returns
 record LockFigures(double perSecond, Histogram handOverMicros) {
     static final int CLIENTS = 32;
 
-    /// The waiter has this long to begin its wait.
+    /// How long the holder keeps the lock, so that the waiter has time to start waiting.
     private static final long HOLD_NANOS = 20_000_000;
 
     /// Connects the client with this number.
@@ -30,7 +31,9 @@ record LockFigures(double perSecond, Histogram handOverMicros) {
         NamedLocks connect(int number) throws Exception;
     }
 
-    /// @param measured the time of each of the two measurements
+    /// Measures the rate of uncontended locks, and then the hand-over time.
+    ///
+    /// @param measured the duration of each of the two measurements
     static LockFigures measure(Connector connector, Duration warmUp, Duration measured) throws Exception {
         var clients = new ArrayList<NamedLocks>();
         ExecutorService threads = Executors.newCachedThreadPool();

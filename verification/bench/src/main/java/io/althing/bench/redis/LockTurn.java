@@ -11,7 +11,8 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Each client takes and releases a lock that no other client wants, with Redis' protocol.
+/// The lock load of the overview. Each client repeatedly acquires and releases its own lock, over
+/// Redis' protocol.
 public final class LockTurn {
     public static final int CLIENTS = LockFigures.CLIENTS;
 
@@ -41,7 +42,7 @@ public final class LockTurn {
                 "--redis-advertised-addresses=" + advertised);
     }
 
-    /// Asks a member of Althing for the port of the leader, as clients of Sentinels do.
+    /// Asks a member of Althing for the leader's port, as a client of Redis Sentinel would.
     public static int leader(int port) throws IOException {
         try (var sentinel = new RespClient(port)) {
             return Integer.parseInt(

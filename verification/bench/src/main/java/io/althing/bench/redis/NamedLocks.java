@@ -2,7 +2,7 @@ package io.althing.bench.redis;
 
 import java.io.IOException;
 
-/// One client of a system's locks, for one thread.
+/// A blocking client for the locks of one system. Only one thread at a time may use it.
 interface NamedLocks extends AutoCloseable {
     /// Waits until this client holds the lock.
     void lock(String name) throws Exception;

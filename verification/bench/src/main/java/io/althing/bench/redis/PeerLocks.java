@@ -19,11 +19,11 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.ExponentialBackoffRetry;
 
-/// The usual locks of etcd, ZooKeeper and MySQL.
+/// Implements [NamedLocks] with the usual lock recipes of etcd, ZooKeeper and MySQL.
 final class PeerLocks {
     private PeerLocks() {}
 
-    /// etcd's lock service, with one lease for the client.
+    /// Locks through etcd's lock service. The client uses one lease for all its locks.
     static final class Etcd implements NamedLocks {
         private static final long LEASE_SECONDS = 600;
 
@@ -61,7 +61,7 @@ final class PeerLocks {
         }
     }
 
-    /// Curator's recipe.
+    /// Locks in ZooKeeper through Curator's `InterProcessMutex`.
     static final class ZooKeeper implements NamedLocks {
         private final CuratorFramework curator;
         private final Map<String, InterProcessMutex> mutexes = new HashMap<>();
@@ -91,7 +91,7 @@ final class PeerLocks {
         }
     }
 
-    /// A row with a unique key. A waiter tries again after a millisecond.
+    /// Locks by inserting a database row with a unique key. A waiter retries every millisecond.
     static final class UniqueKey implements NamedLocks {
         private static final long RETRY_NANOS = 1_000_000;
 

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/// The lock of Redis' libraries: `SET NX PX`, and a script that deletes only one's own key and
-/// wakes the waiters. With several servers this is Redlock, which asks all of them at the same time
-/// and needs a majority.
+/// Locks as Redis' client libraries do. It acquires a lock with `SET NX PX`, and releases it with a
+/// script that deletes the key only for its holder and wakes the waiters. With several servers this
+/// is Redlock, which asks all servers at once and needs a majority.
 final class RespLocks implements NamedLocks {
     private static final String UNLOCK = """
             if redis.call('get', KEYS[1]) == ARGV[1] then
@@ -51,7 +51,8 @@ final class RespLocks implements NamedLocks {
         return replies;
     }
 
-    /// A client can wait only for one name in its life.
+    /// Waits until this client holds the lock. A client subscribes only once, so it can wait for
+    /// only one lock name during its lifetime.
     @Override
     public void lock(String name) throws IOException {
         while (!tryLock(name)) {

@@ -1,4 +1,5 @@
-/// Compares the locks of Redis with those of other systems, by their speed and in a failover.
+/// Compares the locks of Redis with those of other systems: their speed, and their behavior in a
+/// failover.
 @NullMarked
 package io.althing.bench.redis;
 

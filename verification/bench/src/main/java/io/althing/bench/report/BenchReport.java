@@ -6,7 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// A Markdown page for the documentation, with its plots in a folder beside it.
+/// Writes benchmark results as a Markdown page for the documentation, with its plots in a folder
+/// beside it.
 public final class BenchReport {
     @SuppressWarnings("InlineFormatString") // The script is too long to be inline.
     private static final String INTRODUCTION = """
@@ -24,8 +25,10 @@ public final class BenchReport {
 
     private BenchReport() {}
 
+    /// Writes the page and its plots.
+    ///
     /// @param machine a description of the machine
-    /// @param versions of the compared systems
+    /// @param versions the versions of the compared systems
     public static void write(
             Path file,
             String title,

@@ -9,13 +9,13 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
-/// A parameter in which runs differ: the x axis of a plot.
+/// A parameter in which runs differ, which becomes the x axis of a plot.
 ///
-/// @param word its name in file names
+/// @param word the dimension's name in file names
 /// @param title the label of the axis, with the unit
-/// @param stop its value in a run
-/// @param implied the word of another dimension that depends on this one and may differ too; empty
-/// for none
+/// @param stop returns the value of this parameter in a run
+/// @param implied the `word` of another dimension that depends on this one, and so may differ
+///     within a plot too; empty if there is none
 record Dimension<R>(String word, String title, ToDoubleFunction<R> stop, String implied) {
     Dimension(String word, String title, ToDoubleFunction<R> stop) {
         this(word, title, stop, "");
@@ -25,10 +25,11 @@ record Dimension<R>(String word, String title, ToDoubleFunction<R> stop, String 
         return new Plot.Axis(title, false);
     }
 
-    /// Groups runs that differ only in this dimension.
+    /// Groups the runs that differ only in this dimension. Groups with a single value of it are
+    /// left out.
     ///
-    /// @param kind runs of different kinds are never in one group
-    /// @param all dimensions
+    /// @param kind returns the kind of a run; runs of different kinds are never in one group
+    /// @param all all dimensions of the runs
     List<List<R>> alike(List<R> runs, Function<R, String> kind, List<Dimension<R>> all) {
         Map<List<Object>, List<R>> alike = new LinkedHashMap<>();
         runs.forEach(run -> alike.computeIfAbsent(rest(run, kind, all), any -> new ArrayList<>())
@@ -46,10 +47,10 @@ record Dimension<R>(String word, String title, ToDoubleFunction<R> stop, String 
         return rest;
     }
 
-    /// Returns a line for each system with the medians at each value. Systems without values have
-    /// no line.
+    /// Returns one line for each system, which maps each value of this dimension to the median
+    /// result. A system without results has no line.
     ///
-    /// @param value NaN if it is unknown
+    /// @param value returns the result of a run, or NaN if it is unknown
     Map<String, SortedMap<Double, Double>> lines(List<R> runs, Function<R, String> system, ToDoubleFunction<R> value) {
         Map<String, SortedMap<Double, List<R>>> all = new LinkedHashMap<>();
         runs.stream()

@@ -14,7 +14,8 @@ final class LoadPlots {
     private static final Plot.Axis PERCENT = new Plot.Axis("share of faster responses, %", false);
     private static final double[] PERCENTILES = {50, 90, 99, 99.9, 99.99};
 
-    /// With a rate, the number of outstanding requests depends on it.
+    /// The dimension of the request rate. Runs with different rates may also differ in their number
+    /// of outstanding requests.
     private static final Dimension<LoadRun> RATE = new Dimension<>(
             "rate", "requests due each second", loadRun -> loadRun.loadProfile().rate(), "outstanding");
 
@@ -33,7 +34,7 @@ final class LoadPlots {
 
     private LoadPlots() {}
 
-    /// @return plots by file name
+    /// Returns all plots for these runs, by file name.
     static Map<String, Plot> of(List<LoadRun> loadRuns) {
         Map<String, Plot> plots = new LinkedHashMap<>();
         for (Dimension<LoadRun> across : DIMENSIONS) {

@@ -6,8 +6,8 @@ import io.althing.bench.system.ProcessUsage;
 
 /// One run of one system with one load.
 ///
-/// @param processUsage of all its members during the measurement
-/// @param stolen the share of CPU time that the host gave to other virtual machines
+/// @param processUsage the resources that all members used during the measurement
+/// @param stolen the fraction of CPU time that the host gave to other virtual machines
 public record LoadRun(
         String system,
         int members,

@@ -23,7 +23,7 @@ public record LoadSummary(
         double writtenBytes,
         double stolen,
         long errors) {
-    /// @param loadRuns of one system with one load
+    /// Summarizes the runs of one system with one load.
     private static LoadSummary of(String system, List<LoadRun> loadRuns) {
         return new LoadSummary(
                 system,
@@ -47,7 +47,7 @@ public record LoadSummary(
                         .sum());
     }
 
-    /// One for each system, in the order of their first runs.
+    /// Returns one summary for each system, in the order of their first runs.
     static List<LoadSummary> of(Collection<LoadRun> loadRuns) {
         Map<String, List<LoadRun>> bySystem = new LinkedHashMap<>();
         loadRuns.forEach(loadRun -> bySystem.computeIfAbsent(loadRun.system(), any -> new ArrayList<>())

@@ -17,7 +17,7 @@ public final class LoadTable {
 
     private LoadTable() {}
 
-    /// The parameters of the load in one line.
+    /// Returns the parameters of a run's load as one line.
     static String title(LoadRun any) {
         LoadProfile loadProfile = any.loadProfile();
         return String.format(

@@ -25,7 +25,10 @@ record Plot(Axis across, Axis up, Map<String, SortedMap<Double, Double>> lines) 
     private static final List<String> COLOURS =
             List.of("#0b7285", "#e8590c", "#5f3dc4", "#868e96", "#2b8a3e", "#c2255c");
 
-    /// @param isLogarithmic whether each step is ten times the previous one; only for the y axis
+    /// An axis of the plot.
+    ///
+    /// @param isLogarithmic whether each step is ten times the previous one; this is supported only
+    ///     for the y axis
     record Axis(String name, boolean isLogarithmic) {
         Axis {
             name = name.replace("&", "&amp;").replace("<", "&lt;").replace("'", "&#39;");
@@ -133,7 +136,8 @@ record Plot(Axis across, Axis up, Map<String, SortedMap<Double, Double>> lines) 
             }
         }
 
-        /// Positions are evenly spaced, as their values usually double.
+        /// Returns the x coordinate of a value. The values are spaced evenly, because they usually
+        /// double from one to the next.
         private double x(double stop) {
             int place = stops.indexOf(stop);
             return LEFT

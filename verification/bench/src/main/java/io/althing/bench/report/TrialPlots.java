@@ -8,7 +8,8 @@ import java.util.SortedMap;
 
 /// Creates the plots of trials: each measurement over each parameter that differs.
 final class TrialPlots {
-    /// Larger ranges have a logarithmic axis, as small values would not be distinguishable.
+    /// If the largest value exceeds the smallest by more than this factor, the y axis is
+    /// logarithmic, so that small values stay distinguishable.
     private static final double FAR_APART = 30;
 
     private static final List<Dimension<TrialRun>> DIMENSIONS = List.of(
@@ -25,7 +26,7 @@ final class TrialPlots {
 
     private TrialPlots() {}
 
-    /// @return plots by file name
+    /// Returns all plots for these runs, by file name.
     static Map<String, Plot> of(List<TrialRun> runs) {
         Map<String, Plot> plots = new LinkedHashMap<>();
         for (Dimension<TrialRun> across : DIMENSIONS) {
@@ -55,7 +56,8 @@ final class TrialPlots {
         }
     }
 
-    /// Whether there are different values; a constant is visible in the table.
+    /// Returns whether the lines contain different values. A constant needs no plot, because the
+    /// table shows it.
     private static boolean differs(Map<String, SortedMap<Double, Double>> lines) {
         return lines.values().stream()
                         .flatMap(line -> line.values().stream())

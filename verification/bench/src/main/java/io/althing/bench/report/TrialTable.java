@@ -68,7 +68,8 @@ public final class TrialTable {
         return Double.isFinite(ratio) ? String.format(Locale.ROOT, " (%.2f ×)", ratio) : "";
     }
 
-    /// Three significant digits; a dash if the system does not support the operation.
+    /// Formats a value with about three significant digits. NaN, which means that the system does
+    /// not support the operation, becomes a dash.
     private static String number(double value) {
         if (Double.isNaN(value)) {
             return "-";

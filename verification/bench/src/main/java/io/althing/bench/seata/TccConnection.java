@@ -25,9 +25,12 @@ import org.apache.seata.core.protocol.transaction.GlobalCommitRequest;
 import org.apache.seata.core.protocol.transaction.GlobalCommitResponse;
 import org.apache.seata.serializer.seata.SeataSerializer;
 
-/// An application that commits transactions with one TCC branch, and confirms the branch itself.
-/// It has only Seata's codec, because Seata's client exists once in a process. In the mode AT, the
-/// second phase would follow the response, and a coordinator could fall behind unnoticed.
+/// Acts as a Seata application that commits transactions with one TCC branch, and confirms that
+/// branch itself. It uses only Seata's codec, because Seata's client is a singleton and could not
+/// open many connections.
+///
+/// The load uses TCC instead of the AT mode, because in AT the second phase runs after the
+/// response, so a coordinator could fall behind unnoticed.
 public final class TccConnection {
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final short MAGIC = (short) 0xdada;
@@ -53,7 +56,10 @@ public final class TccConnection {
         in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
     }
 
-    /// @param number names its resource, so that it is called for its own branches only
+    /// Connects a client.
+    ///
+    /// @param number makes the name of the client's resource unique, so that the client is asked to
+    ///     confirm only its own branches
     public static BlockingClient open(int port, int number) throws IOException {
         var connection = new TccConnection(port, "action-" + number);
         return new BlockingClient(_ -> connection.transact(), connection.socket);
@@ -84,7 +90,7 @@ public final class TccConnection {
     private <R extends AbstractResultMessage> R call(AbstractMessage request, Class<R> type) throws IOException {
         send(REQUEST, ++lastId, request);
         while (true) {
-            // The fields are those that send() writes.
+            // Read a frame with the same layout that send() writes.
             in.skipNBytes(3);
             int frameBytes = in.readInt();
             int headBytes = in.readShort();

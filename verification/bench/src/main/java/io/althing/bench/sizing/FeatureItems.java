@@ -57,7 +57,8 @@ import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.DeleteRequest;
 import org.apache.zookeeper.proto.ExistsRequest;
 
-/// The clients of all features of one member. Names have 40 bytes and come in no order; values have 256 random bytes.
+/// Creates and removes sample items of each feature on one member. Names have 40 bytes and are not
+/// in sorted order; values have 256 random bytes.
 final class FeatureItems implements AutoCloseable {
     static final List<String> NAMES = List.of(
             "etcd-keys",
@@ -72,7 +73,8 @@ final class FeatureItems implements AutoCloseable {
             "redis-keys",
             "kubernetes-objects");
 
-    /// In the order of their ports.
+    /// The protocols that the member must serve, in the order of the ports that the constructor
+    /// takes.
     static final List<String> PROTOCOLS = List.of("zookeeper", "consul", "redis", "kubernetes");
 
     static final int OUTSTANDING = 64;
@@ -94,8 +96,10 @@ final class FeatureItems implements AutoCloseable {
     private final ExecutorService threads = Executors.newFixedThreadPool(OUTSTANDING);
     private final Queue<AutoCloseable> opened = new ConcurrentLinkedQueue<>();
 
-    /// @param endpoint the client port of the member, as `host:port`
-    /// @param ports those of [#PROTOCOLS]
+    /// Connects to a member.
+    ///
+    /// @param endpoint the client address of the member, as `host:port`
+    /// @param ports the member's ports for the [#PROTOCOLS]
     FeatureItems(String endpoint, List<Integer> ports) {
         this.ports = ports;
         clients.connect(List.of(endpoint), SdkClients.options());
@@ -103,7 +107,7 @@ final class FeatureItems implements AutoCloseable {
         etcd = new EtcdClient(endpoint);
     }
 
-    /// Waits until the member serves the feature.
+    /// Waits until the member serves requests, and returns the operations for a feature's items.
     ///
     /// @param name one of [#NAMES]
     GrowingFeature of(String name) throws IOException {
@@ -178,7 +182,7 @@ final class FeatureItems implements AutoCloseable {
         return UnaryResponse.<LeaseRevokeResponse>to(response -> etcd.leases().leaseRevoke(revoke, response));
     }
 
-    /// All are children of the root.
+    /// Returns the operations for ZooKeeper nodes. All nodes are children of the root.
     private GrowingFeature nodes() {
         LoadSession session =
                 LoadSession.open("127.0.0.1:" + port("zookeeper"), _ -> {}).join();
@@ -188,7 +192,8 @@ final class FeatureItems implements AutoCloseable {
         IntFunction<CompletionStage<GrowingFeature.Removal>> single = number -> session.request(
                         OpCode.create, create.apply(number).toRequestRecord())
                 .thenApply(_ -> () -> session.request(OpCode.delete, new DeleteRequest("/" + name(number), -1)));
-        // The header of the response to a transaction has no error code, so single requests follow it.
+        // The response header of a multi request has no error code, so single requests follow it to detect a
+        // failure.
         return new GrowingFeature(
                 single,
                 BATCH,
@@ -219,7 +224,8 @@ final class FeatureItems implements AutoCloseable {
                 .thenApply(node -> () -> deregister(node, "i" + number)));
     }
 
-    /// Only the node and the id count.
+    /// Deregisters an instance. Only the node and the id are used; the other fields are
+    /// placeholders.
     private CompletionStage<?> deregister(String node, String id) {
         var state = ServiceInstance.State.UP;
         var health = ServiceInstance.Health.PASSING;
@@ -245,7 +251,8 @@ final class FeatureItems implements AutoCloseable {
                         .future());
     }
 
-    /// Single messages cannot be removed, so each round has a topic of its own, which is deleted after it.
+    /// Returns the operations for messages. Single messages cannot be removed, so each round has
+    /// its own topic, which is deleted after the round.
     private GrowingFeature messages() {
         var admin = sdk.messagingAdmin();
         var rounds = new AtomicInteger();
@@ -267,7 +274,8 @@ final class FeatureItems implements AutoCloseable {
                 renewal);
     }
 
-    /// They have no branches, so that a rollback ends them without participants.
+    /// Returns the operations for open transactions. They have no branches, so that a rollback
+    /// needs no participants.
     private GrowingFeature transactions() {
         var transactions = sdk.transactions().with(TransactionOptions.of(KEPT).timeout(LIFETIME));
         return new GrowingFeature(number -> CompletableFuture.supplyAsync(() -> transactions.tcc(name(number)), threads)
@@ -337,7 +345,7 @@ final class FeatureItems implements AutoCloseable {
         return ports.get(PROTOCOLS.indexOf(protocol));
     }
 
-    /// Connections that block their thread. Each is opened when all others are in use.
+    /// A pool of blocking connections. It opens a new connection whenever all others are in use.
     private final class Pool<C extends AutoCloseable> {
         private final Callable<C> connect;
         private final Queue<C> idle = new ConcurrentLinkedQueue<>();

@@ -4,11 +4,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// How the items of one feature are added and removed.
+/// The operations that add and remove the items of one feature.
 ///
-/// @param single adds the item with a number in one request, and returns its removal
-/// @param batch how many items `filling` adds at most
-/// @param removalOfAll replaces the removals of single items, if those cannot be removed
+/// @param single adds the item with the given number in one request, and returns the action that
+///     removes it
+/// @param batch the most items that one call of `filling` adds
+/// @param removalOfAll removes all items of a round, for a feature that cannot remove single items;
+///     otherwise null
 record GrowingFeature(
         IntFunction<CompletionStage<Removal>> single,
         int batch,
@@ -22,7 +24,7 @@ record GrowingFeature(
         this(single, batch, filling, null);
     }
 
-    /// For a protocol that takes one item at a time.
+    /// Creates the operations for a protocol that can add only one item at a time.
     GrowingFeature(IntFunction<CompletionStage<Removal>> single) {
         this(single, 1, (from, _) -> single.apply(from));
     }

@@ -20,7 +20,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/// `./althing bench cost`: the rate and the memory of a new member with few and with many items of one feature.
+/// Implements `./althing bench cost`. For each feature, it measures the write rate and the memory
+/// of a new member, first with few and then with many items.
 public final class GrowthCost {
     private static final Map<String, String> DEFAULTS =
             Map.of("--features", "all", "--few", "10000", "--many", "1000000", "--seconds", "60", "--warm-up", "2");
@@ -46,9 +47,9 @@ public final class GrowthCost {
         this.nextOfRounds = Math.max(flags.number("--few"), flags.number("--many"));
     }
 
-    /// Prints a table in Markdown.
+    /// Runs the measurements, and prints a Markdown table.
     ///
-    /// @param arguments those after the word `cost`
+    /// @param arguments the arguments after the word `cost`
     /// @throws IllegalArgumentException if an argument is wrong
     /// @throws IOException if a member stops
     public static void run(List<String> arguments, Path program, List<String> jvmOptions, Consumer<String> out)
@@ -56,7 +57,8 @@ public final class GrowthCost {
         var flags = new NamedFlags(arguments, DEFAULTS);
         List<String> features = flags.choice("--features", FeatureItems.NAMES);
         List.of("--few", "--many", "--seconds", "--warm-up").forEach(flags::number);
-        // The second JIT compiler would still be busy at the first size, and done at the second.
+        // Turn off the C2 compiler. It would still be busy at the first size and done at the second, which would
+        // distort the comparison.
         var options = new ArrayList<>(List.of("-Xmx4g", "-XX:TieredStopAtLevel=1"));
         options.addAll(jvmOptions);
         var althing = new AlthingSystem(program, SystemApi.ALTHING, options);
@@ -69,7 +71,7 @@ public final class GrowthCost {
             try (BenchCluster member = althing.start(folder, 1, _ -> protocolFlags(ports));
                     var clients = new FeatureItems(member.endpoints().getFirst(), ports)) {
                 new GrowthCost(member, clients.of(name), flags).measure(name, out);
-                // Its sessions need not end one by one.
+                // Kill the member first, so that closing the clients need not end their sessions one by one.
                 member.kill(0);
             } finally {
                 FileTrees.delete(folder);
@@ -110,7 +112,8 @@ public final class GrowthCost {
         }
     }
 
-    /// Adds items until there are enough, or the time is over. Returns the first error; empty if there was none.
+    /// Adds items until there are `wanted` of them or the time is over. Returns the message of the
+    /// first error, or an empty string.
     private String fill(int wanted) {
         long fromNanos = System.nanoTime();
         int batch = feature.batch();
@@ -135,7 +138,7 @@ public final class GrowthCost {
         }
     }
 
-    /// Returns the median of the last rounds.
+    /// Runs rounds until the warm-up has passed, and returns the median rate of the last five.
     private double rate(double warmUpSeconds) throws IOException {
         long fromNanos = System.nanoTime();
         List<Double> rates = new ArrayList<>();
@@ -146,7 +149,8 @@ public final class GrowthCost {
         return rates.stream().limit(ROUNDS).sorted().toList().get(ROUNDS / 2);
     }
 
-    /// Adds items with single requests, and removes them again, so that their number stays. Returns the rate of adding.
+    /// Adds items with single requests, and removes them again so that the total stays the same.
+    /// Returns the items added per second.
     private double round(int count) throws IOException {
         int first = nextOfRounds;
         nextOfRounds += count;

@@ -47,8 +47,9 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.GetDataRequest;
 
-/// Typical items of each kind. Names have 40 bytes, and values are random, so that the store cannot
-/// compress them. Watches and connections stay until this is closed.
+/// Adds typical items of each kind to a member, for the sizing trial. Names have 40 bytes, and
+/// values are random so that the store cannot compress them. Watches and connections stay open
+/// until this object is closed.
 final class SampleData implements AutoCloseable {
     private static final double LIMIT_SECONDS = 1_800;
     private static final Duration LIFETIME = Duration.ofHours(2);
@@ -56,11 +57,14 @@ final class SampleData implements AutoCloseable {
     private static final int INSTANCES_OF_SERVICE = 20;
     private static final int ITEMS_OF_CONFIGURATION = 20;
 
-    /// For the protocols that take many items at once.
+    /// The batch size for protocols that accept many items in one request.
     private static final int BATCH = 50;
 
-    /// @param rarity of how many keys there is one such item
-    /// @param batch how many items one call of `adder` adds at most
+    /// One kind of item.
+    ///
+    /// @param rarity the divisor for the number of items: with 50, one item is added for every 50
+    ///     keys of the profile
+    /// @param batch the most items that one call of `adder` adds
     record Kind(String name, int rarity, int batch, Adder adder) {
         Kind(String name, int rarity, Single single) {
             this(name, rarity, 1, (from, _) -> single.add(from));
@@ -68,7 +72,7 @@ final class SampleData implements AutoCloseable {
     }
 
     interface Adder {
-        /// @param to the number after the last item
+        /// Adds the items with numbers from `from` (inclusive) to `to` (exclusive).
         CompletionStage<?> add(int from, int to);
     }
 
@@ -89,7 +93,11 @@ final class SampleData implements AutoCloseable {
     private final AsyncFailures failures = new AsyncFailures();
     private final Queue<Runnable> closings = new ConcurrentLinkedQueue<>();
 
-    /// @param endpoint the client port of a member, as `host:port`; the next two are of the same member
+    /// Connects to one member.
+    ///
+    /// @param endpoint the member's client address, as `host:port`
+    /// @param zooKeeper the member's address for ZooKeeper's protocol
+    /// @param consul the member's address for Consul's API
     SampleData(String endpoint, String zooKeeper, String consul, LoadProfile profile) {
         this.endpoint = endpoint;
         this.zooKeeper = zooKeeper;
@@ -126,9 +134,9 @@ final class SampleData implements AutoCloseable {
                 new Kind("ZooKeeper session", 50, _ -> openSession()));
     }
 
-    /// Adds half of the items of a kind, and returns how many that is.
+    /// Adds half of the items of a kind, and returns how many it added.
     ///
-    /// @param half 0 or 1
+    /// @param half 0 for the first half, 1 for the second
     int add(Kind kind, int half) throws IOException {
         int count = Math.max(1, Math.toIntExact(profile.keys()) / kind.rarity() / 2);
         int first = half * count;
@@ -139,7 +147,7 @@ final class SampleData implements AutoCloseable {
                 Math.ceilDiv(profile.outstanding(), batch),
                 LIMIT_SECONDS,
                 number -> kind.adder().add(first + number * batch, first + Math.min(count, (number + 1) * batch)));
-        // Fails if a watch has ended.
+        // This throws if a watch stream has failed meanwhile.
         failures.await(CompletableFuture.completedFuture(null), kind::name);
         return count;
     }
@@ -215,7 +223,7 @@ final class SampleData implements AutoCloseable {
         return sdk.configAdmin().publish(List.of(publication(number)), "sizing").future();
     }
 
-    /// A namespace with one release of about 1 KB.
+    /// Returns the publication of a namespace with one release of about 1 KB.
     static ConfigAdmin.Publication publication(int number) {
         HexFormat hex = HexFormat.of();
         String text = new SplittableRandom(number)
@@ -228,7 +236,7 @@ final class SampleData implements AutoCloseable {
                 ConfigAdmin.ANY);
     }
 
-    /// TCC with three branches and no decision.
+    /// Opens a TCC transaction with three branches, and leaves it undecided.
     private CompletionStage<?> transaction(int number) {
         Branch[] branches = Stream.of("order", "account", "stock")
                 .map(name -> Branch.of(name, Target.worker(name, "confirm")).undoneBy(Target.worker(name, "cancel")))

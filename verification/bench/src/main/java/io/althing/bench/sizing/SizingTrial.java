@@ -17,22 +17,24 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// Adds one kind of data after the other, and divides the growth of the first member by the number
-/// of items. Nothing here is a time, so a busy machine gives the same results.
+/// Measures the memory and disk space that one item of each kind needs. It adds one kind after the
+/// other, and divides the growth of the first member by the number of items. It measures no times,
+/// so a busy machine gives the same results.
 public final class SizingTrial implements Trial {
     private static final double MIB = 1 << 20;
 
-    /// What the first member needs, in bytes.
+    /// The memory and disk usage of the first member, in bytes.
     ///
-    /// @param heap after a full collection
-    /// @param counted the member's own estimate of the heap, which raises the alarm NOSPACE
-    /// @param quota what counts against `--quota-backend-bytes`
-    /// @param disk the files of the store, without the journal
+    /// @param heap the heap in use after a full garbage collection
+    /// @param counted the member's own estimate of its state's heap usage, on which the NOSPACE
+    ///     alarm is based
+    /// @param quota the size that counts against `--quota-backend-bytes`
+    /// @param disk the size of the store's files, without the journal
     private record Footprint(double heap, double counted, double quota, double disk, double resident) {
         static Footprint of(BenchCluster benchCluster) throws IOException {
             List<String> first = benchCluster.endpoints().subList(0, 1);
             try (EtcdClient client = new EtcdClient(first.getFirst())) {
-                // Writes what the store has in memory to its files.
+                // Defragmenting makes the store flush its data from memory to its files.
                 MaintenanceGrpc.newBlockingStub(client.channel()).defragment(DefragmentRequest.getDefaultInstance());
             }
             return new Footprint(
@@ -79,7 +81,7 @@ public final class SizingTrial implements Trial {
                 new SampleData(benchCluster.endpoints().getFirst(), zooKeeper, consul, scale.loadProfile())) {
             data.awaitServed();
             List<Measurement> measurements = new ArrayList<>(totals("at the start", Footprint.of(benchCluster)));
-            // The first half fills the caches, which have fixed sizes.
+            // The first half of the items is not measured. It fills the caches, which have fixed sizes.
             for (SampleData.Kind kind : data.kinds()) {
                 data.add(kind, 0);
             }
@@ -99,7 +101,8 @@ public final class SizingTrial implements Trial {
         }
     }
 
-    /// A kind that needs nothing may seem to free a few bytes.
+    /// Returns the growth per item, but at least 0. A kind that uses no space may appear to free a
+    /// few bytes.
     private static Measurement growth(String name, double bytes, int count) {
         return Measurement.lower(name + ", B", Math.max(0, Math.rint(bytes / count)));
     }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
-/// Makes one change after another, and measures when their subscribers have received them. The next
-/// change waits for all of them.
+/// Makes one change after another, and measures how long each takes to reach the subscribers. The
+/// next change starts only after all subscribers have received the previous one.
 final class ChangeRounds {
     private static final double LIMIT_SECONDS = 60;
 
@@ -21,7 +21,7 @@ final class ChangeRounds {
     private final LatencyRecorder each = new LatencyRecorder("changes received");
     private final LatencyRecorder last = new LatencyRecorder("changes received by all");
 
-    /// Guarded by this object, like the fields below.
+    /// The number of the current change.
     @GuardedBy("this")
     private long number;
 
@@ -34,16 +34,20 @@ final class ChangeRounds {
     @GuardedBy("this")
     private CompletableFuture<Void> all = new CompletableFuture<>();
 
-    /// @param pauseSeconds after each change, for what clients do with it
+    /// Creates the measurement.
+    ///
+    /// @param pauseSeconds the pause after each change, which gives clients time to process it
     ChangeRounds(double pauseSeconds) {
         this.pauseSeconds = pauseSeconds;
     }
 
-    /// Counts each change once.
+    /// One subscriber. It counts each change only once, even if it receives the change several
+    /// times.
     final class Subscriber {
         private long newest;
 
-        /// @param received the number of the change; others than the current one are ignored
+        /// Records that this subscriber has received the change with the given number. Any change
+        /// but the current one is ignored.
         void receive(long received) {
             synchronized (ChangeRounds.this) {
                 if (received == number && received != newest) {
@@ -59,8 +63,10 @@ final class ChangeRounds {
         }
     }
 
-    /// @param subscribers how many receive each change
-    /// @param change makes the change with this number, from 1 on
+    /// Runs the warm-up and the measurement, and returns the results.
+    ///
+    /// @param subscribers the number of subscribers that must receive each change
+    /// @param change makes the change with the given number; numbers start at 1
     List<Measurement> run(LoadProfile loadProfile, int subscribers, LongFunction<Answer<?>> change) throws IOException {
         long fromNanos = System.nanoTime();
         boolean isCounting = false;

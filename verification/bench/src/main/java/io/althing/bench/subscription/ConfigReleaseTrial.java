@@ -25,16 +25,17 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.LongFunction;
 
-/// Measures how long it takes until all programs have a configuration that is released, and
-/// until a program has it that was cut off meanwhile.
+/// Measures how long a released configuration takes to reach all clients. It also measures how soon
+/// a client that was cut off during a release catches up.
 public final class ConfigReleaseTrial implements Trial {
     private static final ConfigName NAME = ConfigName.of("bench", "limits");
     private static final double LIMIT_SECONDS = 120;
 
-    /// Within this time the clients report that they have applied a release.
+    /// The pause after each release, within which the clients report that they have applied it.
     private static final double REPORTS_SECONDS = 2.5;
 
-    /// Long enough for the longest pause between the SDK's attempts to connect.
+    /// How long a client is cut off. This is enough for the SDK's backoff between connection
+    /// attempts to reach its maximum.
     private static final double CUT_SECONDS = 3;
 
     @Override
@@ -87,7 +88,8 @@ public final class ConfigReleaseTrial implements Trial {
         }
     }
 
-    /// One more client reaches each member through a relay, and misses releases while all are cut.
+    /// Measures how soon a client gets a release after it was cut off. The client reaches each
+    /// member through a relay, and all relays are cut during the release.
     private static List<Measurement> cutOff(BenchCluster benchCluster, Scale scale, LongFunction<Answer<?>> release)
             throws IOException {
         List<Relay> relays = new ArrayList<>();
@@ -106,7 +108,7 @@ public final class ConfigReleaseTrial implements Trial {
                     relay.cut();
                 }
                 TimedWait.get("a release", LIMIT_SECONDS, release.apply(number).future());
-                // Cuts of different lengths end at different times between two attempts to connect.
+                // Vary the length of the cut, so that it ends at different points of the client's backoff.
                 TimedWait.pause(Math.min(CUT_SECONDS, scale.loadProfile().seconds()) + (double) i / scale.times());
                 long restoredNanos = System.nanoTime();
                 for (Relay relay : relays) {

@@ -19,9 +19,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.HdrHistogram.Histogram;
 
-/// A process with many registered instances is killed. Measures how long a client still chooses them.
+/// Kills a process that has registered many service instances, and measures how long a client still
+/// picks them.
 public final class DeadInstanceTrial implements Trial {
-    /// More could stay for a while: the registry takes the loss of most instances for a network fault.
+    /// The number of the process's instances in each service. With more, some could stay for a
+    /// while, because the registry treats the loss of most instances as a network fault.
     private static final int INSTANCES_OF_SERVICE = 5;
 
     private static final Duration TTL = Duration.ofSeconds(10);
@@ -77,7 +79,7 @@ public final class DeadInstanceTrial implements Trial {
         }
     }
 
-    /// When clients stop choosing the instances of the process.
+    /// Records when the killed process's instances disappear from the client's views.
     private static final class Removals {
         final CompletableFuture<Void> registered = new CompletableFuture<>();
         final CompletableFuture<Void> all = new CompletableFuture<>();

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /// A process that registers instances and runs until it is killed.
 public final class InstanceHolder {
-    /// The ids of its instances begin with this.
+    /// The prefix of the ids of the instances that this process registers.
     static final String ID = "held-";
 
     private InstanceHolder() {}
@@ -34,7 +34,9 @@ public final class InstanceHolder {
                 .startPiped();
     }
 
-    /// @param arguments as in [#start]
+    /// Registers the instances, and waits until the process is killed.
+    ///
+    /// @param arguments the endpoints, the number of services, the number of instances, and the TTL
     public static void main(String[] arguments) {
         int services = Integer.parseInt(arguments[1]);
         int instances = Integer.parseInt(arguments[2]);

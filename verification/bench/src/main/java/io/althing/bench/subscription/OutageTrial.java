@@ -31,8 +31,9 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/// All members are paused. Counts the look-ups of a service that fail meanwhile, through the SDK and
-/// through an agent, and compares the age that they state with the time since the pause began.
+/// Pauses all members, and counts the lookups of a service that fail meanwhile, through the SDK and
+/// through an agent. It also compares the age that the lookups report for their data with the time
+/// since the pause began.
 public final class OutageTrial implements Trial {
     private static final String SERVICE = "outage";
     private static final String ADDRESS = "10.0.0.2";
@@ -43,7 +44,9 @@ public final class OutageTrial implements Trial {
 
     /// One way to find the service.
     private interface Lookup {
-        /// @return the stated age; zero if the protocol has none
+        /// Looks up the service, and returns the reported age of the result, or zero if the
+        /// protocol reports none.
+        ///
         /// @throws IOException if the instance is not found
         Duration find() throws IOException, InterruptedException;
     }
@@ -99,7 +102,7 @@ public final class OutageTrial implements Trial {
         }
     }
 
-    /// @return the URLs of the API
+    /// Restarts all members with Consul's API enabled, and returns its URLs, separated by commas.
     private static String restartWithConsulApi(BenchCluster benchCluster) throws IOException {
         List<String> urls = new ArrayList<>();
         for (int port : FreePorts.take(benchCluster.endpoints().size())) {

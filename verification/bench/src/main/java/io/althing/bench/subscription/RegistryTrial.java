@@ -30,12 +30,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// Many instances and subscribers: measures how soon subscribers know of a change, what the members need,
-/// and whether instances disappear when the leader is killed.
+/// Tests the service registry with many instances and subscribers. It measures how soon subscribers
+/// learn of a change, the members' CPU and memory usage, and whether instances disappear when the
+/// leader is killed.
 public final class RegistryTrial implements Trial {
     private static final int INSTANCES_OF_SERVICE = 100;
 
-    /// Instances on one machine share a lease, which an agent renews.
+    /// The number of instances that share one lease, as the instances of one machine do when an
+    /// agent renews it.
     private static final int INSTANCES_OF_LEASE = 100;
 
     private static final Duration TTL = Duration.ofSeconds(15);
@@ -158,7 +160,8 @@ public final class RegistryTrial implements Trial {
         }
     }
 
-    /// The port of the changing instance is the number of its last change.
+    /// Returns the number of the latest change, which is encoded as the port of the changing
+    /// instance.
     private static long newest(List<ServiceInstance> instances) {
         return instances.stream()
                 .filter(instance -> instance.id().equals(CHANGING))
@@ -167,8 +170,8 @@ public final class RegistryTrial implements Trial {
                 .orElse(0);
     }
 
-    /// The new leader must not remove instances whose heartbeats went to the old one. Returns when
-    /// every lease has been due twice.
+    /// Kills and restarts the leader, and returns after twice the TTL. The new leader must not
+    /// remove instances whose heartbeats went to the old one.
     private static void killLeader(BenchCluster benchCluster) throws IOException {
         int leader = ConsensusStatus.leader(benchCluster.endpoints());
         benchCluster.kill(leader);
@@ -177,7 +180,7 @@ public final class RegistryTrial implements Trial {
         TimedWait.pause((double) TTL.toSeconds());
     }
 
-    /// The instances with a lease that are still registered.
+    /// Counts the instances that are still registered, apart from the changing ones.
     private static long count(ServiceAdmin admin, int services) throws IOException {
         long count = 0;
         for (int i = 0; i < services; i++) {

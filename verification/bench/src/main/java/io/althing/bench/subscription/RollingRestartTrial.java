@@ -31,8 +31,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Three HTTP servers are drained and restarted in turn, while clients call them without a pause and
-/// without a second try. Counts the calls that fail.
+/// Drains and restarts three HTTP servers in turn, while clients call them continuously and without
+/// retries. It counts the calls that fail.
 public final class RollingRestartTrial implements Trial {
     private static final String SERVICE = "restarted";
     private static final String HOST = "127.0.0.1";
@@ -83,7 +83,8 @@ public final class RollingRestartTrial implements Trial {
                 for (int i = 0; i < SERVERS; i++) {
                     start(services, servers);
                 }
-                // Without a warm-up, a server that is about to be restarted has its full share of the calls.
+                // Turn off the warm-up of new instances, so that a server that is about to be restarted has its
+                // full share of the calls.
                 var options = SubscriptionOptions.defaults().warmUp(Duration.ZERO);
                 for (int i = 0; i < callerCount; i++) {
                     callers.add(clients.of(i).services().subscribe(SERVICE, options));
@@ -105,7 +106,8 @@ public final class RollingRestartTrial implements Trial {
                 Measurement.lower("drains that not all callers confirmed", unconfirmed));
     }
 
-    /// On a new port, so that each call to a stopped server fails.
+    /// Starts and registers a server. It uses a new port, so that every call to a stopped server
+    /// fails.
     @SuppressWarnings("AddressSelection") // The host is a literal loopback address.
     private static void start(Services services, Deque<Server> servers) throws IOException {
         HttpServer http = HttpServer.create(new InetSocketAddress(HOST, 0), 0);
@@ -142,7 +144,8 @@ public final class RollingRestartTrial implements Trial {
             });
         }
 
-        /// A POST, because the HTTP client repeats a GET that fails.
+        /// Calls one instance, and returns whether that succeeded. It sends a POST, because the
+        /// HTTP client would retry a failed GET.
         private boolean call(ServiceView view) {
             try {
                 var request = HttpRequest.newBuilder(

@@ -11,15 +11,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
 
-/// Althing as built from this source tree, started like its launcher does.
+/// Runs Althing as built from this source tree, in the same way as its launcher does.
 public final class AlthingSystem implements ComparedSystem {
     private final Path program;
     private final SystemApi systemApi;
     private final List<String> jvmOptions;
 
-    /// @param program the folder of `althing.jar`
-    /// @param systemApi what clients use: [SystemApi#ALTHING] or [SystemApi#ZOOKEEPER]
-    /// @param jvmOptions additional options of each member's JVM
+    /// Describes the system, without starting it.
+    ///
+    /// @param program the folder that contains `althing.jar`
+    /// @param systemApi the API that clients use: [SystemApi#ALTHING] or [SystemApi#ZOOKEEPER]
+    /// @param jvmOptions additional options for each member's JVM
     public AlthingSystem(Path program, SystemApi systemApi, List<String> jvmOptions) {
         this.program = program;
         this.systemApi = systemApi;
@@ -62,7 +64,8 @@ public final class AlthingSystem implements ComparedSystem {
                 : EtcdLauncher.start(SystemApi.ALTHING, folder, members, command);
     }
 
-    /// Starts members with further flags for each, counted from 0. Their names begin with `m1`.
+    /// Starts a cluster with additional flags. `flags` receives each member's index; the member
+    /// with index 0 is named `m1`.
     public BenchCluster start(Path folder, int members, IntFunction<List<String>> flags) throws IOException {
         List<String> command = ServerProgram.in(program).javaCommand(jvmOptions);
         command.add("serve");

@@ -12,10 +12,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.UUID;
 
-/// The processes of one server of the Kubernetes API on this machine, with default settings. They sync each write.
+/// The processes that serve the Kubernetes API on this machine: either Althing, or kube-apiserver
+/// with etcd. They have default settings and sync each write.
 ///
-/// @param port where it serves HTTPS on 127.0.0.1
-/// @param token of an administrator; empty if none is needed
+/// @param port the HTTPS port on 127.0.0.1
+/// @param token an administrator's bearer token, or an empty string if none is needed
 public record ApiServerProcesses(BenchCluster processes, int port, String token) {
     /// Starts one member, with its controllers.
     public static ApiServerProcesses althing(Path program, List<String> jvmOptions, Path folder) throws IOException {

@@ -16,14 +16,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/// Member processes of one system on this machine.
+/// The running member processes of one compared system on this machine.
 public final class BenchCluster implements AutoCloseable {
     private static final Duration SERVE_LIMIT = Duration.ofMinutes(3);
     private static final int END_SECONDS = 20;
 
     /// Connects to one member.
     public interface Dial {
-        /// @param number distinguishes connections
+        /// Opens a connection.
+        ///
+        /// @param number a number that is unique for each connection
         BenchConnection connect(String endpoint, int number, int valueBytes) throws IOException;
     }
 
@@ -35,7 +37,9 @@ public final class BenchCluster implements AutoCloseable {
     private final List<Process> processes = new ArrayList<>();
     private final List<String> endpoints = new ArrayList<>();
 
-    /// @param folder for data and logs
+    /// Creates a cluster without members.
+    ///
+    /// @param folder the folder for data and logs
     BenchCluster(SystemApi systemApi, Path folder, Dial dial, Check check) {
         this.systemApi = systemApi;
         this.folder = folder;
@@ -51,7 +55,8 @@ public final class BenchCluster implements AutoCloseable {
         processes.add(member.start().process());
     }
 
-    /// SIGKILL: like a power failure, except that the operating system still writes its cache.
+    /// Kills a member with SIGKILL, and waits until it has exited. Unlike in a power failure, the
+    /// operating system still writes its page cache to disk.
     public void kill(int member) {
         try {
             processes.get(member).destroyForcibly().waitFor();
@@ -73,9 +78,11 @@ public final class BenchCluster implements AutoCloseable {
                 member, members.get(member).copy().arguments(moreFlags).start().process());
     }
 
-    /// SIGSTOP for all members: as behind a cut network, clients get neither a response nor an error.
+    /// Pauses all members with SIGSTOP. As with a cut network, clients get neither a response nor
+    /// an error.
     ///
-    /// @return lets them continue, as the end of this process does
+    /// @return a handle that resumes the members when it is closed; they also resume if this
+    ///     process ends
     public Closeable pause() throws IOException {
         String pids = processes.stream().map(each -> Long.toString(each.pid())).collect(Collectors.joining(" "));
         Process shell = ChildProgram.of(
@@ -91,7 +98,8 @@ public final class BenchCluster implements AutoCloseable {
         };
     }
 
-    /// Starts an agent from the program of the members, which must be Althing. The caller ends it.
+    /// Starts an agent from the same program as the members, which must be Althing. The caller must
+    /// stop the agent.
     public Process startAgent(String... flags) throws IOException {
         List<String> member = members.getFirst().command();
         List<String> command = new ArrayList<>(member.subList(0, member.indexOf("serve")));
@@ -107,17 +115,20 @@ public final class BenchCluster implements AutoCloseable {
         return systemApi;
     }
 
-    /// The client addresses of members, as `host:port`.
+    /// Returns the client addresses of the members, as `host:port`.
     public List<String> endpoints() {
         return List.copyOf(endpoints);
     }
 
-    /// Whether a member serves.
+    /// Tests whether a member serves requests.
     interface Check {
         boolean serves(String endpoint) throws IOException;
     }
 
-    /// @throws IOException if a member does not serve in time, with the end of its log
+    /// Waits until all members serve, and returns this cluster.
+    ///
+    /// @throws IOException if a member does not serve in time; the message contains the end of its
+    ///     log, and the cluster is closed
     public BenchCluster awaitServing() throws IOException {
         for (int i = 0; i < endpoints.size(); i++) {
             String endpoint = endpoints.get(i);
@@ -154,7 +165,7 @@ public final class BenchCluster implements AutoCloseable {
         return benchConnections;
     }
 
-    /// Writes keys 0 to `load.keys()` and waits for all responses.
+    /// Writes the keys from 0 to `loadProfile.keys() - 1`, and waits for all responses.
     public void fill(LoadProfile loadProfile) throws IOException {
         List<BenchConnection> benchConnections = connect(loadProfile.connections(), loadProfile.valueBytes());
         try {
@@ -164,12 +175,12 @@ public final class BenchCluster implements AutoCloseable {
         }
     }
 
-    /// The resources that one member has used since its start.
+    /// Returns the resources that one member has used since its start.
     public ProcessUsage usage(int member) throws IOException {
         return ProcessUsage.of(processes.get(member).pid());
     }
 
-    /// The resources that all members have used so far.
+    /// Returns the sum of the resources that all members have used since their start.
     public ProcessUsage usage() throws IOException {
         ProcessUsage sum = ProcessUsage.NONE;
         for (Process process : processes) {
@@ -178,7 +189,8 @@ public final class BenchCluster implements AutoCloseable {
         return sum;
     }
 
-    /// What the members, which must be JVMs, need on their heaps. Stops each of them for a moment.
+    /// Returns the total size of the live objects on all members' heaps. The members must be JVMs.
+    /// This briefly pauses each of them for a garbage collection.
     public long liveHeapBytes() throws IOException {
         long sum = 0;
         for (int i = 0; i < processes.size(); i++) {
@@ -187,7 +199,7 @@ public final class BenchCluster implements AutoCloseable {
         return sum;
     }
 
-    /// The same for one member.
+    /// Returns the size of the live objects on one member's heap.
     public long liveHeapBytes(int member) throws IOException {
         return LiveHeap.bytes(processes.get(member).pid());
     }

@@ -15,7 +15,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A broker of messages or transactions whose jars Maven downloads. It has no workloads with keys.
+/// The base class for compared message brokers and transaction coordinators whose jars Maven
+/// downloads. They support no key-value loads.
 abstract class Broker implements ComparedSystem {
     private static final Pattern VERSION = Pattern.compile("<version>([0-9.]+)</version>");
     private static final int CONNECT_MILLIS = 1_000;
@@ -23,7 +24,9 @@ abstract class Broker implements ComparedSystem {
     private final Path pom;
     private @Nullable String classPath;
 
-    /// @param pom has the broker as its dependency, and the same version
+    /// Describes the system, without downloading it.
+    ///
+    /// @param pom a Maven project that depends on the broker and has the broker's version
     Broker(Path pom) {
         this.pom = pom;
     }
@@ -57,7 +60,9 @@ abstract class Broker implements ComparedSystem {
         return EnumSet.noneOf(BenchOperation.class);
     }
 
-    /// @param options of the JVM, the main class, and its arguments
+    /// Returns a Java command with the broker's class path.
+    ///
+    /// @param options the JVM options, the main class, and its arguments
     final ChildProgram java(List<String> options) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -12,7 +12,9 @@ final class BuildTool {
 
     private BuildTool() {}
 
-    /// @throws IOException if it fails; the message contains the reason
+    /// Runs a tool, for at most five minutes.
+    ///
+    /// @throws IOException if the tool fails; the message contains the end of its output
     static void run(ChildProgram tool) throws IOException {
         ChildProgram.Result result = tool.limit(Duration.ofMinutes(MINUTES_MAX)).run();
         if (result.exitCode() != 0) {

@@ -9,14 +9,14 @@ import java.util.Set;
 /// A system that can be measured. It runs with the production settings that its documentation
 /// recommends, and syncs every write before the acknowledgement.
 public interface ComparedSystem {
-    /// Its name on the command line and in tables.
+    /// Returns the system's name on the command line and in tables.
     String name();
 
-    /// Returns why the system is not available here; empty if it is. May build it, which takes
-    /// minutes.
+    /// Returns the reason why the system cannot run here, or empty if it can. This may download or
+    /// build the system, which takes minutes.
     Optional<String> unavailableReason();
 
-    /// The system with its version.
+    /// Returns the system's name with its version, for reports.
     String version() throws IOException;
 
     Set<BenchOperation> supportedOperations();

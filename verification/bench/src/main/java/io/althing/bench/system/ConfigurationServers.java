@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.jar.JarFile;
 
-/// Starts the releases of Nacos and Apollo that the environment names. Maven has neither.
+/// Starts Nacos and Apollo from releases that the environment variables `NACOS_HOME` and
+/// `APOLLO_JAR` point to. Maven cannot download these servers.
 public final class ConfigurationServers {
     private static final String NACOS_JAR = "target/nacos-server.jar";
 
@@ -66,15 +67,15 @@ public final class ConfigurationServers {
                 "logging.config=" + home.resolve("conf/nacos-logback.xml"),
                 // A busy machine needs more than the default of 3 s to create the database.
                 "db.pool.config.connectionTimeout=60000",
-                // Althing logs no requests either.
+                // Turn off the access log, because Althing logs no requests either.
                 "server.tomcat.accesslog.enabled=false");
         return start(folder, home.resolve(NACOS_JAR), "nacos.server.main.port", properties);
     }
 
-    /// Starts Apollo's config service with its cache, on a database in its memory. The releases are
-    /// inserted there, which saves the admin service and the portal.
+    /// Starts Apollo's config service with its cache, on an in-memory database. The releases are
+    /// inserted directly into the database, so the admin service and the portal are not needed.
     ///
-    /// @param items the JSON object that each application has released as `application`
+    /// @param items the JSON object that is released in each application's namespace `application`
     public static BenchCluster apollo(Path folder, List<String> applications, String items) throws IOException {
         List<String> inserts = applications.stream()
                 .map(application -> """

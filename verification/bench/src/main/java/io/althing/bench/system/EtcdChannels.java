@@ -19,8 +19,8 @@ public final class EtcdChannels {
 
     /// Returns a channel with its own connection, which is opened at the first use.
     ///
-    /// @param endpoint `host:port`
-    /// @param tls null for none
+    /// @param endpoint the member's address, as `host:port`
+    /// @param tls the TLS settings, or null for plain text
     public static ManagedChannel open(String endpoint, @Nullable SslContext tls) {
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget("dns:///" + endpoint);
         return (tls == null ? builder.usePlaintext() : builder.sslContext(tls))

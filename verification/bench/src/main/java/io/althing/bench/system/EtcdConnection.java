@@ -30,7 +30,7 @@ public final class EtcdConnection implements BenchConnection {
     private final int number;
     private final AtomicLong created = new AtomicLong();
 
-    /// @param endpoint `host:port`
+    /// Creates a connection to an endpoint of the form `host:port`.
     public EtcdConnection(String endpoint, int number, int valueBytes, @Nullable SslContext tls) {
         this.channel = EtcdChannels.open(endpoint, tls);
         this.stub = KVGrpc.newStub(channel).withWaitForReady();
@@ -57,7 +57,8 @@ public final class EtcdConnection implements BenchConnection {
         }
     }
 
-    /// Without a formatter: the load shares the CPU with the measured server.
+    /// Returns the name of a key. It avoids a formatter to save CPU time, which the load shares
+    /// with the measured server.
     private static ByteString name(long key) {
         byte[] name = FIRST_KEY.getBytes(StandardCharsets.US_ASCII);
         long rest = key;

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/// Starts members on this machine that support etcd's flags.
+/// Starts a cluster on this machine from a program that accepts etcd's flags: etcd or Althing.
 final class EtcdLauncher {
     private static final long QUOTA_BYTES = 8L << 30;
 
@@ -20,12 +20,16 @@ final class EtcdLauncher {
         this.ports = FreePorts.take(2 * members);
     }
 
-    /// @param command the command of a member without its flags
+    /// Starts a cluster, and waits until it serves.
+    ///
+    /// @param command the command that starts a member, without its flags
     static BenchCluster start(SystemApi systemApi, Path folder, int members, List<String> command) throws IOException {
         return start(systemApi, folder, members, command, _ -> List.of());
     }
 
-    /// @param flags further ones for each member, counted from 0
+    /// Starts a cluster with additional flags, and waits until it serves.
+    ///
+    /// @param flags returns the additional flags for each member's index, which starts at 0
     static BenchCluster start(
             SystemApi systemApi, Path folder, int members, List<String> command, IntFunction<List<String>> flags)
             throws IOException {
@@ -57,7 +61,8 @@ final class EtcdLauncher {
         return benchCluster.awaitServing();
     }
 
-    /// With the environment of Althing's launcher, which has no effect on etcd.
+    /// Prepares a member's process with the environment that Althing's launcher sets. That
+    /// environment has no effect on etcd.
     private static ChildProgram process(List<String> command) {
         return ChildProgram.of(command)
                 .environment("MALLOC_ARENA_MAX", System.getenv().getOrDefault("MALLOC_ARENA_MAX", "2"));

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// etcd, installed or built from source.
+/// Runs etcd as a compared system, either as installed or built from source.
 public final class EtcdSystem implements ComparedSystem {
     private static final Pattern REQUIRED_VERSION = Pattern.compile("go\\.etcd\\.io/etcd/server/v3 v(\\S+)");
 
@@ -25,12 +25,13 @@ public final class EtcdSystem implements ComparedSystem {
         this.source = source;
     }
 
-    /// The installed one.
+    /// Returns the etcd that is on the path.
     public static EtcdSystem installed() {
         return new EtcdSystem("etcd", null);
     }
 
-    /// Built from a folder in `verification/bench/peers` if Go is installed, and named like that folder.
+    /// Returns an etcd that is built with Go from a folder in `verification/bench/peers`. The
+    /// system has the name of that folder.
     public static EtcdSystem current(Path source) {
         return new EtcdSystem(String.valueOf(source.getFileName()), source);
     }

@@ -8,6 +8,8 @@ import java.nio.file.Path;
 public final class GoBuild {
     private GoBuild() {}
 
+    /// Builds a Go program.
+    ///
     /// @param source a folder with a Go module
     /// @param program the output file
     /// @throws IOException if the build fails; the message contains the reason

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Finds servers on the path, and starts those that no workload of a [ComparedSystem] fits.
+/// Finds installed servers on the path. It also starts Redis and Consul, which do not support the
+/// loads of a [ComparedSystem].
 public final class InstalledServers {
     private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+\\.\\d+");
 
@@ -29,7 +30,7 @@ public final class InstalledServers {
         return find("valkey-server", "redis-server");
     }
 
-    /// Returns the first number of three parts that the program prints for `--version`.
+    /// Returns the first version number, such as `1.2.3`, that the program prints for `--version`.
     public static String version(Path program) throws IOException {
         Matcher found =
                 VERSION.matcher(ChildProgram.of(program, "--version").run().output());
@@ -72,7 +73,8 @@ public final class InstalledServers {
                             "-retry-join=127.0.0.1:" + ports.get(members),
                             "-retry-interval=200ms",
                             "-hcl=" + settings));
-            // A server that joins itself only does not try again.
+            // Wait for each server before starting the next. One that joins only itself, because the first server
+            // is not up yet, does not retry.
             cluster.awaitServing();
         }
         return cluster;

@@ -8,13 +8,15 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Kafka with the heap of its distribution. Each member is controller and broker in one process, and a write needs
-/// a majority of them in sync.
+/// Runs Kafka as a compared system, with its distribution's default heap. Each member is both
+/// controller and broker, and a write needs a majority of the replicas to be in sync.
 public final class KafkaSystem extends Broker {
     private final boolean isSynced;
 
-    /// @param isSynced whether it syncs messages to disk before the acknowledgement, which is not its
-    ///     default
+    /// Describes the system, without downloading it.
+    ///
+    /// @param isSynced whether Kafka syncs messages to disk before it acknowledges them, which is
+    ///     not its default
     public KafkaSystem(Path peers, boolean isSynced) {
         super(peers.resolve("kafka.xml"));
         this.isSynced = isSynced;

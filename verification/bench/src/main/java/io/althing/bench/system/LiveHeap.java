@@ -6,11 +6,12 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Measures what a JVM needs on its heap, without garbage.
+/// Measures the size of the live objects on a JVM's heap.
 final class LiveHeap {
     private static final Pattern TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
 
-    /// A full collection may leave gaps of megabytes between objects, and covers them with these.
+    /// Matches the histogram lines of filler objects. A full collection may leave gaps of megabytes
+    /// and cover them with fillers, which must not be counted.
     private static final Pattern FILLER = Pattern.compile("(?m)^ *\\d+: +\\d+ +(\\d+) .*jdk\\.internal\\.vm\\.Filler");
 
     private LiveHeap() {}

@@ -21,14 +21,14 @@ import java.net.InetSocketAddress;
 public final class NullServer {
     private NullServer() {}
 
-    /// @param arguments the port
+    /// Runs the server on the port that the first argument gives.
     public static void main(String[] arguments) throws IOException, InterruptedException {
         start(Integer.parseInt(arguments[0])).awaitTermination();
     }
 
     /// Starts a server in this process.
     ///
-    /// @param port on the loopback interface; 0 for any
+    /// @param port the port on the loopback interface, or 0 for any free port
     @SuppressWarnings("AddressSelection") // The host is a literal loopback address.
     public static Server start(int port) throws IOException {
         return NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))

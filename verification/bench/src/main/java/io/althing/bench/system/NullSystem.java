@@ -10,7 +10,8 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 
-/// A [NullServer] in its own process; a single one for any number of members.
+/// Runs a [NullServer] in its own process as a compared system. It starts one server, whatever
+/// number of members is requested.
 public final class NullSystem implements ComparedSystem {
     @Override
     public String name() {

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Resources that processes have used, as reported by Linux.
+/// The resources that one or more processes have used, as reported by Linux.
 ///
-/// @param cpuNanos in user and system mode
-/// @param residentBytes in memory now
-/// @param writtenBytes written to disks
+/// @param cpuNanos the CPU time in user and system mode
+/// @param residentBytes the current resident memory
+/// @param writtenBytes the bytes written to disks
 public record ProcessUsage(long cpuNanos, long residentBytes, long writtenBytes) {
     static final ProcessUsage NONE = new ProcessUsage(0, 0, 0);
 
@@ -44,7 +44,8 @@ public record ProcessUsage(long cpuNanos, long residentBytes, long writtenBytes)
                 cpuNanos + other.cpuNanos, residentBytes + other.residentBytes, writtenBytes + other.writtenBytes);
     }
 
-    /// The difference to an earlier value; memory is the current one.
+    /// Returns the CPU time and written bytes since `before`. The resident memory is the current
+    /// value, not a difference.
     public ProcessUsage since(ProcessUsage before) {
         return new ProcessUsage(cpuNanos - before.cpuNanos, residentBytes, writtenBytes - before.writtenBytes);
     }

@@ -5,14 +5,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/// CPU time of all processors since the machine started, as reported by Linux.
+/// The CPU time of all processors since the machine started, as reported by Linux.
 ///
-/// @param ticks of all kinds
-/// @param stolenTicks that the host gave to other virtual machines
+/// @param ticks the total of all kinds of time, including idle time
+/// @param stolenTicks the time that the host gave to other virtual machines
 public record ProcessorTime(long ticks, long stolenTicks) {
     private static final Path STAT = Path.of("/proc/stat");
 
-    /// User, nice, system, idle, I/O wait, two kinds of interrupts, stolen. User includes guests.
+    /// The number of columns that are summed: user, nice, system, idle, I/O wait, two kinds of
+    /// interrupts, and stolen. Guest time is part of user time.
     private static final int KINDS = 8;
 
     private static final int STOLEN = 7;
@@ -23,7 +24,7 @@ public record ProcessorTime(long ticks, long stolenTicks) {
         }
     }
 
-    /// @param line `cpu`, and ticks of each kind
+    /// Parses the first line of `/proc/stat`: the word `cpu`, followed by the ticks of each kind.
     static ProcessorTime of(String line) throws IOException {
         String[] fields = line.split(" +", -1);
         if (fields.length <= KINDS || !fields[0].equals("cpu")) {
@@ -36,7 +37,7 @@ public record ProcessorTime(long ticks, long stolenTicks) {
         return new ProcessorTime(ticks, Long.parseLong(fields[1 + STOLEN]));
     }
 
-    /// The share of stolen time since then, from 0 to 1.
+    /// Returns the fraction of CPU time that was stolen since `before`, from 0 to 1.
     public double stolenSince(ProcessorTime before) {
         return (stolenTicks - before.stolenTicks) / (double) Math.max(1, ticks - before.ticks);
     }

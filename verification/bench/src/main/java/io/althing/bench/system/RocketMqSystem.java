@@ -8,11 +8,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A name server, and a broker in one process with the proxy for clients of RocketMQ 5. Messages are
-/// synced to disk before the acknowledgement. They are not written through a mapped file: where the kernel
-/// uses large pages for files, each sync would write megabytes.
+/// Runs RocketMQ as a compared system: a name server, and a broker that shares its process with the
+/// proxy for clients of RocketMQ 5.
+///
+/// Messages are synced to disk before they are acknowledged. They are not written through a
+/// memory-mapped file, because each sync would then write megabytes if the kernel uses large pages
+/// for files.
 public final class RocketMqSystem extends Broker {
-    /// What its start scripts open, of which JDK 25 needs these.
+    /// The JVM options from RocketMQ's start scripts that are needed on JDK 25.
     private static final List<String> OPTIONS = List.of(
             "--add-opens=java.base/java.nio=ALL-UNNAMED",
             "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
@@ -38,10 +41,11 @@ public final class RocketMqSystem extends Broker {
         return SystemApi.ROCKETMQ;
     }
 
-    /// Clients use the last endpoint.
+    /// Starts the name server and one broker, whatever `members` is. Clients must use the last
+    /// endpoint, which is the proxy.
     @Override
     public BenchCluster start(Path folder, int members) throws IOException {
-        // A broker listens two ports below its own, too.
+        // Leave a port unused, because a broker also listens two ports below its own.
         List<Integer> ports = FreePorts.take(7).subList(1, 7);
         String names = "127.0.0.1:" + ports.getFirst();
         Path nameSettings = folder.resolve("names.conf");
@@ -55,7 +59,7 @@ public final class RocketMqSystem extends Broker {
                         "org.apache.rocketmq.namesrv.NamesrvStartup",
                         "-c",
                         nameSettings.toString()));
-        // Without it, the broker would register only half a minute later.
+        // Wait for the name server. Otherwise the broker would register only half a minute later.
         benchCluster.awaitServing();
         Path broker = folder.resolve("broker.conf");
         Files.writeString(broker, """
@@ -91,7 +95,8 @@ public final class RocketMqSystem extends Broker {
         return benchCluster.awaitServing();
     }
 
-    /// Creates a topic and a consumer group as its administration tool does, which needs seconds to start.
+    /// Creates a topic and a consumer group by writing the broker's files. RocketMQ's
+    /// administration tool would need seconds to start.
     private static void createTopic(Path folder) throws IOException {
         Path settings = Files.createDirectories(folder.resolve("store/config"));
         Files.writeString(settings.resolve("topics.json"), """
@@ -105,7 +110,7 @@ public final class RocketMqSystem extends Broker {
 
     private ChildProgram server(Path folder, String... arguments) {
         List<String> options = new ArrayList<>(OPTIONS);
-        // It writes logs there.
+        // RocketMQ writes its logs to the home directory.
         options.add("-Duser.home=" + folder);
         options.addAll(List.of(arguments));
         return java(options).environment("ROCKETMQ_HOME", folder.toString());

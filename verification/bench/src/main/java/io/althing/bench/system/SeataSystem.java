@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// One server of Seata with its file store, synced before each response. Its port for clients is
-/// open on all interfaces.
+/// Runs one Seata server as a compared system, with a file store that is synced before each
+/// response. Its port for clients is open on all interfaces.
 public final class SeataSystem extends Broker {
     public SeataSystem(Path peers) {
         super(peers.resolve("seata.xml"));

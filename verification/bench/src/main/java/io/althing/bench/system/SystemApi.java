@@ -5,12 +5,12 @@ public enum SystemApi {
     ETCD,
     /// etcd's API and Althing's native one.
     ALTHING,
-    /// That of ZooKeeper, and of Althing with its protocol `zookeeper`.
+    /// ZooKeeper's protocol, served by ZooKeeper or by Althing.
     ZOOKEEPER,
     KAFKA,
     ROCKETMQ,
-    /// That of Consul or Redis, which no trial uses.
+    /// Another API, such as that of Consul, Redis or Seata. No trial uses it.
     OTHER,
-    /// etcd's API without any function.
+    /// The API of the [NullServer], which accepts etcd's requests but does nothing.
     NONE
 }

@@ -45,7 +45,8 @@ final class ZooKeeperConnection implements BenchConnection {
         new SplittableRandom(number).nextBytes(value);
     }
 
-    /// A member that has just started may accept a connection and never respond.
+    /// Opens a session, with a timeout. A member that has just started may accept a connection and
+    /// never respond.
     private static LoadSession open(String endpoint) throws IOException {
         try {
             return LoadSession.open(endpoint, _ -> {}).get(CONNECT_SECONDS, TimeUnit.SECONDS);
@@ -57,7 +58,7 @@ final class ZooKeeperConnection implements BenchConnection {
         }
     }
 
-    /// Whether a member serves clients of ZooKeeper.
+    /// Returns true if the member opens a ZooKeeper session, and throws otherwise.
     static boolean serves(String endpoint) throws IOException {
         open(endpoint).close();
         return true;

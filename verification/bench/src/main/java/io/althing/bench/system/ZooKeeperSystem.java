@@ -12,8 +12,8 @@ import java.util.Set;
 import org.apache.zookeeper.Version;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
-/// ZooKeeper with the heap and the settings of its distribution. Its reads return the local state
-/// of a member, so a `get` is weaker than that of the other systems.
+/// Runs ZooKeeper as a compared system, with its distribution's default heap and settings. Its
+/// reads return the local state of a member, so a `get` guarantees less than in the other systems.
 public final class ZooKeeperSystem implements ComparedSystem {
     @Override
     public String name() {

@@ -1,4 +1,5 @@
-/// Compared systems: how to start and reach their members, and the resources these use.
+/// Starts the systems that are compared, connects to their members, and measures the resources that
+/// they use.
 @NullMarked
 package io.althing.bench.system;
 

@@ -15,9 +15,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A turn of the overview in which [TaskDriver] calls one actor. It begins at the first result.
+/// Measures the overview's actor load, in which [TaskDriver] calls one actor. The measurement
+/// begins at the first result.
 public final class ActorTurn {
-    /// Small enough that a slow runtime completes many batches in the cold part.
+    /// The number of calls in a batch. It is small enough that a slow runtime completes many
+    /// batches in the cold part of the measurement.
     public static final int BATCH = 256;
 
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
@@ -35,6 +37,8 @@ public final class ActorTurn {
         this.meter = meter;
     }
 
+    /// Returns the name and version of the installed Ray.
+    ///
     /// @throws IOException if Ray is not installed
     public static String rayVersion() throws IOException {
         if (!RayHead.isInstalled()) {
@@ -47,7 +51,7 @@ public final class ActorTurn {
                 .strip();
     }
 
-    /// @param endpoint of a member, to which this adds an agent
+    /// Starts an agent for the member at `endpoint`, and measures the load on it.
     public static TurnFigures onAlthing(Path folder, String endpoint, LoadMeter meter) throws IOException {
         Path code = RayComparison.writeCode(folder);
         try (var processes =
@@ -57,7 +61,7 @@ public final class ActorTurn {
             return new ActorTurn(processes.driver(endpoint, code, DRIVER, TaskDriver.BATCHES, "" + BATCH), meter)
                     .measure();
         } catch (AssertionError e) {
-            // The test kit reports a timeout in this way, which must not end the other rows.
+            // The test kit reports a timeout as an AssertionError. Convert it, so that the other rows still run.
             throw new IOException(e.getMessage(), e);
         }
     }
@@ -95,7 +99,8 @@ public final class ActorTurn {
         }
     }
 
-    /// Sums all processes below this one. The driver is among them, as it is a part of the runtime.
+    /// Returns the total usage of all descendants of this process. That includes the driver,
+    /// because it is part of the runtime.
     private ProcessUsage usage() throws IOException {
         if (!hasBegun || !driver.isAlive()) {
             throw new IOException("the driver makes no calls: " + lastMessage);

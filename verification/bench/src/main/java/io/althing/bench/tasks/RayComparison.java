@@ -34,7 +34,7 @@ public final class RayComparison {
         this.millis = millis;
     }
 
-    /// Returns a new folder within this one that has the class of the driver.
+    /// Copies the driver's class file into a new subfolder of `folder`, and returns that subfolder.
     static Path writeCode(Path folder) throws IOException {
         Path code = folder.resolve("code");
         String name = TaskDriver.class.getName().replace('.', '/') + ".class";
@@ -45,7 +45,9 @@ public final class RayComparison {
         return code;
     }
 
-    /// @param arguments none, or `--millis N` for the time of each measurement
+    /// Runs the comparison, and prints a table.
+    ///
+    /// @param arguments none, or `--millis N` for the duration of each measurement
     public static void run(List<String> arguments, Consumer<String> out) throws IOException {
         if (!String.join(" ", arguments).matches("(--millis [1-9]\\d{0,6})?")) {
             throw new IllegalArgumentException("tasks takes only --millis N");
@@ -83,8 +85,9 @@ public final class RayComparison {
         return figures;
     }
 
-    /// A driver that starts Ray itself ends by killing processes by their names. So the time from
-    /// nothing is the head's start plus the driver's.
+    /// Measures Ray on a separately started head node, because a driver that starts Ray itself
+    /// kills processes by name when it exits. The cold start is therefore reported as the head's
+    /// start time plus the driver's.
     private Map<String, Long> onRay() throws IOException {
         long begun = System.nanoTime();
         try (var head = new RayHead(folder, cpus)) {
@@ -107,7 +110,7 @@ public final class RayComparison {
                 .filter(line -> line.startsWith(TaskDriver.MARK))
                 .map(line -> line.split("\t", -1))
                 .forEach(parts -> figures.put(parts[1], Long.parseLong(parts[2])));
-        // Last, so that the figure from nothing follows it.
+        // Move this figure to the end, so that the figure for the cold start follows it.
         figures.put(TaskDriver.FIRST_RESULT, figures.remove(TaskDriver.FIRST_RESULT));
         return figures;
     }

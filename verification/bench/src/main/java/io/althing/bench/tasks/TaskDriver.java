@@ -11,7 +11,8 @@ import java.util.function.Supplier;
 /// The program that is measured on both runtimes, and the actor that it calls. It uses only Ray's
 /// API and has no nested classes, because its one class file is the job's whole code.
 public final class TaskDriver {
-    /// Begins each line with a figure, because Ray logs to standard output too.
+    /// The prefix of each output line that contains a figure. It is needed because Ray logs to
+    /// standard output too.
     static final String MARK = "figure\t";
 
     static final String FIRST_RESULT = "Ray.init() to the first result, ms";
@@ -20,7 +21,8 @@ public final class TaskDriver {
     private static final int BATCH = 1_000;
     private static final int MIB = 1 << 20;
 
-    /// They fit into shared memory together. The method that frees an object differs between Ray's releases.
+    /// The number of 1 MiB objects that are stored. They must fit into shared memory together: they
+    /// are never freed, because that method differs between Ray's releases.
     private static final int OBJECTS = 300;
 
     private int calls;
@@ -33,8 +35,11 @@ public final class TaskDriver {
         return ++calls;
     }
 
-    /// @param arguments the milliseconds of each measurement, and of the warm-up before it; 0 to
-    ///     measure only the start. Or [#BATCHES] and their size, to call an actor without an end
+    /// Runs the measurements, and prints their figures.
+    ///
+    /// @param arguments either the duration in milliseconds of each measurement and its warm-up,
+    ///     where 0 measures only the start; or [#BATCHES] and a batch size, to call an actor
+    ///     endlessly
     public static void main(String[] arguments) {
         if (arguments[0].equals(BATCHES)) {
             printBatches(Integer.parseInt(arguments[1]));
@@ -105,7 +110,8 @@ public final class TaskDriver {
         print("get of 1 MiB, median, us", micros(gets.subList(gets.size() / 2, gets.size()), 0.5));
     }
 
-    /// Repeats work for a warm-up and for a measurement, and returns the nanoseconds of the latter.
+    /// Repeats the work for `nanos` as a warm-up, and then for `nanos` again. Returns the duration
+    /// of each execution in the second period.
     private static List<Long> durations(long nanos, Runnable work) {
         List<Long> durations = new ArrayList<>();
         for (int round = 0; round < 2; round++) {

@@ -1,4 +1,4 @@
-/// Tasks and actors, beside Ray's Java workers.
+/// Compares Althing's tasks and actors with Ray's Java workers.
 @NullMarked
 package io.althing.bench.tasks;
 

@@ -26,8 +26,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
-/// `./althing bench --transact`: transfers between two accounts, with the SDK and with the STM of
-/// etcd's Go client.
+/// Implements `./althing bench --transact`. It compares transfers between two accounts through the
+/// SDK and through the software transactional memory (STM) of etcd's Go client.
 ///
 /// @param peers the folder with the Go module
 
@@ -99,7 +99,8 @@ public record KeyTransactionComparison(
         return commits * 1e9 / duration.toNanos();
     }
 
-    /// Even and odd accounts are in different clusters, if there are two.
+    /// Moves one unit between two accounts. With two clusters, even and odd accounts are stored in
+    /// different ones.
     private static long transfer(KeyTransaction tx, int one, int other) {
         Bytes from = Bytes.of(one % 2 + "/" + one);
         Bytes to = Bytes.of(other % 2 + "/" + other);

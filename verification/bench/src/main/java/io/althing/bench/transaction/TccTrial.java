@@ -25,19 +25,21 @@ import java.util.stream.Stream;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/// Measures TCC transactions whose participants do nothing, so all time is that of the coordination.
+/// Measures TCC transactions whose participants do nothing, so that only the cost of coordination
+/// is measured.
 public final class TccTrial implements Trial {
     private static final List<String> PARTICIPANTS = List.of("order", "account", "stock");
     private static final List<Branch> BRANCHES = PARTICIPANTS.stream()
             .map(name -> Branch.of(name, Target.worker(name, "confirm")).undoneBy(Target.worker(name, "cancel")))
             .toList();
 
-    /// As many as the leader makes to one participant at the same time.
+    /// The number of concurrent calls that each participant accepts. It equals the most that the
+    /// leader makes to one participant.
     private static final int CALLS_MAX = 64;
 
     private static final double DRAIN_SECONDS = 180;
 
-    /// In microseconds.
+    /// The latencies of the steps of a transaction, in microseconds.
     private record Latencies(Histogram begin, Histogram attempt, Histogram commit, Histogram whole) {
         Latencies() {
             this(
@@ -101,7 +103,7 @@ public final class TccTrial implements Trial {
         return new Result(latencies, Timing.secondsSince(beginNanos));
     }
 
-    /// Each call of `try` adds its branch, as with `@Try` and in Seata.
+    /// Runs one transaction. Each try step registers its own branch, as with `@Try` and in Seata.
     private static void transact(Transactions transactions, Latencies latencies) {
         long beginNanos = System.nanoTime();
         try (OpenTransaction transaction = transactions.tcc()) {
@@ -117,7 +119,7 @@ public final class TccTrial implements Trial {
         }
     }
 
-    /// Returns the current time.
+    /// Records the time since `sinceNanos`, and returns the current time.
     private static long record(Histogram micros, long sinceNanos) {
         long nowNanos = System.nanoTime();
         micros.recordValue((nowNanos - sinceNanos) / 1_000);

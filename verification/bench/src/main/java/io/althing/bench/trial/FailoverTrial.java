@@ -15,7 +15,8 @@ public final class FailoverTrial implements Trial {
     private static final double LIMIT_SECONDS = 60;
     private static final int GOOD_PUTS = 100;
 
-    /// A member has caught up when it lacks fewer entries than this, as new ones keep arriving.
+    /// A member counts as caught up when it lags by fewer entries than this. It never lags by zero
+    /// for long, because new entries keep arriving.
     private static final long FEW_ENTRIES = 1_000;
 
     @Override
@@ -47,7 +48,8 @@ public final class FailoverTrial implements Trial {
                 Measurement.lower("the same, the longest, ms", micros.getMaxValue() / 1e3));
     }
 
-    /// @return the longest time between two acknowledged puts
+    /// Kills and restarts the leader. Returns the longest time between two acknowledged puts during
+    /// the failover, in nanoseconds.
     private static long loseLeader(BenchCluster benchCluster, FailoverWriter puts) throws IOException {
         int leader = ConsensusStatus.leader(benchCluster.endpoints());
         puts.await(GOOD_PUTS, LIMIT_SECONDS);
@@ -55,7 +57,7 @@ public final class FailoverTrial implements Trial {
         benchCluster.kill(leader);
         List<String> others = new ArrayList<>(benchCluster.endpoints());
         others.remove(leader);
-        // Outstanding puts may still be acknowledged.
+        // Wait for a new leader before counting puts, because puts that were in flight may still be acknowledged.
         String successor = others.get(ConsensusStatus.leader(others));
         puts.await(GOOD_PUTS, LIMIT_SECONDS);
         long longestNanos = puts.longestNanos();

@@ -31,8 +31,8 @@ public final class LargeRangeTrial implements Trial {
     private static final int ANSWER_SECONDS = 60;
     private static final double MIB = 1 << 20;
 
-    /// The client's message types lack this response. On the wire it equals that of a range within
-    /// a transaction.
+    /// The streaming range call. The client library has no type for its response, so this uses
+    /// `ResponseOp`, which has the same wire format.
     private static final MethodDescriptor<RangeRequest, ResponseOp> RANGE_STREAM =
             MethodDescriptor.<RangeRequest, ResponseOp>newBuilder()
                     .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
@@ -84,7 +84,7 @@ public final class LargeRangeTrial implements Trial {
         return String.format(Locale.ROOT, "memory growth of the member when %,d are %s, MiB", limit, done);
     }
 
-    /// Of the member that serves the read.
+    /// Returns the resident memory of the member that serves the reads, in MiB.
     private static double resident(BenchCluster benchCluster) throws IOException {
         return benchCluster.usage(0).residentBytes() / MIB;
     }
@@ -113,7 +113,8 @@ public final class LargeRangeTrial implements Trial {
         }
     }
 
-    /// @return whether the member supports streams
+    /// Reads the keys as a stream several times. Returns false if the member does not support that
+    /// call.
     private static boolean stream(EtcdClient etcdClient, int limit) throws IOException {
         RangeRequest request = EtcdClient.all().setLimit(limit).build();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS);

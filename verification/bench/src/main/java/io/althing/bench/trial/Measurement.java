@@ -2,13 +2,13 @@ package io.althing.bench.trial;
 
 /// One measured value.
 ///
-/// @param name a short name with the unit
-/// @param value NaN if the system does not support the operation
+/// @param name a short name that includes the unit
+/// @param value the value, or NaN if the system does not support the operation
 public record Measurement(String name, double value, Better better) {
     public enum Better {
         HIGHER,
         LOWER,
-        /// Explains other values.
+        /// Neither direction is better. The value only helps to interpret others.
         NEITHER
     }
 

@@ -30,7 +30,7 @@ public final class NewMemberTrial implements Trial {
     private static final double LIMIT_SECONDS = 300;
     private static final double MIB = 1 << 20;
 
-    /// A key in the format of the load.
+    /// The length of the keys that the load writes.
     private static final int KEY_BYTES = 20;
 
     @Override
@@ -97,7 +97,7 @@ public final class NewMemberTrial implements Trial {
                             Optional::isPresent)
                     .orElseThrow();
             TimedWait.until("removing the member", LIMIT_SECONDS, () -> remove(etcdClient, member), _ -> true);
-            // etcd refuses until all others have been connected for some seconds.
+            // etcd rejects this until all other members have been connected for some seconds, so retry.
             TimedWait.until("adding the member", LIMIT_SECONDS, () -> add(etcdClient, member), _ -> true);
         }
     }
@@ -127,7 +127,8 @@ public final class NewMemberTrial implements Trial {
                         .build());
     }
 
-    /// A channel of gRPC for each attempt would take CPU time from the member that starts.
+    /// Returns whether the port accepts connections. It uses a plain socket, because a gRPC channel
+    /// for each attempt would take CPU time from the starting member.
     private static boolean isListening(String endpoint) {
         URI address = URI.create("http://" + endpoint);
         try {
@@ -138,7 +139,7 @@ public final class NewMemberTrial implements Trial {
         }
     }
 
-    /// The number of keys in the member's local state.
+    /// Returns the number of keys in the member's local state.
     private static long count(String endpoint) {
         RangeRequest request = RangeRequest.newBuilder()
                 .setKey(EtcdClient.bytes("key-"))
@@ -146,7 +147,7 @@ public final class NewMemberTrial implements Trial {
                 .setCountOnly(true)
                 .setSerializable(true)
                 .build();
-        // A new connection: after a failure an existing one would wait before it reconnects.
+        // Use a new connection, because an existing one would back off after a failure.
         try (EtcdClient etcdClient = new EtcdClient(endpoint)) {
             return etcdClient
                     .kvOnce()

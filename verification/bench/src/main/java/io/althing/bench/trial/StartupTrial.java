@@ -39,9 +39,8 @@ public final class StartupTrial implements Trial {
                 Measurement.lower("s from the start of its members to the first put", awaited(first, fromNanos)));
     }
 
-    /// Each attempt uses a new connection, as an existing one would wait longer after each failure.
-    ///
-    /// @return seconds until a put was acknowledged
+    /// Retries a put until it succeeds, and returns the seconds since `fromNanos`. Each attempt
+    /// uses a new connection, because an existing one would back off longer after each failure.
     public static double awaited(String endpoint, long fromNanos) throws IOException {
         TimedWait.until("a first put", LIMIT_SECONDS, () -> put(endpoint), _ -> true);
         return Timing.secondsSince(fromNanos);

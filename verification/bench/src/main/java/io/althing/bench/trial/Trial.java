@@ -7,25 +7,28 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/// An operation that is measured once on a cluster, other than a load of repeated requests.
+/// A benchmark scenario that runs once on a new cluster, such as a failover. A plain load of
+/// repeated requests is not a trial.
 public interface Trial {
-    /// The name on the command line.
+    /// Returns the trial's name on the command line.
     String label();
 
-    /// A short description for the report.
+    /// Returns a short description of the trial at this scale, for the report.
     String title(Scale scale);
 
-    /// The systems that support it.
+    /// Returns the APIs that this trial can use. Systems with another API are skipped.
     default Set<SystemApi> apis() {
         return EnumSet.of(SystemApi.ETCD, SystemApi.ALTHING);
     }
 
-    /// The smallest number of members.
+    /// Returns the smallest number of members that the trial needs.
     default int membersMin() {
         return 1;
     }
 
-    /// @param benchCluster a new cluster that serves
-    /// @return the same measurements in the same order each time
+    /// Runs the trial.
+    ///
+    /// @param benchCluster a new cluster that already serves requests
+    /// @return the measurements; every run must return the same names in the same order
     List<Measurement> run(BenchCluster benchCluster, Scale scale) throws IOException;
 }

@@ -10,13 +10,16 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
-/// A connection with its own thread, which sends the next request when the last one has its response.
+/// A load client with its own connection and thread. It sends the next request when the previous
+/// one has been answered.
 public record BlockingClient(Request request, Closeable connection) {
     private static final Duration SERVE_LIMIT = Duration.ofSeconds(60);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(100);
 
     public interface Request {
-        /// @param number counts the successful requests of this client
+        /// Sends one request, and waits for its response.
+        ///
+        /// @param number how many requests of this client have succeeded so far
         void send(long number) throws IOException;
     }
 
@@ -24,7 +27,8 @@ public record BlockingClient(Request request, Closeable connection) {
         BlockingClient connect(int number) throws IOException;
     }
 
-    /// Begins the turn when the request of one further client has succeeded.
+    /// Runs `count` clients, and returns the measured figures. They start once a request of one
+    /// extra client, with the number `count`, has succeeded.
     public static TurnFigures measure(BenchCluster cluster, LoadMeter meter, int count, Connector connector)
             throws IOException {
         awaitServed(connector, count);

@@ -14,13 +14,14 @@ import java.util.Locale;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// One connection with HTTP/1.1 to a port on loopback. It parses no JSON and inflates nothing, as the client shares
-/// the processors with the server. For one thread, but any may close it.
+/// A minimal HTTP/1.1 client with one connection to a port on the loopback interface. It neither
+/// parses JSON nor decompresses, because it shares the processors with the server. Only one thread
+/// may use it, but any thread may close it.
 public final class LeanHttpClient implements Closeable {
     private static final int BUFFER_BYTES = 16 << 10;
     private static final int ERROR_CHARACTERS_MAX = 400;
 
-    /// Takes a part of a response's body.
+    /// Receives the body of a response, piece by piece.
     public interface BodyReader {
         void take(byte[] bytes, int length);
     }
@@ -31,8 +32,10 @@ public final class LeanHttpClient implements Closeable {
     private final String headers;
     private final byte[] buffer = new byte[BUFFER_BYTES];
 
-    /// @param tls null for none
-    /// @param token of a bearer; empty for none
+    /// Connects to the port.
+    ///
+    /// @param tls the TLS context, or null for plain HTTP
+    /// @param token a bearer token, or an empty string to send none
     public LeanHttpClient(int port, @Nullable SSLContext tls, String token) throws IOException {
         plain = new Socket(InetAddress.getLoopbackAddress(), port);
         plain.setTcpNoDelay(true);
@@ -43,7 +46,8 @@ public final class LeanHttpClient implements Closeable {
                 + (token.isEmpty() ? "" : "Authorization: Bearer " + token + "\r\n");
     }
 
-    /// Returns what accepts any certificate: the servers were started here, and have signed their own.
+    /// Returns a TLS context that accepts any certificate. The benchmark has started the servers
+    /// itself, and their certificates are self-signed.
     public static SSLContext trustingAll() throws IOException {
         try {
             var tls = SSLContext.getInstance("TLS");
@@ -54,9 +58,10 @@ public final class LeanHttpClient implements Closeable {
         }
     }
 
-    /// Returns the body of a successful response.
+    /// Sends a request, and returns the body of the response.
     ///
-    /// @param body in ASCII
+    /// @param body the body of the request, in ASCII
+    /// @throws IOException if the request fails or the response has an error status
     public String call(String method, String path, String body) throws IOException {
         return text(begin(method, path, body));
     }
@@ -67,7 +72,10 @@ public final class LeanHttpClient implements Closeable {
         return text.toString();
     }
 
-    /// Sends a request, and returns the length of its successful response; -1 for one in chunks.
+    /// Sends a request, and reads the headers of the response. Returns the length of the body, or
+    /// -1 if it is chunked. The caller must then call [#read].
+    ///
+    /// @throws IOException if the request fails or the response has an error status
     public long begin(String method, String path, String body) throws IOException {
         String request = method + " " + path + " HTTP/1.1\r\n" + headers + "Content-Length: " + body.length()
                 + "\r\n\r\n" + body;
@@ -88,7 +96,9 @@ public final class LeanHttpClient implements Closeable {
         return length;
     }
 
-    /// @param length from [#begin]
+    /// Reads the body of a response, and passes it to the reader.
+    ///
+    /// @param length the value that [#begin] returned
     public void read(long length, BodyReader reader) throws IOException {
         if (length >= 0) {
             pass(length, reader);

@@ -9,32 +9,36 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
-/// Counts the requests of one turn. Any thread may report them.
+/// Measures the rate, latency and CPU time of one turn, which is one load on one new cluster. Any
+/// thread may report requests.
 public final class LoadMeter {
-    /// A turn with a larger share of failed requests has no result.
+    /// The largest accepted ratio of failed to successful requests. A turn with more failures has
+    /// no result.
     private static final double FAILURES_MAX = 0.01;
 
-    /// The duration of a turn, and of its first and last part.
+    /// The duration of a turn, of its cold part at the start, and of its warm part at the end.
     public record Schedule(double seconds, double coldSeconds, double warmSeconds) {
-        /// The first 10 s are cold and the last 15 s warm; less in a turn that is shorter than a minute.
+        /// Returns a schedule whose first 10 s are the cold part and whose last 15 s are the warm
+        /// part. Both shrink proportionally if the turn is shorter than a minute.
         public static Schedule of(double seconds) {
             double minute = Math.min(60, seconds);
             return new Schedule(seconds, minute / 6, minute / 4);
         }
 
-        /// Returns the length of the first minute, or the time until the warm part if that is shorter.
+        /// Returns 60, or the seconds until the warm part begins if that is less.
         public double earlySeconds() {
             return Math.min(60, seconds - warmSeconds);
         }
 
-        /// For servers that do not compile their code while they run.
+        /// Returns a short schedule in which the warm part directly follows the cold part. It is
+        /// for servers without a JIT compiler.
         public Schedule withoutWarmUp() {
             return new Schedule(2 * coldSeconds, coldSeconds, coldSeconds);
         }
     }
 
     public interface Processes {
-        /// Returns what all have used so far.
+        /// Returns the resources that all measured processes have used so far.
         ProcessUsage usage() throws IOException;
     }
 
@@ -62,19 +66,20 @@ public final class LoadMeter {
         failures.incrementAndGet();
     }
 
-    /// Whether the load must stop.
+    /// Returns whether the turn has ended, so that the load must stop.
     public boolean isOver() {
         return isOver;
     }
 
-    /// Returns at the end of the turn. Call it as soon as the load has begun.
+    /// Measures the turn, and blocks until it has ended. Call this as soon as the load has begun.
     ///
-    /// @throws IOException if a process has stopped, many requests have failed, or none has succeeded at the end
+    /// @throws IOException if a process has stopped, more than about 1% of the requests have
+    ///     failed, or no request has succeeded in the warm part
     public TurnFigures measure(BenchCluster cluster) throws IOException {
         return measure(cluster::usage);
     }
 
-    /// The same for processes that are not only the members of a cluster.
+    /// Measures the turn like [#measure(BenchCluster)], but for any set of processes.
     public TurnFigures measure(Processes processes) throws IOException {
         try {
             long fromNanos = System.nanoTime();

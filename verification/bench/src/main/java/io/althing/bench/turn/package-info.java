@@ -1,4 +1,5 @@
-/// Measures one load on one new cluster from its first second, and has the clients that wait for each response.
+/// Measures a turn: one load on one new cluster, from the cluster's first second. The package also
+/// has blocking clients that generate such loads.
 @NullMarked
 package io.althing.bench.turn;
 

@@ -5,8 +5,8 @@ import io.althing.bench.client.LatencyRecorder;
 import io.althing.bench.client.PartialWatchResponse;
 import java.util.function.Consumer;
 
-/// Checks the events of [TimestampedValues] at one watcher per key: from the first put of each key
-/// on, none may be missing, repeated or out of order.
+/// Checks the events that a watcher receives for [TimestampedValues], and records their latency.
+/// For each key, every version must arrive exactly once and in order.
 final class DeliveryCheck implements Consumer<PartialWatchResponse.Put> {
     private final long[] versions;
     private final LatencyRecorder latencyRecorder;

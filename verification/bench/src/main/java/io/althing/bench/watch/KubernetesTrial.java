@@ -23,8 +23,9 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/// The requests of Kubernetes API servers: they update objects that have not changed since they
-/// were read, watch all objects of a kind with previous values, and list them in pages.
+/// Imitates the requests that Kubernetes API servers send to etcd. They update objects that have
+/// not changed since they were read, watch all objects of a kind with previous values, and list
+/// them in pages.
 public final class KubernetesTrial implements Trial {
     private static final int OBJECTS_MAX = 5_000;
     private static final int OBJECT_BYTES = 2 << 10;

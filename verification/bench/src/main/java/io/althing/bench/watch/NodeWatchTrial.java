@@ -27,8 +27,9 @@ import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.SetDataRequest;
 import org.apache.zookeeper.proto.WatcherEvent;
 
-/// Measures the events of persistent watches of ZooKeeper's protocol: of one node that all sessions
-/// watch, or of many nodes with a watch each. A node is written again when its watches have fired.
+/// Measures the events of persistent watches in ZooKeeper's protocol. Either all sessions watch one
+/// node, or many nodes have one watch each. The next write is sent when the watches of the previous
+/// one have fired.
 public final class NodeWatchTrial implements Trial {
     private static final double SETUP_SECONDS = 300;
     private final boolean isOneNode;
@@ -74,7 +75,8 @@ public final class NodeWatchTrial implements Trial {
                 Measurement.lower("request of a write to its event p99, ms", events.millis(99)));
     }
 
-    /// One run of the trial. Its fields belong to the thread of all sessions once writes begin.
+    /// One run of the trial. Once writes begin, only the event loop that all sessions share may
+    /// access its fields.
     private static final class WatchRounds {
         private final LoadProfile loadProfile;
         private final String prefix;
@@ -86,8 +88,8 @@ public final class NodeWatchTrial implements Trial {
         private final LatencyRecorder latencyRecorder = new LatencyRecorder("events");
         private final AsyncFailures asyncFailures = new AsyncFailures();
         private final CompletableFuture<Void> end = new CompletableFuture<>();
-        /// The number of concurrent writes. Each write is followed by one of the node that is so many
-        /// further, so that no node has two.
+        /// The number of concurrent writes. A write of node `n` is followed by one of node `n +
+        /// step`, so that no node has two writes in flight.
         private final int step;
 
         private final long startNanos;
@@ -147,7 +149,8 @@ public final class NodeWatchTrial implements Trial {
             return latencyRecorder;
         }
 
-        /// Uses another member than the node's watch.
+        /// Writes a node. It uses the session after the one that watches the node, so that the
+        /// write goes to another member.
         private void write(int node) {
             missing[node] = watchesPerNode;
             sentNanos[node] = System.nanoTime();

@@ -11,7 +11,8 @@ import io.etcd.jetcd.api.RangeResponse;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
-/// Reads all keys of a range at one revision, in pages, repeatedly.
+/// Repeatedly lists all keys of a range, page by page. All pages of one list are read at the same
+/// revision.
 final class PagedLister {
     private static final int PAGE = 500;
     private static final ByteString NEXT = ByteString.copyFrom(new byte[1]);
@@ -27,7 +28,9 @@ final class PagedLister {
     private long startNanos;
     private int pairs;
 
-    /// @param keys the expected number of keys
+    /// Creates the lister, without starting it.
+    ///
+    /// @param keys the number of keys that each list must contain
     PagedLister(
             EtcdClient etcdClient,
             ByteString from,
@@ -53,13 +56,15 @@ final class PagedLister {
         page(from, 0);
     }
 
-    /// Waits for the end of the current list.
+    /// Stops listing, and waits until the current list has ended.
     void stop() throws IOException {
         isOver = true;
         asyncFailures.await(over, () -> "a list has not ended");
     }
 
-    /// @param revision 0 for the first page
+    /// Requests the page that starts at the key `first`.
+    ///
+    /// @param revision the revision of this list, or 0 for its first page
     private void page(ByteString first, long revision) {
         RangeRequest request = RangeRequest.newBuilder()
                 .setKey(first)

@@ -11,7 +11,7 @@ final class PendingEvents {
     private final CompletableFuture<Void> none = new CompletableFuture<>();
     private volatile boolean isAllDue;
 
-    /// Some of them may have arrived already.
+    /// Adds to the number of expected events. Some of these events may have arrived already.
     void expect(int more) {
         events.addAndGet(more);
     }
@@ -22,7 +22,7 @@ final class PendingEvents {
         }
     }
 
-    /// Waits until all have arrived; no more may be expected later.
+    /// Waits until all expected events have arrived. [#expect] must not be called afterwards.
     void awaitNone(AsyncFailures asyncFailures) throws IOException {
         isAllDue = true;
         if (events.get() == 0) {

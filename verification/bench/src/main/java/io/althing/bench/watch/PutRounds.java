@@ -10,7 +10,7 @@ import io.althing.bench.load.LoadProfile;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
-/// Puts one key; each put is sent when all watchers have received the previous one.
+/// Puts one key repeatedly. Each put is sent when all watchers have received the previous one.
 final class PutRounds {
     private static final double SECOND = 1e9;
 
@@ -28,7 +28,7 @@ final class PutRounds {
     private long askedNanos;
     private long startNanos;
 
-    /// @param key must not exist
+    /// Creates the rounds. The key must not exist yet.
     PutRounds(EtcdClient writer, String key, int watchers, LoadProfile loadProfile, AsyncFailures asyncFailures) {
         this.writer = writer;
         this.key = key;
@@ -38,7 +38,8 @@ final class PutRounds {
         this.value = ByteString.copyFrom(new byte[loadProfile.valueBytes()]);
     }
 
-    /// @return the time from the request of a put to each of its events
+    /// Runs the warm-up and the measurement. Returns the latencies from the request of a put to
+    /// each of its events.
     LatencyRecorder run() throws IOException {
         end = new CompletableFuture<>();
         latencyRecorder = new LatencyRecorder("events");
@@ -62,7 +63,7 @@ final class PutRounds {
                         new UnaryResponse<>(_ -> {}, cause -> asyncFailures.fail("a put failed", cause)));
     }
 
-    /// Runs on the clients' thread.
+    /// Handles the event of one watcher. This runs on the clients' thread.
     void event(PartialWatchResponse.Put put) {
         if (put.version() != version) {
             asyncFailures.fail("received put " + put.version() + " instead of put " + version, null);

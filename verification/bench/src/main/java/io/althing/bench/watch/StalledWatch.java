@@ -17,10 +17,11 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// A watcher that reads nothing. Its connection is full, and the member must buffer its events or
-/// drop them.
+/// A watcher that never reads its events. Its connection fills up, so the member must buffer or
+/// drop the events.
 final class StalledWatch extends ClientCall.Listener<WatchResponse> {
-    /// More than connections and members are likely to buffer.
+    /// The number of large puts that fill the connection. Together they exceed what connections and
+    /// members are likely to buffer.
     private static final int FILLING_PUTS = 256;
 
     private static final int FILLING_BYTES = 64 << 10;
@@ -33,9 +34,12 @@ final class StalledWatch extends ClientCall.Listener<WatchResponse> {
         this.asyncFailures = asyncFailures;
     }
 
-    /// @param etcdClient its connection cannot be used for anything else afterwards
-    /// @param writer fills that connection with puts of another key that has no other watcher
-    /// @param key is watched until the client is closed
+    /// Opens a watch, and fills its connection with events.
+    ///
+    /// @param etcdClient the watcher's client; its connection cannot be used for anything else
+    ///     afterwards
+    /// @param writer sends the filling puts, to another key that only this watcher sees
+    /// @param key the key that is watched until the client is closed
     static void open(EtcdClient etcdClient, KVGrpc.KVBlockingStub writer, String key, AsyncFailures asyncFailures)
             throws IOException {
         StalledWatch watch = new StalledWatch(asyncFailures);
@@ -65,7 +69,8 @@ final class StalledWatch extends ClientCall.Listener<WatchResponse> {
         created.complete(null);
     }
 
-    /// A member may close the watch.
+    /// Fails the trial only if the watch was never created. A member is allowed to close a stalled
+    /// watch later.
     @Override
     public void onClose(Status status, Metadata trailers) {
         if (!created.isDone()) {

@@ -18,9 +18,7 @@ public final class TimestampedValues {
         new SplittableRandom(bytes).nextBytes(filling);
     }
 
-    /// A value with the current time.
-    ///
-    /// @param number the number of its key
+    /// Returns a value that contains the current time and the given number of its key.
     public ByteString now(long number) {
         byte[] value = filling.clone();
         ByteBuffer.wrap(value).putLong(System.nanoTime()).putLong(number);
@@ -35,7 +33,8 @@ public final class TimestampedValues {
         return (int) longAt(NUMBER_OFFSET, value);
     }
 
-    /// The buffer of a value within a message begins with the message.
+    /// Reads a long at an offset within the value. The buffer's position is added, because the
+    /// buffer may cover the whole message around the value.
     private static long longAt(int offset, ByteString value) {
         ByteBuffer buffer = value.asReadOnlyByteBuffer();
         return buffer.getLong(buffer.position() + offset);

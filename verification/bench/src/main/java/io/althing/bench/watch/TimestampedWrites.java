@@ -25,7 +25,9 @@ final class TimestampedWrites implements BenchConnection {
     private final PendingEvents pendingEvents;
     private final AsyncFailures asyncFailures;
 
-    /// @param watchers the number of watchers per key
+    /// Creates the connection.
+    ///
+    /// @param watchers the number of watchers of each key
     TimestampedWrites(
             EtcdClient etcdClient,
             List<ByteString> keys,
@@ -59,7 +61,7 @@ final class TimestampedWrites implements BenchConnection {
         }
     }
 
-    /// Succeeds if the key has not changed since.
+    /// Writes the key on the condition that it has not changed since the given read.
     private void update(RangeResponse read, long key, ResponseHandler responseHandler) {
         if (read.getKvsCount() == 0) {
             failed(new IllegalStateException("the key does not exist"), responseHandler);

@@ -75,7 +75,7 @@ public final class WatchCatchUpTrial implements Trial {
         }
     }
 
-    /// Counts events of puts with one revision each.
+    /// Counts the events of one watcher, and checks that their revisions increase.
     private static final class Reader implements Consumer<PartialWatchResponse.Put> {
         final CompletableFuture<Void> end = new CompletableFuture<>();
         private final AsyncFailures asyncFailures;

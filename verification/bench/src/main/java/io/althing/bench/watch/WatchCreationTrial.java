@@ -15,8 +15,8 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/// Measures how fast watches are created and how much memory each uses: after the loss of a member
-/// its clients create their watches again on the others, all at once.
+/// Measures how fast watches are created, and how much memory each uses. This matters after the
+/// loss of a member, when all its clients recreate their watches on the other members at once.
 public final class WatchCreationTrial implements Trial {
     private static final double KIB = 1 << 10;
 

@@ -69,7 +69,7 @@ public final class WatchPerKeyTrial implements Trial {
                     Measurement.higher("events/s", events.perSecond()),
                     Measurement.lower("request of a put to its event p50, ms", events.millis(50)),
                     Measurement.lower("request of a put to its event p99, ms", events.millis(99)),
-                    // With a missing event the trial would have failed.
+                    // This is always 0, because a missing event would have failed the trial above.
                     Measurement.informational("events missing at the end", 0));
         }
     }

@@ -36,9 +36,11 @@ import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.proto.RequestHeader;
 import org.apache.zookeeper.proto.WatcherEvent;
 
-/// One connection of a session. ZooKeeper's client has two threads per session; here one thread
-/// serves all sessions, so that the load leaves most of the CPU to the servers.
-// Listeners would distort the measurement. A failed write reaches exceptionCaught.
+/// A minimal ZooKeeper client with one connection for one session. ZooKeeper's own client has two
+/// threads per session. Here one thread serves all sessions, so that the load leaves most of the
+/// CPU to the servers.
+// Netty's futures are ignored, because listeners would distort the measurement. A failed write reaches
+// exceptionCaught.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class LoadSession extends SimpleChannelInboundHandler<ByteBuf> implements AutoCloseable {
     private static final EventLoopGroup LOOP = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
@@ -56,14 +58,15 @@ public final class LoadSession extends SimpleChannelInboundHandler<ByteBuf> impl
 
     private final Consumer<WatcherEvent> events;
     private final CompletableFuture<LoadSession> opened;
-    /// For the event loop only.
+    /// The callbacks of the requests in flight, in order. Only the event loop may access them.
     private final Deque<IntConsumer> responses = new ArrayDeque<>();
 
     private final Channel channel;
     private Identity identity;
     private int xid;
 
-    /// On the event loop, so that the constructor ends before anything is received.
+    /// Starts connecting. This must run on the event loop, so that the constructor ends before
+    /// anything is received.
     private LoadSession(
             String endpoint, Identity identity, Consumer<WatcherEvent> events, CompletableFuture<LoadSession> opened) {
         super(ByteBuf.class);
@@ -98,15 +101,14 @@ public final class LoadSession extends SimpleChannelInboundHandler<ByteBuf> impl
 
     /// Opens a new session.
     ///
-    /// @param endpoint `host:port`
-    /// @param events receives the events of watches, on the thread of all sessions
+    /// @param endpoint the member's address, as `host:port`
+    /// @param events receives the events of watches, on the thread that all sessions share
     public static CompletableFuture<LoadSession> open(String endpoint, Consumer<WatcherEvent> events) {
         return open(endpoint, Identity.NEW, events);
     }
 
-    /// Continues a session.
-    ///
-    /// @return fails if the session has expired
+    /// Resumes an existing session on a new connection. The future fails if the session has
+    /// expired.
     public static CompletableFuture<LoadSession> open(
             String endpoint, Identity identity, Consumer<WatcherEvent> events) {
         CompletableFuture<LoadSession> opened = new CompletableFuture<>();
@@ -118,12 +120,16 @@ public final class LoadSession extends SimpleChannelInboundHandler<ByteBuf> impl
         return identity;
     }
 
-    /// @param code of the request's type, from [OpCode]
-    /// @param response receives the error code, 0 for success, on the thread of all sessions
-    /// @param request at most one
+    /// Sends a request without blocking.
+    ///
+    /// @param code the type of the request, from [OpCode]
+    /// @param response receives the error code, or 0 for success, on the thread that all sessions
+    ///     share
+    /// @param request the body of the request; some types have none
     public void send(int code, IntConsumer response, Record... request) {
         if (!channel.isActive()) {
-            // Later: a closed loop would send the next request at once, and take all CPU time.
+            // Report the failure after a delay. Otherwise a closed loop would send the next request at once, and
+            // take all CPU time.
             channel.eventLoop()
                     .schedule(
                             () -> response.accept(Code.CONNECTIONLOSS.intValue()), LOSS_MILLIS, TimeUnit.MILLISECONDS);
@@ -136,9 +142,10 @@ public final class LoadSession extends SimpleChannelInboundHandler<ByteBuf> impl
         }
     }
 
-    /// @param code of the request's type, from [OpCode]
-    /// @param request at most one
-    /// @return fails if the response has an error code
+    /// Sends a request, and returns a future that fails if the response has an error code.
+    ///
+    /// @param code the type of the request, from [OpCode]
+    /// @param request the body of the request; some types have none
     public CompletableFuture<Void> request(int code, Record... request) {
         CompletableFuture<Void> end = new CompletableFuture<>();
         send(
