@@ -364,8 +364,8 @@ public final class MessagingReader {
         return BATCHES.where(ConsumerGroup.deadLetters(group)).count(keys);
     }
 
-    /// Returns whether this request of a producer was already applied, so that repeating it would
-    /// add no messages.
+    /// Returns whether this request of a producer was already applied or is too old to be accepted,
+    /// so that it would add no messages.
     public boolean isRepeated(MessagingOperation.Publish publish) {
         return PRODUCERS.get(keys, publish.producer()) instanceof ProducerWindow window
                 && window.contains(publish.sequence());

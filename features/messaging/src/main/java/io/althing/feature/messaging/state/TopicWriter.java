@@ -19,6 +19,7 @@ import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.platform.state.Refusal;
 import io.althing.store.auth.User;
 import io.althing.store.module.Workspace;
 import java.util.Collections;
@@ -167,12 +168,19 @@ final class TopicWriter {
         new DueTask.PurgeGeneration(new Generation(topic, group, subscription.generation())).runAt(0, keys);
     }
 
-    /// Records a producer's request for deduplication.
+    /// Records a producer's request for deduplication. Refuses a request that is so old that it is
+    /// not known whether it was applied.
     ///
     /// @return false if the request was already applied
     boolean isFirst(String producer, long sequence) {
         var known = PRODUCERS.get(keys, producer);
         var window = known == null ? ProducerWindow.NEW : known;
+        if (window.isTooOld(sequence)) {
+            throw Refusal.Kind.OUT_OF_RANGE.because("request " + sequence + " of this producer is more than "
+                    + ProducerWindow.SIZE_MAX + " behind its newest request, so nothing was stored now;"
+                    + " an earlier attempt may or may not have been stored: send the messages with a new"
+                    + " sequence number if a duplicate is acceptable");
+        }
         if (window.contains(sequence)) {
             return false;
         }

@@ -39,6 +39,32 @@ final class PublishTest {
         assertThat(messaging.drain()).containsExactly("m5", "m7", "m6", "m8");
     }
 
+    private static Publish numbered(long sequence) {
+        return new Publish(TOPIC, List.of(message("m" + sequence, "")), "producer", sequence, 0);
+    }
+
+    @Test
+    void aRequestThatIsTooLateToBeRecognizedIsRefused() {
+        messaging.checkEvery = 500;
+        for (long sequence = 1; sequence <= 1_001; sequence++) {
+            publish(numbered(sequence));
+        }
+
+        assertThat(messaging.refused(numbered(0)).message()).contains("may or may not");
+        assertThat(publish(numbered(1)).isRepeated()).isTrue();
+        assertThat(publish(numbered(1_001)).isRepeated()).isTrue();
+    }
+
+    @Test
+    void aRepetitionIsRecognizedAfterTheProducerHasSkippedNumbers() {
+        publish(numbered(0));
+        publish(numbered(1));
+        publish(numbered(Long.MAX_VALUE));
+
+        assertThat(publish(numbered(0)).isRepeated()).isTrue();
+        assertThat(publish(numbered(2)).isRepeated()).isFalse();
+    }
+
     @Test
     void aProducerIsForgottenAfterAnHourOfSilence() {
         publish(new Publish(TOPIC, List.of(message("a", "")), "producer", 5, 0));

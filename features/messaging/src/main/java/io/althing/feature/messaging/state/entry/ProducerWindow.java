@@ -27,6 +27,13 @@ public record ProducerWindow(long seenMillis, long floor, SortedSet<Long> above)
         return sequence <= floor || above.contains(sequence);
     }
 
+    /// Returns whether the window can no longer tell if `sequence` was applied. The floor passes a
+    /// missing number only when more than [#SIZE_MAX] greater numbers were applied, so a number that
+    /// the window contains and that is not too old was really applied.
+    public boolean isTooOld(long sequence) {
+        return sequence < floor - (SIZE_MAX - above.size());
+    }
+
     /// Returns a window that also contains `sequence`, which this window must not contain yet.
     public ProducerWindow with(long sequence, long nowMillis) {
         var rest = new TreeSet<>(above);
