@@ -20,6 +20,7 @@ class CallsUnderWayTest {
                 Integer.toString(transaction),
                 TransactionKind.SAGA,
                 "app",
+                0,
                 worker,
                 DueCall.Direction.FORWARD,
                 1,

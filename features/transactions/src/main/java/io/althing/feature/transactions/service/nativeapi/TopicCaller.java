@@ -81,14 +81,15 @@ final class TopicCaller implements ParticipantCaller {
 
     /// Returns the producer name by which a repeated call is recognised. If another branch had the
     /// same name, its message would be dropped. Users choose the ids, which can contain slashes and
-    /// can be reused after deletion, so the name is a hash that also covers the application and the
-    /// target.
+    /// can be reused after deletion, so the name is a hash that also covers the application, the
+    /// time at which the transaction began, and the target.
     private static String producer(DueCall due) {
         // The separator is unambiguous, because no name contains a line break.
         String branch = String.join(
                 "\n",
                 due.application(),
                 due.transaction(),
+                Long.toString(due.beganMillis()),
                 due.branch(),
                 due.call().target());
         try {

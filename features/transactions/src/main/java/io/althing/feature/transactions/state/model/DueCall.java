@@ -5,6 +5,8 @@ import java.util.SortedMap;
 
 /// A call to a participant that is to be made now, with all data that it carries.
 ///
+/// @param beganMillis the time at which the transaction began. It distinguishes transactions that
+///     use the same id one after the other
 /// @param branch the name of the branch; empty for the check call that asks the sender of a message
 ///     whether it has committed
 /// @param direction whether this is the forward call, the backward call or the check call
@@ -16,6 +18,7 @@ public record DueCall(
         String transaction,
         TransactionKind kind,
         String application,
+        long beganMillis,
         String branch,
         Direction direction,
         int attempt,

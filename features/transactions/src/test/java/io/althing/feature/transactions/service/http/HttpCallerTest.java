@@ -63,6 +63,7 @@ class HttpCallerTest {
                 "id",
                 TransactionKind.SAGA,
                 "app",
+                0,
                 branch,
                 DueCall.Direction.FORWARD,
                 1,
