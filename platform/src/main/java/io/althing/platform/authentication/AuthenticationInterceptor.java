@@ -148,9 +148,8 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
     }
 
     private Identity audited(Identity identity, ServerCall<?, ?> call, Metadata headers) {
-        String address = clientAddress(call, headers);
         RequestOrigin requestOrigin = new RequestOrigin(
-                clock.millis(), member.status().memberId(), address.substring(address.lastIndexOf('/') + 1));
+                clock.millis(), member.status().memberId(), clientAddress(call, headers));
         return new Identity(identity.caller.withOrigin(requestOrigin), identity.tokenError);
     }
 
@@ -159,7 +158,7 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
     private static String clientAddress(ServerCall<?, ?> call, Metadata headers) {
         SocketAddress remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         if (remote instanceof InetSocketAddress tcp) {
-            return String.valueOf(tcp.getAddress());
+            return tcp.getAddress().getHostAddress();
         }
         // Trust the header only on in-process calls. A client on a Unix socket must not be able to claim an
         // address.

@@ -157,7 +157,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         GatewayResponse answer = new GatewayResponse(context, isKept);
         open = answer;
         String from = context.channel().remoteAddress() instanceof InetSocketAddress remote
-                ? String.valueOf(remote.getAddress())
+                ? remote.getAddress().getHostAddress()
                 : "";
         if (isGrpcWeb(request)) {
             List<Map.Entry<String, String>> headers = request.headers().entries().stream()
