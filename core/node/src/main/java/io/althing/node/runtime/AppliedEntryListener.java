@@ -74,7 +74,6 @@ final class AppliedEntryListener implements Applier.Listener {
 
     @Override
     public void expiryPostponed(long id) {
-        environment.metrics().leasesRevoked.increment();
         leases.expiryPostponed(id);
     }
 
