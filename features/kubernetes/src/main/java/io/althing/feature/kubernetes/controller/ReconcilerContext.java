@@ -14,6 +14,7 @@ import io.althing.feature.kubernetes.object.ObjectKey;
 import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.platform.controller.ControllerContext;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -106,12 +107,17 @@ public final class ReconcilerContext {
     ///
     /// @throws ApiStatusException if no version is served
     public ApiResource typeOf(ObjectKey key) {
+        return servedTypeOf(key)
+                .orElseThrow(() -> ApiStatusException.badRequest(
+                        "no version of " + key.plural() + "." + key.group() + " is served"));
+    }
+
+    /// Returns the same type as [#typeOf], or an empty result if no version is served.
+    public Optional<ApiResource> servedTypeOf(ObjectKey key) {
         return api.resources().stream()
                 .filter(each -> each.type().isKindOf(key))
                 .min(Comparator.comparing(each -> !each.type().equals(each.storedType())))
-                .map(Resource::type)
-                .orElseThrow(() -> ApiStatusException.badRequest(
-                        "no version of " + key.plural() + "." + key.group() + " is served"));
+                .map(Resource::type);
     }
 
     /// Executes the steps of a plan in order, until one fails. If a write is rejected, a warning

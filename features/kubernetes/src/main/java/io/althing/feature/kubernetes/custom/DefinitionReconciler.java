@@ -150,8 +150,9 @@ public final class DefinitionReconciler implements ObjectReconciler {
                     })
                     .thenRun(() -> context.normal(definition, "StorageMigrated", progress));
         }
-        ApiResource served = context.typeOf(pending.getFirst());
+        ApiResource served = context.servedTypeOf(pending.getFirst()).orElse(null);
         if (served == null) {
+            context.enqueueAfter(key, RETRY_MILLIS);
             return report(definition, MIGRATING, "Failing", progress + "; no version is served");
         }
         return nextBatch(

@@ -30,18 +30,18 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// The API of a member without peers and without controllers.
-final class SoloApi implements AutoCloseable {
+public final class SoloApi implements AutoCloseable {
     static final UserInfo ADMIN = new UserInfo(Caller.ANONYMOUS, "ann", List.of("system:masters"));
     static final WriteOptions OPTIONS = WriteOptions.by("test");
     static final ApiResource MAPS = ApiResource.CONFIG_MAPS;
 
     final SoloMember member = new SoloMember(StateMachineModules.of(ObjectState.MACHINE));
-    final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
+    public final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
     final ObjectService service = ObjectService.of(
             context, local -> StandardRules.of(member, local, WebhookTransport.NONE, new IgnoredFailures()));
-    final ObjectApi api = service.forUser(ADMIN);
+    public final ObjectApi api = service.forUser(ADMIN);
 
-    SoloApi(@Nullable MasterKeys keys) {
+    public SoloApi(@Nullable MasterKeys keys) {
         context.provide(ConfiguredKeys.class, new ConfiguredKeys(keys));
     }
 

@@ -1,0 +1,66 @@
+package io.althing.feature.kubernetes.controller;
+
+import static io.althing.feature.kubernetes.controller.ExampleObjects.json;
+import static io.althing.feature.kubernetes.object.ApiResource.DEFINITIONS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.api.WriteOptions;
+import io.althing.feature.kubernetes.custom.DefinitionReconciler;
+import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.service.SoloApi;
+import io.althing.platform.controller.Controller;
+import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.controller.ControllerSpec;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class StorageMigrationTest {
+    private static final String NAME = "widgets.example.com";
+    private static final WriteOptions OPTIONS = WriteOptions.by("test");
+
+    /// Returns a definition with the versions v1 and v2, neither of which is served.
+    private static ObjectNode definition(boolean isV2Stored) {
+        return json("""
+                {'apiVersion': 'apiextensions.k8s.io/v1', 'kind': 'CustomResourceDefinition',
+                 'metadata': {'name': 'widgets.example.com'},
+                 'spec': {'group': 'example.com', 'scope': 'Namespaced',
+                  'names': {'plural': 'widgets', 'kind': 'Widget'},
+                  'versions': [
+                   {'name': 'v1', 'served': false, 'storage': %s, 'schema': {'openAPIV3Schema': {'type': 'object'}}},
+                   {'name': 'v2', 'served': false, 'storage': %s, 'schema': {'openAPIV3Schema': {'type': 'object'}}}]}}
+                """.formatted(!isV2Stored, isV2Stored));
+    }
+
+    @Test
+    void aMigrationWithoutAServedVersionReportsWhyItFails() {
+        try (var solo = new SoloApi(null)) {
+            ObjectNode created =
+                    solo.api.create(DEFINITIONS, definition(false), OPTIONS).join().object().deepCopy();
+            created.withObjectProperty("spec").set("versions", definition(true).at("/spec/versions"));
+            var cache = new ObjectCache(List.of(DEFINITIONS));
+            cache.put(
+                    DEFINITIONS.key("", NAME),
+                    solo.api.update(DEFINITIONS, created, OPTIONS).join().object());
+            var widgets = new ApiResource("example.com", "v1", "widgets", "Widget", true);
+            cache.put(widgets.key("shop", "old"), ExampleObjects.object(widgets, "old", ""));
+            var platform = new CompletableFuture<ControllerContext>();
+            solo.context.controllers().start("test", List.of(ControllerSpec.atLeader("idle", context -> {
+                platform.complete(context);
+                return _ -> Controller.next(Controller.IDLE);
+            })));
+
+            DefinitionReconciler.SPEC
+                    .create()
+                    .apply(new ReconcilerContext("test", platform.join(), cache, solo.api, null))
+                    .reconcile(DEFINITIONS.key("", NAME))
+                    .toCompletableFuture()
+                    .join();
+
+            var status = solo.api.get(DEFINITIONS, "", NAME, "").join().path("status");
+            assertThat(StatusConditions.find(status, "StorageMigrating").path("message").asText())
+                    .isEqualTo("0 of 1 objects are stored as v2; no version is served");
+        }
+    }
+}
