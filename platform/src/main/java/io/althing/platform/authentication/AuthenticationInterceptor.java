@@ -148,8 +148,8 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
     }
 
     private Identity audited(Identity identity, ServerCall<?, ?> call, Metadata headers) {
-        RequestOrigin requestOrigin = new RequestOrigin(
-                clock.millis(), member.status().memberId(), clientAddress(call, headers));
+        RequestOrigin requestOrigin =
+                new RequestOrigin(clock.millis(), member.status().memberId(), clientAddress(call, headers));
         return new Identity(identity.caller.withOrigin(requestOrigin), identity.tokenError);
     }
 

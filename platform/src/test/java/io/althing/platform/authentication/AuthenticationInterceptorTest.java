@@ -2,6 +2,7 @@ package io.althing.platform.authentication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Empty;
 import io.althing.platform.SoloServer;
 import io.althing.platform.grpc.GrpcMethodPolicy;
 import io.grpc.Attributes;
@@ -11,7 +12,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
-import com.google.protobuf.Empty;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.InstantSource;

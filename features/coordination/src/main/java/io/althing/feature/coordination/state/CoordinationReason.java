@@ -5,7 +5,7 @@ import io.althing.platform.state.Refusal;
 /// The reasons why a coordination request is rejected. The names of the constants are part of the
 /// API: see docs/use/coordination.md.
 public enum CoordinationReason implements Refusal.Reason {
-    /// The request is invalid, regardless of the current state.
+    /// The request is invalid, so a retry cannot succeed.
     INVALID(Refusal.Kind.INVALID_ARGUMENT),
     /// The session has expired or was closed, so it has lost everything that it held.
     SESSION_LOST(Refusal.Kind.NOT_FOUND),

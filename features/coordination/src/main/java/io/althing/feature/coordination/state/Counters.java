@@ -59,16 +59,29 @@ public final class Counters {
         var counter = read(keys, operation.name());
         var past = counter.past(operation.request());
         if (past != null) {
+            // The request itself is not stored, so a repetition is recognised by having the same effect.
+            if (!isExpected(operation, past.before) || after(operation, past.before) != past.after) {
+                throw Rejections.requestReused(operation.name(), past.before, past.after);
+            }
             return new CoordinationResponse.CounterChanged(past.before, past.after, true);
         }
         long before = counter.number;
-        if (operation.counterChange() == CoordinationRequest.CounterChange.COMPARE_AND_SET
-                && before != operation.expected()) {
+        if (!isExpected(operation, before)) {
             return new CoordinationResponse.CounterChanged(before, before, false);
         }
-        long after;
+        long after = after(operation, before);
+        COUNTERS.put(keys, operation.name(), counter.changed(operation.request(), after));
+        return new CoordinationResponse.CounterChanged(before, after, true);
+    }
+
+    private static boolean isExpected(CoordinationRequest.ChangeCounter operation, long before) {
+        return operation.counterChange() != CoordinationRequest.CounterChange.COMPARE_AND_SET
+                || before == operation.expected();
+    }
+
+    private static long after(CoordinationRequest.ChangeCounter operation, long before) {
         try {
-            after = switch (operation.counterChange()) {
+            return switch (operation.counterChange()) {
                 case ADD -> Math.addExact(before, operation.operand());
                 case SET, COMPARE_AND_SET -> operation.operand();
                 case COUNT_DOWN -> before <= 0 ? before : Math.max(0, Math.subtractExact(before, operation.operand()));
@@ -76,7 +89,5 @@ public final class Counters {
         } catch (ArithmeticException _) {
             throw Rejections.outOfRange(operation.name(), before, operation.operand());
         }
-        COUNTERS.put(keys, operation.name(), counter.changed(operation.request(), after));
-        return new CoordinationResponse.CounterChanged(before, after, true);
     }
 }

@@ -68,6 +68,12 @@ final class Rejections {
                 + operand + " is beyond 64 bits: reset it, or use another one");
     }
 
+    static RefusalException requestReused(Bytes name, long before, long after) {
+        return CoordinationReason.INVALID.because("a different request with the same request number has changed the"
+                + " counter \"" + name + "\" from " + before + " to " + after
+                + ", so this request was not applied: use a new random number for each request");
+    }
+
     static RefusalException exhausted(Bytes pool, int limit) {
         return CoordinationReason.EXHAUSTED.because(
                 "all " + limit + " worker numbers of \"" + pool + "\" are in use: stop clients that do not need one,"

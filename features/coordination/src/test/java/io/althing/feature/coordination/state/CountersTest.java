@@ -7,6 +7,7 @@ import io.althing.feature.coordination.state.CoordinationRequest.CounterChange;
 import io.althing.platform.state.Refusal;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
+import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -73,6 +74,20 @@ class CountersTest {
         assertThat(coordinationFixture.ask(ask))
                 .as("forgotten")
                 .isEqualTo(new CoordinationResponse.CounterChanged(65, 66, true));
+    }
+
+    @Test
+    void aRequestNumberThatIsReusedForAnotherChangeIsRefused() {
+        coordinationFixture.ask(new CoordinationRequest.ChangeCounter(NAME, 7, CounterChange.ADD, 1, 0));
+        for (var other : List.of(
+                new CoordinationRequest.ChangeCounter(NAME, 7, CounterChange.ADD, 100, 0),
+                new CoordinationRequest.ChangeCounter(NAME, 7, CounterChange.COMPARE_AND_SET, 1, 5))) {
+            assertThat(coordinationFixture.ask(other))
+                    .isInstanceOfSatisfying(
+                            Refusal.class,
+                            refusal -> assertThat(refusal.reason()).isEqualTo(CoordinationReason.INVALID));
+        }
+        assertThat(number()).isEqualTo(1);
     }
 
     @Test

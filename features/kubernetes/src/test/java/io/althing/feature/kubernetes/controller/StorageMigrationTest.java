@@ -36,8 +36,11 @@ class StorageMigrationTest {
     @Test
     void aMigrationWithoutAServedVersionReportsWhyItFails() {
         try (var solo = new SoloApi(null)) {
-            ObjectNode created =
-                    solo.api.create(DEFINITIONS, definition(false), OPTIONS).join().object().deepCopy();
+            ObjectNode created = solo.api
+                    .create(DEFINITIONS, definition(false), OPTIONS)
+                    .join()
+                    .object()
+                    .deepCopy();
             created.withObjectProperty("spec").set("versions", definition(true).at("/spec/versions"));
             var cache = new ObjectCache(List.of(DEFINITIONS));
             cache.put(
@@ -59,7 +62,9 @@ class StorageMigrationTest {
                     .join();
 
             var status = solo.api.get(DEFINITIONS, "", NAME, "").join().path("status");
-            assertThat(StatusConditions.find(status, "StorageMigrating").path("message").asText())
+            assertThat(StatusConditions.find(status, "StorageMigrating")
+                            .path("message")
+                            .asText())
                     .isEqualTo("0 of 1 objects are stored as v2; no version is served");
         }
     }

@@ -54,8 +54,7 @@ class TopicCallerTest {
     }
 
     private static long stored(MessagingAccess messaging) {
-        return messaging.readNow(reader -> reader.queues(TOPIC).stream()
-                .mapToLong(QueueState::nextOffset)
-                .sum());
+        return messaging.readNow(reader ->
+                reader.queues(TOPIC).stream().mapToLong(QueueState::nextOffset).sum());
     }
 }
