@@ -88,6 +88,7 @@ public record ServiceFiles(Map<String, Definition> definitions, List<String> ign
         try {
             for (Member member : LegacyHcl.parse(Files.readString(file)).members()) {
                 if (!member.name().matches("(service|check)s?")) {
+                    UnenforcedProtections.check(member.name(), member.item());
                     ignored.add(member.name() + " in " + file);
                     continue;
                 }

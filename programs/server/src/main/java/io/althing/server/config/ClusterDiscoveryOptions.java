@@ -2,6 +2,7 @@ package io.althing.server.config;
 
 import io.althing.client.AlthingOptions;
 import io.althing.client.Tls;
+import io.althing.node.environment.Peer;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,22 @@ public record ClusterDiscoveryOptions(List<String> endpoints, String token, Alth
             throw new UsageException(
                     "--initial-cluster and --discovery-endpoints both name the initial members: give" + " one of them");
         }
+        checkEncrypted(settings, endpoints);
         return new ClusterDiscoveryOptions(endpoints, token, client(settings));
+    }
+
+    /// Rejects an endpoint without TLS if another setting asks for TLS.
+    private static void checkEncrypted(Settings settings, List<String> endpoints) throws UsageException {
+        boolean wantsTls =
+                EtcdOnlyFlags.isFalse(settings.ignoredFlags().getOrDefault("discovery-insecure-transport", "true"))
+                        || !settings.value(Setting.DISCOVERY_CACERT).isEmpty()
+                        || !settings.value(Setting.DISCOVERY_CERT).isEmpty();
+        for (String endpoint : endpoints) {
+            if (wantsTls && !Peer.Endpoint.of(endpoint).isEncrypted()) {
+                throw new UsageException("--discovery-endpoints: " + endpoint + " does not use TLS: give an https URL,"
+                        + " or remove --discovery-cacert, --discovery-cert and --discovery-insecure-transport=false");
+            }
+        }
     }
 
     private static AlthingOptions client(Settings settings) throws UsageException {

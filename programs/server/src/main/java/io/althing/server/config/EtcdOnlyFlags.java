@@ -4,13 +4,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The flags of etcd 3.4 to 3.6 that Althing does not implement.
 ///
 /// A flag that only tunes etcd's internals is accepted, ignored and named in the log, so that a
-/// command line written for etcd still works. A flag that enables a missing feature or restricts
-/// access is rejected, because an operator would rely on its effect.
+/// command line written for etcd still works. A flag that enables a missing feature or a missing
+/// protection is rejected, because an operator would rely on its effect.
 public final class EtcdOnlyFlags {
     /// One flag of etcd.
     ///
@@ -21,9 +22,12 @@ public final class EtcdOnlyFlags {
         /// Returns whether this value disables the flag's feature. Such a value is accepted even
         /// for a flag that is otherwise rejected.
         boolean isIdle(String value) {
-            return List.of("", "false", "off", "gone", "not-yet").contains(value);
+            return isFalse(value) || List.of("", "off", "gone", "not-yet").contains(value);
         }
     }
+
+    static final String NO_CHECKPOINTS =
+            "a new leader gives each lease its full TTL; remove the setting to accept that";
 
     private static final Map<String, Flag> ALL = new TreeMap<>();
 
@@ -39,10 +43,11 @@ public final class EtcdOnlyFlags {
         ignored("discovery-keepalive-timeout", "discovery-fallback", "discovery-proxy", "discovery-srv-name");
         ignored("proxy-failure-wait", "proxy-refresh-interval", "proxy-dial-timeout");
         ignored("proxy-write-timeout", "proxy-read-timeout");
-        switches("initial-election-tick-advance", "socket-reuse-port", "socket-reuse-address", "memory-mlock");
-        switches("unsafe-no-fsync", "enable-pprof", "enable-log-rotation", "debug");
-        switches("initial-corrupt-check", "compact-hash-check-enabled", "enable-lease-checkpoint");
-        switches("enable-lease-checkpoint-persist", "txn-mode-write-with-shared-buffer", "set-member-localaddr");
+        switches("initial-election-tick-advance", "socket-reuse-port", "socket-reuse-address");
+        switches("unsafe-no-fsync", "enable-pprof", "debug");
+        // The periodic comparison of the members' states replaces these two checks. See checksCorruption.
+        switches("initial-corrupt-check", "compact-hash-check-enabled");
+        switches("txn-mode-write-with-shared-buffer", "set-member-localaddr");
         // The v2 API is never served, as in etcd 3.6 and later. Pre-vote is always enabled.
         switches("enable-v2", "pre-vote");
         ignored("enable-v2v3");
@@ -52,6 +57,13 @@ public final class EtcdOnlyFlags {
         refused("discovery-srv", false, named);
         refused("discovery-insecure-skip-tls-verify", true, "trust that cluster with --discovery-cacert");
         refused("proxy", false, "there is no proxy; give clients the members' addresses");
+        refused("memory-mlock", true, "memory is not locked; remove the flag, and turn off swap for the member");
+        refused(
+                "enable-log-rotation",
+                true,
+                "log files are not rotated; log to stderr, or use logrotate's copytruncate");
+        refused("enable-lease-checkpoint", true, NO_CHECKPOINTS);
+        refused("enable-lease-checkpoint-persist", true, NO_CHECKPOINTS);
     }
 
     private EtcdOnlyFlags() {}
@@ -70,6 +82,30 @@ public final class EtcdOnlyFlags {
 
     private static void refused(String name, boolean isSwitch, String why) {
         ALL.put(name, new Flag(name, isSwitch, why));
+    }
+
+    /// Returns whether etcd reads this value of a switch as false.
+    static boolean isFalse(String value) {
+        return value.matches("false|FALSE|False|f|F|0");
+    }
+
+    /// Returns whether `--feature-gates` turns a gate on.
+    ///
+    /// @param given the values of etcd's flags by name
+    static boolean hasGate(Map<String, String> given, String gate) {
+        return Stream.of(given.getOrDefault("feature-gates", "").split(",", -1))
+                .map(each -> each.split("=", 2))
+                .anyMatch(pair -> pair.length == 2 && pair[0].strip().equals(gate) && !isFalse(pair[1].strip()));
+    }
+
+    /// Returns whether the flags ask for one of etcd's checks for corrupt data.
+    ///
+    /// @param given the values of etcd's flags by name
+    static boolean checksCorruption(Map<String, String> given) {
+        return !isFalse(given.getOrDefault("initial-corrupt-check", "false"))
+                || !isFalse(given.getOrDefault("compact-hash-check-enabled", "false"))
+                || hasGate(given, "InitialCorruptCheck")
+                || hasGate(given, "CompactHashCheck");
     }
 
     public static Collection<Flag> all() {

@@ -100,7 +100,7 @@ public final class ServerConfigParser {
                 quota(),
                 compaction(),
                 duration(Setting.WARNING_APPLY_DURATION, Duration.ZERO),
-                duration(Setting.CORRUPT_CHECK_TIME, Duration.ZERO),
+                corruptCheckTime(),
                 (int) number(Setting.FEATURE_LEVEL_MAX, FeatureLevel.FIRST, FeatureLevel.NEWEST),
                 configErrors.parseEach(Setting.SKIP_COMMAND, list(Setting.SKIP_COMMAND), ApplyStep::parse),
                 Duration.ofSeconds(number(Setting.AUTH_TOKEN_TTL, 1, 1L << 31)),
@@ -369,6 +369,16 @@ public final class ServerConfigParser {
             configErrors.add("--" + setting.flag + " must be a duration such as 10m or 500ms, not " + value);
         }
         return min;
+    }
+
+    private Duration corruptCheckTime() {
+        int before = configErrors.size();
+        Duration time = duration(Setting.CORRUPT_CHECK_TIME, Duration.ZERO);
+        if (time.isZero() && configErrors.size() == before && EtcdOnlyFlags.checksCorruption(settings.ignoredFlags())) {
+            configErrors.add("--corrupt-check-time 0 turns off the only comparison of the members' data, but another"
+                    + " flag asks for etcd's initial or compaction check: remove --corrupt-check-time");
+        }
+        return time;
     }
 
     private boolean isTrue(Setting setting) {

@@ -122,6 +122,12 @@ public record ServerTlsOptions(
                 throw new UsageException("--peer-cert-file needs --peer-trusted-ca-file: without it members "
                         + "would accept connections from anyone (--peer-auto-tls allows that)");
             }
+            if (listenerFlags == ListenerFlags.PEERS
+                    && settings.isTrue(listenerFlags.authenticate)
+                    && urls.stream().noneMatch(url -> Peer.Endpoint.of(url).isEncrypted())) {
+                throw new UsageException(
+                        "--peer-client-cert-auth has no effect without TLS: give https URLs in --listen-peer-urls");
+            }
             TlsOptions.KeyFiles dialling = pair(settings, Setting.PEER_CLIENT_CERT_FILE, Setting.PEER_CLIENT_KEY_FILE);
             return new TlsOptions(
                     own,
@@ -146,6 +152,11 @@ public record ServerTlsOptions(
                         "--" + listenerFlags.listen.flag + " has " + url + ": give --" + listenerFlags.certificate.flag
                                 + " and --" + listenerFlags.key.flag + ", or --" + listenerFlags.self.flag);
             }
+        }
+        if (settings.isTrue(listenerFlags.authenticate)) {
+            throw new UsageException("--" + listenerFlags.authenticate.flag + " has no effect without TLS: give --"
+                    + listenerFlags.certificate.flag + " and --" + listenerFlags.key.flag + ", and https URLs in --"
+                    + listenerFlags.listen.flag);
         }
         return null;
     }

@@ -193,6 +193,49 @@ class EtcdFlagCompatibilityTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --memory-mlock                                       | --memory-mlock is not supported
+            --experimental-enable-lease-checkpoint=true          | --enable-lease-checkpoint is not supported
+            --enable-log-rotation                                | --enable-log-rotation is not supported
+            --client-cert-auth --trusted-ca-file=ca              | --client-cert-auth has no effect without TLS
+            --peer-client-cert-auth --peer-trusted-ca-file=ca    | --peer-client-cert-auth has no effect without TLS
+            --enable-lease-checkpoint-persist                    | --enable-lease-checkpoint-persist is not supported
+            --feature-gates=A=false,LeaseCheckpoint=true         | LeaseCheckpoint is not supported
+            --corrupt-check-time=0s --initial-corrupt-check      | remove --corrupt-check-time
+            --corrupt-check-time=0s --compact-hash-check-enabled | remove --corrupt-check-time
+            --corrupt-check-time=0s --feature-gates=CompactHashCheck=true | remove --corrupt-check-time
+            """)
+    void aProtectionThatWouldHaveNoEffectIsRefused(String flags, String message) {
+        assertThatThrownBy(() -> of(Map.of(), flags.split(" ", -1)))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void peersCannotBeAskedForCertificatesOnAPlainPort() {
+        String flags = "--peer-client-cert-auth --peer-trusted-ca-file=ca --peer-cert-file=c --peer-key-file=k";
+        assertThatThrownBy(() -> of(Map.of(), flags.split(" ", -1)))
+                .hasMessageContaining("give https URLs in --listen-peer-urls");
+    }
+
+    @Test
+    void aProtectionThatIsTurnedOffIsAccepted() throws UsageException {
+        of(
+                Map.of("ETCD_MEMORY_MLOCK", "False"),
+                "--enable-lease-checkpoint=0",
+                "--feature-gates=LeaseCheckpoint=false");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--discovery-insecure-transport=false", "--discovery-cacert=ca.pem"})
+    void discoveryThatAsksForTlsDoesNotUsePlainText(String flag) {
+        String endpoints = "--discovery-endpoints=https://a:2379,http://b:2379";
+        assertThatThrownBy(() -> of(Map.of(), flag, endpoints, "--discovery-token=t"))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining("http://b:2379 does not use TLS");
+    }
+
+    @ParameterizedTest
     @CsvSource({"1h,PT1H", "30m,PT30M", "12,PT12H", "1h30m,PT1H30M", "1.5h,PT1H30M", "90000ms,PT1M30S"})
     void aRetentionOfTime(String retention, String expected) throws UsageException {
         assertThat(of(Map.of(), "--auto-compaction-retention=" + retention).compaction())

@@ -118,6 +118,7 @@ class ServerTlsOptionsTest {
     void sectionsOfEtcdsFileMeanTheSameAsFlags(@TempDir Path root) throws Exception {
         Path file = Files.writeString(root.resolve("etcd.yaml"), """
                 data-dir: d
+                listen-peer-urls: https://localhost:2380
                 client-transport-security:
                   cert-file: c
                   key-file: k
@@ -138,6 +139,7 @@ class ServerTlsOptionsTest {
                         "--key-file=k",
                         "--trusted-ca-file=ca",
                         "--client-cert-auth",
+                        "--listen-peer-urls=https://localhost:2380",
                         "--peer-cert-file=pc",
                         "--peer-key-file=pk",
                         "--peer-trusted-ca-file=pca",

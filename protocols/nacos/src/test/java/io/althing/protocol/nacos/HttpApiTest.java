@@ -55,6 +55,17 @@ class HttpApiTest {
     }
 
     @Test
+    void aFileThatIsNamedAsEncryptedIsNotStoredAsPlainText() {
+        String file = "/v1/cs/configs?group=a&dataId=cipher-aes-db";
+        assertThat(send("POST", file, "content=secret")).startsWith("400 ").contains("encryption plugin");
+        assertThat(send("GET", file, "")).startsWith("404 ");
+        assertThat(send("POST", file, "content=0a1b&encryptedDataKey=2c3d")).isEqualTo("200 true");
+        // Clients that encrypt with a key management service send no data key.
+        assertThat(send("POST", "/v1/cs/configs?group=a&dataId=cipher-db", "content=0a1b"))
+                .isEqualTo("200 true");
+    }
+
+    @Test
     void errorsNameTheCause() throws Exception {
         assertThat(send("GET", "/v1/cs/configs?dataId=missing&group=a", "")).isEqualTo("404 config data not exist");
         assertThat(send("POST", "/v1/cs/configs?dataId=x&group=a", "content="))

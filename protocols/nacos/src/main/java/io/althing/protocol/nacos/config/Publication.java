@@ -35,13 +35,19 @@ public record Publication(
 
     /// Converts this publication into the file to store.
     ///
-    /// @throws IllegalArgumentException if the text is empty or the type is not valid
+    /// @throws IllegalArgumentException if the text is empty, if the type is not valid, or if the
+    ///     `dataId` asks for encryption and the client has not encrypted the text
     NamespaceFile file(String dataId) {
         if (text.isBlank()) {
             throw new IllegalArgumentException("the content is empty: remove the configuration instead");
         }
         if (!type.matches("[a-zA-Z0-9.+_-]{0,64}")) {
             throw new IllegalArgumentException("the type must be a word such as yaml");
+        }
+        // Other names that begin with "cipher-" may be encrypted by a key management service, without a data key.
+        if (dataId.startsWith("cipher-aes-") && dataKey.isEmpty()) {
+            throw new IllegalArgumentException("the prefix cipher-aes- asks for encryption, but the content has no"
+                    + " encryptedDataKey: publish it from a client with Nacos' encryption plugin");
         }
         SortedMap<String, String> labels = new TreeMap<>();
         labels.put(TYPE, type.isEmpty() ? NO_TYPE : type);
