@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.ecwid.consul.transport.TransportException;
 import com.ecwid.consul.v1.ConsulClient;
+import com.ecwid.consul.v1.ConsulRawClient;
 import io.althing.testkit.RestartLoad;
 import io.althing.testkit.RestartingCluster;
 import io.althing.testkit.TestCluster;
@@ -11,6 +12,7 @@ import io.althing.testkit.process.Polling;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.concurrent.CompletableFuture;
+import org.apache.http.impl.client.HttpClients;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,10 +29,7 @@ class ConsulRestartTest {
                         clients.keySet().removeIf(members::isRestarting);
                         int next = number % RestartingCluster.MEMBERS;
                         int member = members.isRestarting(next) ? (next + 1) % RestartingCluster.MEMBERS : next;
-                        var client = clients.computeIfAbsent(
-                                member,
-                                _ -> new ConsulClient(
-                                        "127.0.0.1", members.cluster().protocolPort(member, "consul")));
+                        var client = clients.computeIfAbsent(member, _ -> connect(members.cluster(), member));
                         try {
                             client.setKVValue("key", "value-" + number);
                             assertThat(client.getKVValue("key").getValue().getDecodedValue())
@@ -42,6 +41,13 @@ class ConsulRestartTest {
                     .during(members::step)
                     .requireOnly(RestartingCluster.MEMBERS, OwnMemberStopped.class::isInstance);
         }
+    }
+
+    /// By default all clients share one connection pool, which would keep the connections of a member
+    /// that has restarted.
+    private static ConsulClient connect(TestCluster cluster, int member) {
+        int port = cluster.protocolPort(member, "consul");
+        return new ConsulClient(new ConsulRawClient("127.0.0.1", port, HttpClients.createDefault()));
     }
 
     @Test
