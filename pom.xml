@@ -713,7 +713,8 @@
       <dependency>
         <groupId>org.mariadb.jdbc</groupId>
         <artifactId>mariadb-java-client</artifactId>
-        <version>4.0.0</version>
+        <!-- Version 4 requires TLS by default, which the databases of tests and examples do not have. -->
+        <version>3.5.11</version>
       </dependency>
       <dependency>
         <groupId>com.zaxxer</groupId>

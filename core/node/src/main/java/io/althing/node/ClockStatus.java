@@ -15,7 +15,8 @@ public record ClockStatus(long clusterMillis, long behindMillis, long holdMillis
     /// counts as a jump.
     public static final long TOLERANCE_MILLIS = 1_000;
 
-    /// Returns the current time by the clocks of a majority, in milliseconds since 1970.
+    /// Returns the time on which the wall clocks of a majority of the members agree, in milliseconds
+    /// since 1970. It equals the cluster time, except after a jump of those clocks.
     public long majorityMillis() {
         return clusterMillis + behindMillis;
     }

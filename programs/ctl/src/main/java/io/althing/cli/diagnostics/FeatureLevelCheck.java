@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Reports the cluster's feature level, or the members that prevent it from rising. The feature
-/// level determines which features of a release the cluster may use.
+/// level determines which stored formats and operations the cluster may use.
 ///
 /// The metrics of any one member contain the levels of all members, including those that are down
 /// or run a build without these metrics.

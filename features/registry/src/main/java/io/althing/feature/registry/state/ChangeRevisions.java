@@ -23,9 +23,11 @@ final class ChangeRevisions {
         changed(SERVICES, service);
     }
 
-    /// Records that a service has gained its first instance or lost its last one. Readers that
-    /// ignore the case of names watch only the spellings that they know, so another spelling of the
-    /// name is marked as changed too.
+    /// Records that a service has gained its first instance or lost its last one.
+    ///
+    /// A reader that ignores case, such as DNS, treats `web` and `WEB` as one service, but watches
+    /// only the names that existed when it read. So that it notices a new `WEB`, this method also
+    /// marks `web` as changed. Two names are enough, because at least one of them is not the new one.
     void serviceCameOrWent(String service) {
         changed(Subject.SET_OF_SERVICES);
         new RegistryView(keys).spellingsOfService(service).stream().limit(2).forEach(this::service);
