@@ -74,6 +74,7 @@ class StackParityTest {
                 cluster.ctl("stack output --raw password " + tofu.folder()).strip();
 
         writeCases(tofu, 2);
+        tofu.succeed("get");
         assertThat(samePlan(tofu)).hasSizeGreaterThan(40);
         shown += ctl(tofu, "plan");
         tofu.succeed("apply", "-no-color", "tofu.plan");
@@ -89,6 +90,7 @@ class StackParityTest {
     /// Returns the output of `ctl`.
     private String returnRepairAndDestroy(TerraformProgram tofu) throws IOException {
         writeCases(tofu, 1);
+        tofu.succeed("get");
         String shown = ctl(tofu, "apply --auto-approve");
         tofu.succeed("plan", "-no-color", "-detailed-exitcode");
         samePlan(tofu, "-target=module.chain.null_resource.b", "-replace=module.chain.random_integer.a");
