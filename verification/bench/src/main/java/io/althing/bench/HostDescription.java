@@ -24,7 +24,7 @@ final class HostDescription {
                 Runtime.version().feature());
     }
 
-    /// Returns the processor's model name, or an empty string if the system does not report it. The
+    /// Returns the processor's model in parentheses, or an empty string if it is unknown. The
     /// text also says if page table isolation is on, because that slows servers that make many
     /// system calls.
     private static String processor() {

@@ -32,7 +32,7 @@ public final class MaintenanceCommands {
                 Subcommand.of(
                         "accept-clock-jump",
                         () -> new AcceptClockJump(terminal),
-                        "Let the cluster's time take a jump of the clocks that it holds back."));
+                        "Accept a jump of the clocks that the cluster has held back."));
     }
 
     private static final class AcceptClockJump extends ClusterCommand {

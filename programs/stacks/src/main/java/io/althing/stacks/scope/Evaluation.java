@@ -79,7 +79,10 @@ public final class Evaluation {
         return root;
     }
 
-    /// Returns the instances of the module with this prefix.
+    /// Returns all instances of a module, which has several if it uses `count` or `for_each`.
+    ///
+    /// @param prefix the start of the addresses in that module, such as `module.a.module.b.`; empty
+    ///     for the root module
     public List<ModuleScope> scopes(String prefix) {
         List<ModuleScope> scopes = List.of(root);
         String[] parts = prefix.split("\\.", -1);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The server counts the TTL from when it received a renewal. The holder counts from when it
 /// **sent** the last successful renewal, and subtracts 2 % for clocks that differ in speed. So
-/// while [#isSafe()] returns true, the lease has not ended at the server, however long responses
+/// while [#isSafe()] returns true, the lease has not expired at the server, however long responses
 /// took. The reverse does not hold: a lease that is not safe any more may still exist at the server
 /// for a while.
 ///
@@ -75,7 +75,8 @@ public final class Lease implements AutoCloseable {
         return Duration.ofNanos(Math.max(nanos, 0));
     }
 
-    /// Returns whether the lease certainly exists at the server.
+    /// Returns true if the lease cannot have expired yet, and is not known to have ended. If another
+    /// client revokes the lease, this method notices it only after the next renewal.
     public boolean isSafe() {
         return !isOver.get() && deadlineNanos - System.nanoTime() > 0;
     }

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/// The results of one system with one load: medians over all runs.
+/// The results of one system with one load. `errors` is the sum over all runs, and the rates and
+/// times are medians.
 ///
 /// @param cpuMicros CPU time of all members per response
 /// @param writtenBytes bytes written to disks by all members per response
