@@ -53,7 +53,8 @@ public final class Inventory {
         omissions.putIfAbsent(kind, new Omission(kind, advice, 0, List.of()));
     }
 
-    long leftOut() {
+    /// Returns the number of items that were recorded with [#omit].
+    public long leftOut() {
         return leftOut;
     }
 

@@ -9,7 +9,10 @@ import io.althing.format.hcl.syntax.Body;
 import io.althing.format.hcl.syntax.Expr;
 import io.althing.format.hcl.syntax.Reference;
 import io.althing.format.hcl.value.Type;
+import io.althing.stacks.provider.ProviderException;
+import io.althing.stacks.provider.VersionConstraint;
 import io.althing.stacks.state.ProviderAddress;
+import io.althing.stacks.state.StateFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -104,13 +107,25 @@ final class ModuleReader {
 
     private void settings(Block block) {
         BlockReader reader = reader(block.body());
-        // Ignore required_version, because it refers to versions of Terraform. Unsupported features are rejected
-        // individually instead.
-        reader.text("required_version");
+        reader.optional("required_version")
+                .ifPresent(given -> reader.text("required_version").ifPresent(text -> checkVersion(text, given.at())));
         reader.blocks("required_providers", 0).forEach(each -> providers.require(each.body()));
         reader.blocks("backend", 1).stream().filter(_ -> prefix.isEmpty()).forEach(loader::useBackend);
         reader.refuseBlocks("cloud", "encryption", "provider_meta");
         reader.refuseRest();
+    }
+
+    private void checkVersion(String constraint, Location at) {
+        try {
+            if (!new VersionConstraint(constraint).allows(StateFile.WRITER_VERSION)) {
+                diagnostics.error(
+                        at,
+                        "required_version is \"" + constraint + "\", but Althing implements Terraform "
+                                + StateFile.WRITER_VERSION + "; use OpenTofu for this stack, or change the constraint");
+            }
+        } catch (ProviderException e) {
+            diagnostics.error(at, "required_version: " + e.getMessage());
+        }
     }
 
     private ModuleConfig.InputVariable variable(Block block) {

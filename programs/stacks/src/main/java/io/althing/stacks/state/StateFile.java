@@ -29,8 +29,8 @@ public record StateFile(
     private static final int FORMAT = 4;
 
     /// The `terraform_version` that is written to state files. It is the last version that
-    /// Terraform and OpenTofu have in common.
-    private static final String WRITER_VERSION = "1.5.7";
+    /// Terraform and OpenTofu have in common. `required_version` is checked against it.
+    public static final String WRITER_VERSION = "1.5.7";
 
     public StateFile {
         outputs = Collections.unmodifiableSortedMap(new TreeMap<>(outputs));

@@ -81,6 +81,20 @@ class StackEngineTest {
     }
 
     @Test
+    void requiredVersionIsCheckedAgainstTheLanguageVersion() {
+        String settings = "terraform { required_version = \"%s\" }\n";
+        for (String met : List.of(">= 1.0", "~> 1.5", ">= 0.13, < 2.0.0", "1.5.7")) {
+            assertThat(plan(settings.formatted(met)).hasChanges()).isFalse();
+        }
+        for (String unmet : List.of(">= 1.6", "~> 1.4.0", "!= 1.5.7")) {
+            assertThatThrownBy(() -> open(settings.formatted(unmet)))
+                    .hasMessageContainingAll("main.tf:1", unmet, "implements Terraform 1.5.7");
+        }
+        assertThatThrownBy(() -> open(settings.formatted("^1")))
+                .hasMessageContainingAll("main.tf:1", "is not a version constraint");
+    }
+
+    @Test
     void aPlanReadsLikeTerraforms() {
         apply(box("a", "\"x\"") + box("b", "\"x\""));
         assertThat(plan(box("a", "\"y\"") + box("b", "\"x\"").replace("= \"b\"", "= \"c\""))

@@ -130,6 +130,19 @@ class ClassicFramesTest {
         assertThat(ask(RemotingRequest.PULL, pull, Bytes.EMPTY).code()).isNotEqualTo(refused);
     }
 
+    private RemotingFrame saveGroup(Map<String, Object> retryPolicy) throws IOException {
+        String body = RemotingJson.write(Map.of("groupName", "mail", "groupRetryPolicy", retryPolicy));
+        return ask(RemotingRequest.SAVE_GROUP, Map.of(), Bytes.utf8(body));
+    }
+
+    @Test
+    void onlyTheDefaultRetryPolicyIsAccepted() throws IOException {
+        assertThat(saveGroup(Map.of("type", "CUSTOMIZED")).code()).isZero();
+        for (String policy : List.of("customizedRetryPolicy", "exponentialRetryPolicy")) {
+            assertThat(saveGroup(Map.of(policy, Map.of())).remark()).contains("groupRetryPolicy is not supported");
+        }
+    }
+
     @Test
     void aBatchWithVeryManyKeysIsRefusedWhileItIsRead() throws IOException {
         byte[] properties = ("KEYS\1" + "k ".repeat(1_000)).getBytes(StandardCharsets.UTF_8);

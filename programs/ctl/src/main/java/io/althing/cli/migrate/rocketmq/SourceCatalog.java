@@ -23,6 +23,7 @@ final class SourceCatalog {
     private static final String DEAD_LETTERS = "%DLQ%";
     private static final int INHERITED = 1;
     private static final int READ = 4;
+    private static final int READ_WRITE = 6;
     private static final Pattern OWN_GROUP = Pattern.compile(
             "TOOLS_CONSUMER|FILTERSRV_CONSUMER|SELF_TEST_C_GROUP|CID_(ONS|RMQ_SYS_|SYS_|DefaultHeart).*");
     private static final Pattern OWN_TOPIC = Pattern.compile("TBW102|SELF_TEST_TOPIC|BenchmarkTest|OFFSET_MOVED_EVENT"
@@ -54,6 +55,7 @@ final class SourceCatalog {
                     groups.putIfAbsent(
                             group.getKey(),
                             group(group.getKey(), group.getValue().getAsJsonObject()));
+                    reportLostSettings(group.getKey(), group.getValue().getAsJsonObject());
                 }
             }
             var offsets = new HashMap<String, Map<String, JsonObject>>();
@@ -80,6 +82,21 @@ final class SourceCatalog {
         var group = GroupSettings.of(name)
                 .maxAttempts(Math.clamp(number(settings, "retryMaxTimes", 16) + 1, 1, Integer.MAX_VALUE));
         return String.valueOf(settings.get("consumeMessageOrderly")).equals("true") ? group.ordered() : group;
+    }
+
+    /// Reports the settings of a group that the cluster has no equivalent for.
+    private void reportLostSettings(String group, JsonObject settings) {
+        if (String.valueOf(settings.get("consumeEnable")).equals("false")) {
+            inventory.omit(
+                    "settings consumeEnable=false of groups",
+                    group,
+                    "these groups can consume in the cluster: stop their consumers, or change their role");
+        }
+        if (settings.get("groupRetryPolicy") instanceof JsonObject policy
+                && (policy.get("customizedRetryPolicy") instanceof JsonObject
+                        || policy.get("exponentialRetryPolicy") instanceof JsonObject)) {
+            inventory.omit("retry policies of groups", group, "these groups get the cluster's default retry delays");
+        }
     }
 
     static long number(JsonObject object, String name, long otherwise) {
@@ -120,6 +137,13 @@ final class SourceCatalog {
             inventory.omit("topics that cannot be read", name, "allow it with mqadmin updateTopicPerm -p 6");
         } else if (!queues.isEmpty()) {
             topics.computeIfAbsent(target(name), _ -> new ArrayList<>()).addAll(queues);
+            // Some brokers create their dead-letter topics as write-only, which is not a user's choice.
+            if ((permission & READ_WRITE) != READ_WRITE && !name.startsWith(DEAD_LETTERS)) {
+                inventory.omit(
+                        "permissions of read-only or write-only topics",
+                        name,
+                        "these topics can be read and written in the cluster: restrict them with roles");
+            }
             if (String.valueOf(settings.get("attributes")).contains("\"FIFO\"")) {
                 orderedTopics.add(name);
             }

@@ -42,6 +42,13 @@ final class MqadminGroups {
             throw new IllegalArgumentException(
                     "a group cannot be turned off: stop its consumers, or change their role");
         }
+        // By default, clients send a policy that has only a type. RocketMQ then uses its default delays.
+        JsonObject policy = RemotingJson.object(body, "groupRetryPolicy");
+        if (policy.get("customizedRetryPolicy") instanceof JsonObject
+                || policy.get("exponentialRetryPolicy") instanceof JsonObject) {
+            throw new IllegalArgumentException(
+                    "groupRetryPolicy is not supported: set the retry delays with ctl group create");
+        }
         ConsumerGroup known = access.read(
                         call.caller(), ClassicCall.toConsumeAs(name), reader -> Optional.ofNullable(reader.group(name)))
                 .join()
