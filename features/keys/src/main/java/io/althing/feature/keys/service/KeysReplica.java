@@ -3,7 +3,6 @@ package io.althing.feature.keys.service;
 import io.althing.api.v1.CommitKeysRequest;
 import io.althing.feature.keys.state.KeyName;
 import io.althing.feature.keys.state.TxId;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
@@ -17,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /// The operations of a member that the API methods of this feature need. A running member and the
-/// simulator each implement it. The returned futures fail with a [RequestException].
+/// simulator each implement it. The returned futures fail with a `RequestException`.
 
 public interface KeysReplica {
     /// Replicates a command, and returns its result. The result may be a refusal. A

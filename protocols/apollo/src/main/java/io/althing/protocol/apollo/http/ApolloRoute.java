@@ -1,7 +1,6 @@
 package io.althing.protocol.apollo.http;
 
 import io.althing.platform.endpoint.RoutePattern;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -10,7 +9,7 @@ import java.util.function.Function;
 ///
 /// @param handler handles a request. It runs on the event loop that all clients share, and must not
 ///     block. Its future is cancelled if the client disconnects. It may fail with a
-///     [RequestException], which the client receives as an HTTP status and a message, or with an
+///     `RequestException`, which the client receives as an HTTP status and a message, or with an
 ///     [IllegalArgumentException] for an invalid request
 public record ApolloRoute(
         String method,

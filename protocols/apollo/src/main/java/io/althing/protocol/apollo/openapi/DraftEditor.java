@@ -10,7 +10,6 @@ import io.althing.feature.config.state.model.FileFormat;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.platform.error.RequestErrors;
-import io.althing.platform.error.RequestException;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
 import java.util.concurrent.CompletableFuture;
@@ -82,7 +81,7 @@ final class DraftEditor {
     /// Applies a change to the draft, and saves it.
     ///
     /// @param change computes the new file. It may be called several times, and may throw a
-    ///     [RequestException]
+    ///     `RequestException`
     CompletableFuture<Long> edit(Caller caller, NamespaceId id, UnaryOperator<NamespaceFile> change) {
         return retryOnConflict(
                 () -> read(caller, id).thenCompose(edited -> save(caller, id, edited, change.apply(edited.file()))),
