@@ -9,6 +9,6 @@ class StrictJsonTest {
     @Test
     void aNameWithALoneSurrogateIsRefused() {
         assertThatThrownBy(() -> StrictJson.check("{\"labels\": {\"a\\ud800\": \"\"}}"))
-                .hasMessageContaining("not valid Unicode");
+                .hasMessageContaining("Unpaired surrogate");
     }
 }

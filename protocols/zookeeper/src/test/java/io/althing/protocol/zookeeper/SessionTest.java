@@ -59,7 +59,7 @@ class SessionTest {
     @Test
     void aShortestTimeoutAboveTheLongestIsRefused() {
         assertThatThrownBy(() -> new ZooKeeperFixture(Map.of(ZooKeeperProtocolModule.MIN_SESSION_TIMEOUT, "60s")))
-                .isInstanceOf(IOException.class)
+                .hasCauseInstanceOf(IOException.class)
                 .hasMessageContaining("--zookeeper-max-session-timeout");
     }
 

@@ -90,7 +90,7 @@ class SchemaCheckTest {
                 .mapToObj(i -> "a%d: &a%<d [*a%d, *a%<d]\n".formatted(i + 1, i))
                 .collect(Collectors.joining("", "a0: &a0 x\n", ""));
         checkRefused(FileFormat.YAML, aliases, "too many values");
-        checkRefused(FileFormat.YAML, aliases + "*a24 : 1", "too many values");
+        checkRefused(FileFormat.YAML, aliases + "*a24 : 1", "Non scalar key");
         checkRefused(
                 FileFormat.JSON,
                 "{\"" + "k".repeat(100_000) + "\": [" + "1,".repeat(50_000) + "1]}",

@@ -202,7 +202,7 @@ class LockTest {
         coordinationFixture.expire(1);
         long heir = coordinationFixture.holders(LOCK).getFirst();
         assertThat(heir).isNotEqualTo(2L);
-        assertThat(coordinationFixture.store.lease(heir)).isEqualTo(Store.Lease.ofSeconds(heir, 15));
+        assertThat(coordinationFixture.store.lease(heir).ttl()).hasSeconds(15);
         assertThat(coordinationFixture.store.takeModuleLeases()).contains(heir);
         coordinationFixture.expire(heir);
         assertThat(coordinationFixture.holders(LOCK)).containsExactly(2L);

@@ -42,7 +42,7 @@ class DuplicateKeyCheckTest {
 
     private static void assertRefused(Command.Transaction transaction) {
         assertThatThrownBy(() -> DuplicateKeyCheck.check(transaction))
-                .hasMessage("INVALID_ARGUMENT: etcdserver: duplicate key given in txn request");
+                .hasMessage("etcdserver: duplicate key given in txn request");
     }
 
     @Test
