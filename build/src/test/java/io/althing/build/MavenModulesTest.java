@@ -94,6 +94,8 @@ class MavenModulesTest {
             List<String> existing = folders.map(
                             folder -> checkout.relativize(folder).toString())
                     .filter(folder -> folder.matches(".*/src/[a-z]+/java") && !folder.contains("target/"))
+                    // The steps of a build compile their own tools.
+                    .filter(folder -> !folder.endsWith("/src/build/java"))
                     .toList();
             assertThat(existing).hasSizeGreaterThan(100);
             assertThat(compiled).containsAll(existing).doesNotHaveDuplicates();

@@ -65,7 +65,8 @@ public final class CheckCommands {
             arguments.name(
                     "perf",
                     "Write at the rate of a load for a minute, and check whether the cluster keeps up.",
-                    "It needs at least 9 of 10 writes, none slower than 500 ms, and a standard deviation of at most 100 ms.",
+                    "It needs at least 9 of 10 writes, none slower than 500 ms,",
+                    "and a standard deviation of at most 100 ms.",
                     "Exit code: 0 if it passes, 1 if not.");
             arguments.option(
                     "--load",

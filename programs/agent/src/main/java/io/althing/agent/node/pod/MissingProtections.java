@@ -44,6 +44,10 @@ public final class MissingProtections {
 
     /// Returns the reason why the pod must not run, or an empty result if it may run.
     static Optional<String> refusal(ObjectNode pod, Collection<ObjectNode> networkPolicies, Set<String> ignored) {
+        // Pod Security admission exempts such a pod from its rules for privileges, and relies on this refusal.
+        if (pod.at("/spec/os/name").asText().equals("windows")) {
+            return Optional.of("spec.os.name is windows, but this node runs no Windows. Remove spec.os");
+        }
         var missing = new MissingProtections();
         missing.checkPod(ObjectField.root(pod, null));
         missing.checkNetwork(pod, networkPolicies);

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The node enforces each protection of a pod, or does not run the pod.
 @EnabledOnOs(OS.LINUX)
+@Tag("extended")
 class PodProtectionsTest {
     private static final String WAITING = "/containerStatuses/0/state/waiting";
 
@@ -58,6 +60,12 @@ class PodProtectionsTest {
                 .contains(isRoot ? "54321\n54322 54323\nCapEff:\t0000000000000000\n" : "run the agent as root");
     }
 
+    /// Pod Security admission does not check the privileges of a pod for Windows.
+    @Test
+    void aPodForWindowsDoesNotRun() throws IOException {
+        assertThat(run("os: {name: windows}", "", "echo ran")).contains("spec.os.name");
+    }
+
     @Test
     void runAsNonRootNeverRunsAsRoot() throws IOException {
         assertThat(run("securityContext: {runAsNonRoot: true}", "", "id -u"))
@@ -66,7 +74,7 @@ class PodProtectionsTest {
 
     @Test
     void anotherUserCanUseItsOwnVolumesButNotThoseOfOtherPods() throws IOException {
-        assumeTrue(isRoot);
+        assumeTrue(isRoot, "needs root to run a pod as another user");
         pods.objects.put("login", yaml("data: {password: czNjcjN0}"));
         String volumes = "volumes: [{name: s, secret: {secretName: login, defaultMode: 256}}, {name: e, emptyDir: {}}]";
         run(volumes.replace("256", "420"), "", "true");

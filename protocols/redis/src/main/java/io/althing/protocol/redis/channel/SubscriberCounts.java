@@ -10,6 +10,7 @@ import io.althing.store.StoreView;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,6 +26,10 @@ public final class SubscriberCounts {
             beyond = "PUBLISH does not count the others; channels that the commands name come first")
     public static final int BYTES_MAX = 4 << 10;
 
+    /// How much source of stored scripts is searched for channel names. A short `EVALSHA` stands for a
+    /// long script, so the size of a transaction does not bound this work.
+    private static final int SEARCHED_BYTES_MAX = 128 << 10;
+
     private static final int ENTRY_BYTES = 16;
     private static final Set<String> WITH_CHANNELS = Set.of("eval", "evalsha", "publish");
     private static final Pattern PUBLISH = Pattern.compile("publish", Pattern.CASE_INSENSITIVE);
@@ -36,15 +41,20 @@ public final class SubscriberCounts {
     static List<SubscriberCount> of(List<RedisWords> commands, ChannelHub hub, StoreView store) {
         List<Bytes> named = new ArrayList<>();
         boolean mayPublish = false;
+        Set<String> digests = new HashSet<>();
+        long sourceBytes = 0;
         for (RedisWords words : commands) {
             if (WITH_CHANNELS.contains(words.name())) {
                 named.addAll(words.words());
             }
-            if (words.name().equals("evalsha")) {
-                var script = RedisTables.SCRIPTS.get(store.keys(RedisModule.NUMBER), words.option(1));
-                // This member may not have applied the loading of the script yet.
+            if (words.name().equals("evalsha") && digests.add(words.option(1))) {
+                var script = sourceBytes < SEARCHED_BYTES_MAX
+                        ? RedisTables.SCRIPTS.get(store.keys(RedisModule.NUMBER), words.option(1))
+                        : null;
+                // A script may publish if it is not searched, or if this member has not applied its loading yet.
                 mayPublish |= script == null;
                 named.add(script == null ? Bytes.EMPTY : script.source());
+                sourceBytes += named.getLast().length();
             }
         }
         if (!mayPublish

@@ -134,7 +134,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
         String name = application;
         if (name == null) {
             return CompletableFuture.failedFuture(
-                    new IllegalStateException("the client has sent a request before its registration"));
+                    new IllegalArgumentException("the client has sent a request before its registration"));
         }
         Caller caller = environment.authenticator().of(client);
         var sender = new Client(name, serviceGroup, client.address(), memberAddress, caller);
