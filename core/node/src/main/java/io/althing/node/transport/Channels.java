@@ -14,15 +14,24 @@ public final class Channels {
 
     private Channels() {}
 
+    /// Closes a channel without waiting. It adds no listener, because Netty logs an error for a
+    /// listener whose event loop has stopped, as it may have when a member stops.
+    @SuppressWarnings("FutureReturnValueIgnored") // A close can fail only because the connection has ended.
     public static void close(ChannelOutboundInvoker channel) {
-        logFailure(channel.close());
+        channel.close();
     }
 
     /// Logs the failure of an operation. A message that cannot be encoded is a bug, and is logged as
     /// a warning. Other failures mean that the connection has ended, and have level DEBUG.
     public static void logFailure(Future<?> operation) {
         // A void promise accepts no listener. It reports a failure to the pipeline's `exceptionCaught`.
-        if (!(operation instanceof ChannelFuture future && future.isVoid())) {
+        if (operation instanceof ChannelFuture future && future.isVoid()) {
+            return;
+        }
+        // An operation on a stopped event loop fails at once, and that loop can run no listener.
+        if (operation.isDone()) {
+            log(operation);
+        } else {
             operation.addListener(Channels::log);
         }
     }

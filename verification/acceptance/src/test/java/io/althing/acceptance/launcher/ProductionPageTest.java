@@ -73,7 +73,7 @@ class ProductionPageTest {
                         Files.createDirectory(root.resolve("backups")).toString())
                 .replace("ctl user add root", "ctl user add root --interactive=false <<<secret")
                 // On a busy machine, doctor can also find a slow disk, and then fails.
-                .replace("ctl doctor --user root\n", "ctl doctor --user root || true\nwithout TLS\n");
+                .replace("ctl doctor --user root\n", "ctl doctor --user root || true\nchecks found no problem…\n");
         Map<String, String> environment = new HashMap<>(LauncherPorts.SHORT_LIVED);
         environment.put(
                 "BASH_ENV",
