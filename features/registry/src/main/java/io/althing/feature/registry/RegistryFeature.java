@@ -88,7 +88,7 @@ public final class RegistryFeature implements Feature {
         context.provide(CheckProbes.class, runner::run);
         var checks = new CheckMetrics();
         context.provide(CheckMetrics.class, checks);
-        // Create it now, because its controller looks it up before any protocol has started.
+        // Create the NodeRegistration now, because its controller looks it up before any protocol has started.
         NodeRegistration.of(context);
         long startedMillis = System.currentTimeMillis();
         var services = new ServicesService(context, revision -> ageMillis(context, startedMillis, revision));

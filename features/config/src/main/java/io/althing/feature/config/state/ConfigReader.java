@@ -98,7 +98,8 @@ public final class ConfigReader {
         if (sources.isEmpty()) {
             return null;
         }
-        // Other files are inherited only as a whole.
+        // A file that is not a properties file is inherited only as a whole. So it is ignored if a nearer namespace
+        // has a file.
         if (sources.size() > 1 && sources.getLast().file().format() != FileFormat.PROPERTIES) {
             sources.removeLast();
         }

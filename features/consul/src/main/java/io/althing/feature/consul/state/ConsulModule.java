@@ -261,7 +261,8 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
     public List<Bytes> namesOf(long lease, KeyspaceView keys) {
         List<String> locked = ENTRIES.attachedTo(keys, lease);
         if (locked.isEmpty()) {
-            // Many users create sessions on the same node, so only its owner may use a session without locks.
+            // Return no names, so that only the owner may use a session without locks. The permission for the node
+            // must not be enough, because many users create sessions on the same node.
             return List.of();
         }
         return Stream.concat(
@@ -270,8 +271,9 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
                 .toList();
     }
 
-    /// Classifies creating and destroying sessions, and transactions that only lock or unlock, as
-    /// liveness work. All other requests are ordinary work.
+    /// Returns the priority of a request. Creating and destroying sessions, and transactions that
+    /// only lock or unlock, get the highest priority, because other clients wait for them. All
+    /// other requests get the ordinary priority.
     @Override
     protected WorkClass workClassOf(ConsulRequest request) {
         return switch (request) {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// One page of the list of keys that begin with a prefix.
 ///
-/// @param token the token that requests the next page; empty on the last page. It is sealed, so it
-///     reveals no key to the caller
+/// @param token the token that requests the next page; empty on the last page. It is encrypted, so
+///     it reveals no key to the caller
 public record KeyPage(List<Item> items, String token) {
     @Limit(
             of = "keys and values that one page of a list of keys reads",
@@ -23,8 +23,8 @@ public record KeyPage(List<Item> items, String token) {
             beyond = "the page is shorter, and has a token for the next")
     private static final int BYTES_MAX = 1 << 20;
 
-    /// The length is limited because searching a key for the separator can take time proportional
-    /// to the product of both lengths.
+    /// The maximum length of a separator. Searching a key for the separator can take time
+    /// proportional to the product of both lengths.
     @Limit(of = "separator in a list of keys", unit = Limit.Unit.CHARACTERS)
     private static final int SEPARATOR_LENGTH_MAX = 64;
 

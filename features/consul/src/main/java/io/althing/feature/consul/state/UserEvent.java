@@ -13,7 +13,7 @@ public record UserEvent(
     ///
     /// @param random a random number, from which both halves of the id are derived
     static UUID id(long random, long revision) {
-        // Version 4 and variant 1, as RFC 9562 defines random ids.
+        // Set the version and variant bits that RFC 9562 requires of a random UUID.
         long high = random & ~0xC000_0000_0000_F000L | 0x8000_0000_0000_4000L;
         return new UUID(high, high ^ revision);
     }

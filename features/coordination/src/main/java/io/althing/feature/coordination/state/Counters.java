@@ -59,7 +59,8 @@ public final class Counters {
         var counter = read(keys, operation.name());
         var past = counter.past(operation.request());
         if (past != null) {
-            // The request itself is not stored, so a repetition is recognised by having the same effect.
+            // This request number was applied before. The request itself is not stored, so check that this one
+            // would have had the same effect. Otherwise the client has reused the number.
             if (!isExpected(operation, past.before) || after(operation, past.before) != past.after) {
                 throw Rejections.requestReused(operation.name(), past.before, past.after);
             }

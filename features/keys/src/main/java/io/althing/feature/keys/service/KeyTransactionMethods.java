@@ -129,8 +129,9 @@ final class KeyTransactionMethods {
             }
             return page.build();
         };
-        // Once this member has applied the timestamp, it has every lock and version that the snapshot needs,
-        // because the oracle issued that timestamp, or a greater one, after they were written.
+        // A local read is enough once this member's clock has reached the snapshot's timestamp. That timestamp, or
+        // a greater one, was issued after all locks and versions that the snapshot needs were written, so this
+        // member has them.
         return replica.read(
                         caller,
                         permission,

@@ -31,9 +31,10 @@ public final class KeysLimits {
     @Limit(of = "time from the prewrite of sharded keys to their commit", beyond = "others may roll it back")
     public static final Duration PREWRITE_LOCK = Duration.ofSeconds(3);
 
-    /// The share of the heap that the state may take before prewrites are refused. The alarm
-    /// NOSPACE comes earlier, but it lets deletions and rollbacks pass. Prewrite locks for
-    /// deletions can stay forever, so they must leave memory for the rollbacks that remove them.
+    /// The share of the heap that the state may take before prewrites (the first phase of a commit
+    /// across clusters) are refused. The storage alarm `NOSPACE` is raised earlier, but still
+    /// allows prewrites of deletions. Their locks can stay forever, so they must leave memory for
+    /// the rollbacks that remove them.
     @Limit(of = "percentage of a member's heap for its state, for a prewrite of deletions", beyond = "it is refused")
     public static final int PREWRITE_HEAP_PERCENT_MAX = 35;
 

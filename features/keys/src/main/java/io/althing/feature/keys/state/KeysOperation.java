@@ -33,8 +33,9 @@ public sealed interface KeysOperation {
 
     record NextTimestamp() implements KeysOperation {}
 
-    /// Raises this cluster's clock to the timestamp of a snapshot before it is read, so that later
-    /// one-step commits get a greater timestamp.
+    /// Raises this cluster's logical clock to the timestamp of a snapshot before that snapshot is
+    /// read. Later commits within this cluster then get a greater timestamp, and so cannot change
+    /// the snapshot.
     record Observe(long timestamp) implements KeysOperation {}
 
     record CommitInOneStep(TxId transaction, String user, long snapshot, ReadSet reads, List<ShardWrite> writes)

@@ -38,7 +38,9 @@ public final class KeysPermissions {
         return Bytes.wrap(joined);
     }
 
-    /// Returns what a caller needs to end a transaction, because an outcome also decides its prewrites.
+    /// Returns the permissions that a caller needs to commit or roll back a transaction. If the
+    /// transaction has locked sharded keys for its commit, the outcome also decides those writes,
+    /// so the caller must be allowed to write [#PROTOCOL]. Otherwise no permission is needed.
     static List<RangePermission> toDecide(KeyspaceView keys, TxId transaction) {
         return KeysTables.PREWRITERS.where(transaction).isEmpty(keys)
                 ? List.of()

@@ -17,8 +17,8 @@ public record RangeMove(long id, Bytes from, @Nullable Bytes to, String source, 
         if (range().isEmpty()) {
             throw new IllegalArgumentException("a range must end after its first key");
         }
-        // The limit for keys is enough: a slice ends at a key, and the end of a prefix range is no longer than the
-        // prefix.
+        // The ends of a range never need to be longer than a key: a part of a move ends at an existing key, and the
+        // end of a prefix range is no longer than the prefix.
         if (Math.max(from.length(), to == null ? 0 : to.length()) > KeysLimits.KEY_BYTES_MAX) {
             throw new IllegalArgumentException(
                     "the ends of a range have at most " + KeysLimits.KEY_BYTES_MAX + " bytes");

@@ -94,7 +94,8 @@ public final class ShardVersions {
         return range.to() instanceof Bytes to ? from.before(to) : from;
     }
 
-    /// Reads a page of keys at a snapshot that this cluster has already observed.
+    /// Reads a page of keys at a snapshot. This cluster's clock must already have reached the
+    /// snapshot's timestamp: see [#observe].
     ///
     /// @param limit the maximum number of keys to examine, including keys that do not exist at the
     ///     snapshot

@@ -66,7 +66,7 @@ public record LimitRanges(LocalObjects objects) implements Admission {
                 && !(write.old() instanceof ObjectNode old
                         && old.at("/spec/resources").equals(spec.path("resources")))) {
             for (JsonNode range : ranges(write, "PersistentVolumeClaim")) {
-                // A claim has only requests.
+                // A PersistentVolumeClaim has only a request, so use that as its limit too.
                 check(
                         range,
                         name -> new Amounts(amount(spec, "requests", name), amount(spec, "requests", name)),

@@ -22,7 +22,8 @@ record SecurityLevel(String name, String version) {
         String name = labels.getOrDefault(PREFIX + mode, "privileged");
         String version = labels.getOrDefault(PREFIX + mode + "-version", LATEST);
         if (mode.equals("warn") && !labels.containsKey(PREFIX + mode)) {
-            // Without this default, a Deployment whose pods will be rejected would cause no warning.
+            // The mode `warn` defaults to the level of `enforce`. Otherwise a Deployment whose pods will be
+            // rejected would cause no warning.
             SecurityLevel enforced = of(labels, "enforce");
             name = enforced.name;
             version = labels.getOrDefault(PREFIX + "warn-version", enforced.version);

@@ -154,7 +154,7 @@ final class YamlBody {
                 return LongNode.valueOf(Long.decode(digits.replace("0o", "0")));
             }
         } catch (NumberFormatException e) {
-            // It is too large, or has a leading zero and is not octal: it may still be a float.
+            // The number is too large for a long, or has a leading zero and is not octal. It may still be a float.
         }
         return FLOAT.matcher(digits).matches()
                 ? DoubleNode.valueOf(Double.parseDouble(digits))

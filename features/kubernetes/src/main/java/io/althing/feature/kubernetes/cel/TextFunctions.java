@@ -230,7 +230,7 @@ final class TextFunctions {
         if (!given.text(1).isEmpty()) {
             return join(split(given, parts), given.text(2), given.steps());
         }
-        // The empty text is found before each character and at the end.
+        // The text to replace is empty, so it matches before each character and at the end.
         List<String> all = new ArrayList<>(List.of(""));
         all.addAll(split(given, limit));
         if (all.size() != parts) {

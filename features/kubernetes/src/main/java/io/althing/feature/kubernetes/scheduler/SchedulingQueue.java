@@ -128,7 +128,8 @@ final class SchedulingQueue {
         }
     }
 
-    /// Notes that a pod which did not fit may fit now.
+    /// Records that the cluster has changed, so that the pods which fit on no node are worth trying
+    /// again.
     void retryLater() {
         canRetryHelp |= !unfit.isEmpty();
     }

@@ -18,8 +18,8 @@ public final class ValueBudget {
     @Limit(of = "values in a Kubernetes object, or that a patch handles; 16 characters count as one")
     public static final int VALUES_MAX = 500_000;
 
-    /// This is below the JSON parser's limit, because managed fields and lists nest an object some
-    /// levels deeper.
+    /// The maximum nesting depth of an object. It is lower than the JSON parser's limit, because
+    /// `managedFields` and list responses add some levels around an object's fields.
     @Limit(of = "nesting of a Kubernetes object")
     public static final int DEPTH_MAX = 150;
 

@@ -15,8 +15,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/// The [StoreLink] for a client's requests. Each request first waits in a bounded queue. After that
-/// it continues on virtual threads, so that overload cannot reject it once it has written.
+/// The [StoreLink] for a client's requests. Each request first waits in a bounded queue, which
+/// rejects it under overload. Its later steps run on virtual threads without a queue, so that a
+/// request is never rejected as overload after it has written.
 record ClientLink(ProtocolContext context, ReadQueue queue, Caller caller) implements StoreLink {
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.

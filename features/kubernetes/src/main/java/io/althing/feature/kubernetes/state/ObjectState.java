@@ -150,8 +150,9 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
         return operation instanceof Put put && !put.content().isDeleting();
     }
 
-    /// Gives writes of Leases the class for liveness, because Leases carry the heartbeats of nodes
-    /// and the leader elections of operators.
+    /// Returns the priority of an operation. Writes of Lease objects get the highest priority,
+    /// because Leases carry the heartbeats of nodes and the leader elections of Kubernetes
+    /// operators.
     @Override
     protected WorkClass workClassOf(ObjectOperation operation) {
         return operation instanceof Put put && put.key().group().equals("coordination.k8s.io")

@@ -92,7 +92,7 @@ public record PastObjects(KeyspaceView keys, long compactedRevision) {
                 bytes += change.version.content().sizeBytes();
             }
         } catch (RefusalException _) {
-            // The history ends where it is compacted.
+            // The older changes have been compacted, so the history ends here.
         }
         return changes;
     }

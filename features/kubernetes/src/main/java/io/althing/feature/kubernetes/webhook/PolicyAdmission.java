@@ -91,7 +91,7 @@ public record PolicyAdmission(LocalObjects objects, ViolationLog log) implements
 
     private void act(List<String> actions, String source, PolicyExpressions.Failure failure, ObjectWrite write) {
         if (actions.contains("Audit")) {
-            // The message is left out, because it can have values of the object.
+            // Do not log the failure's message, because it can contain values of the object.
             log.add(write, source);
         }
         if (actions.contains("Warn")) {
@@ -99,7 +99,8 @@ public record PolicyAdmission(LocalObjects objects, ViolationLog log) implements
         }
         if (actions.contains("Deny")) {
             String message = source + " denied request: " + failure.message();
-            // For the reason Invalid, kubectl prints only the causes.
+            // Repeat the message as a cause, because kubectl prints only the causes of an error with the reason
+            // Invalid.
             throw new ApiStatusException(
                             CODES.getOrDefault(failure.reason(), 422),
                             failure.reason(),

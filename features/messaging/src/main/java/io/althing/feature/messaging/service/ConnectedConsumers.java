@@ -18,8 +18,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 /// The pending work of one member for its current and former consumers: leases to renew, and
 /// messages to give back. [ConsumerUpkeep] does that work. Thread-safe.
 public final class ConnectedConsumers {
-    /// The maximum number of queued give-backs. Further ones are dropped, and their messages are
-    /// redelivered only when the delivery expires.
+    /// The maximum number of queued [#giveBack] requests, which return unreceived messages to their
+    /// group. Further ones are dropped, and their messages are redelivered only when the delivery
+    /// expires.
     private static final int GIVE_BACKS_MAX = 100_000;
 
     record GiveBack(Caller caller, StopWaiting request) {}

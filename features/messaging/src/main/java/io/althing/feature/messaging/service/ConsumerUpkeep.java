@@ -9,15 +9,17 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Gatherers;
 
-/// The controller that renews the leases of [ConnectedConsumers] and retries their give-backs. A
-/// pass never waits for a response, so that a lost request cannot delay the next renewal.
+/// The controller that renews the leases of [ConnectedConsumers], and retries returning unreceived
+/// messages to their groups. A pass never waits for a response, so that a lost request cannot delay
+/// the next renewal.
 public final class ConsumerUpkeep implements Controller {
     public static final ControllerSpec SPEC = ControllerSpec.atEveryMember("consumer-upkeep", ConsumerUpkeep::new);
 
     private static final long RENEWAL_MILLIS = ConsumerLease.TTL.toMillis() / 4;
     private static final int LEASES_PER_RENEWAL_MAX = 1_000;
 
-    /// The delay of a queued give-back. It is longer than any earlier request can be in flight.
+    /// How long a queued request to return messages to their group waits before it is sent. This is
+    /// longer than any earlier request can be in flight.
     private static final long GIVE_BACK_MILLIS = 15_000;
 
     private final ControllerContext context;

@@ -143,8 +143,10 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
         return RangePermission.writing(List.of(key));
     }
 
-    /// Classifies requests that add messages as bulk writes. All other requests are ordinary, so
-    /// that consumers can go on, and a retention can be shortened, while bulk writes are held back.
+    /// Returns the priority of a request. Requests that add messages are bulk writes, which have
+    /// the lowest priority and are throttled under load. All other requests get the ordinary
+    /// priority, so that consumers can go on, and a retention can be shortened, during a flood of
+    /// messages.
     @Override
     protected WorkClass workClassOf(MessagingRequest request) {
         for (MessagingOperation each : request.operations()) {

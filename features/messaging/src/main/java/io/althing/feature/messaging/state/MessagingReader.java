@@ -253,7 +253,7 @@ public final class MessagingReader {
         Row<BatchKey, Batch> batch = null;
         for (StoredDelivery.Entry entry : stored.entries()) {
             Position position = entry.position();
-            // Most messages are in the same batch as the one before.
+            // Load a batch only when needed: most messages are in the same batch as the previous message.
             if (batch == null
                     || !batch.key().has(position.offset())
                     || messages.getLast().message().position().queue() != position.queue()) {

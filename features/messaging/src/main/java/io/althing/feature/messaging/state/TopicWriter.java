@@ -98,7 +98,8 @@ final class TopicWriter {
         });
     }
 
-    /// Charges the work to root, so that a user who is far above its limit can still free space.
+    /// Runs a deletion, and counts the rows that it writes as root's storage. So a user who is far
+    /// above its storage limit can still free space.
     private void freeSpace(Runnable work) {
         keys.runOnAccount(User.account(User.ROOT), work);
     }

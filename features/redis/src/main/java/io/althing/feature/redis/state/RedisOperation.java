@@ -15,7 +15,8 @@ public sealed interface RedisOperation {
     /// Executes one command, or all commands of one transaction.
     ///
     /// @param watched the keys of `WATCH`. If one of them has changed, no command is executed
-    /// @param subscribers what `PUBLISH` counts in these commands
+    /// @param subscribers the numbers of subscribers from which a `PUBLISH` in these commands
+    ///     computes its reply
     record Execute(
             int database,
             List<RedisWords> commands,

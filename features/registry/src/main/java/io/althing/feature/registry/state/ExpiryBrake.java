@@ -31,7 +31,8 @@ final class ExpiryBrake {
     private static final int LOSSES_DIVISOR = 3;
     private static final int LATER_LOSSES_DIVISOR = 10;
 
-    /// The number is limited because all these instances are removed in one revision.
+    /// The maximum number of overdue instances that a service loses in each further window. It is
+    /// limited because all these instances are removed in one revision.
     private static final int LATER_LOSSES_MAX = 1_000;
 
     private final Workspace keys;

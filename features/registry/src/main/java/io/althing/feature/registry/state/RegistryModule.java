@@ -60,8 +60,9 @@ public final class RegistryModule extends TypedStateMachine<RegistryRequest> {
         new RegistryWriter(keys, hasTimers).leaseEnded(lease, isExpiry);
     }
 
-    /// Treats a request that only writes nodes, checks or their health like the request of a
-    /// controller. The health of a node must be recorded, however many instances that updates.
+    /// Returns true also for a request that only writes nodes, checks or their health, so that such
+    /// a request from a member is never refused as too much work. The health of a node must be
+    /// recorded, however many instances that updates.
     @Override
     protected boolean isOfController(RegistryRequest request, KeyspaceView keys) {
         return request.operations().stream()

@@ -75,7 +75,7 @@ final class RegistryNames {
             case RegistryOperation.DeleteCheck delete -> addCheck(delete.check());
             case RegistryOperation.ReportHealth report -> addReporter(report.check());
             case RegistryOperation.LinkLease _ -> {
-                // Changes no node, instance or check.
+                // This operation changes no node, instance or check, so it needs no name.
             }
             case RegistryOperation.ConfirmDrain _, RegistryOperation.RunChecks _, RegistryOperation.LoseOwner _ ->
                 isForMembers = true;

@@ -174,12 +174,12 @@ final class RegistryTables {
     record Overdue(InstanceKey instance, String check) {}
 
     enum Subject {
-        /// The description of any node.
+        /// Changes when any node is registered, changed or removed.
         ANY_NODE,
         ANY_CHECK,
-        /// The definitions of the checks that members run.
+        /// Changes with the definitions of the checks that members run.
         DEFINITIONS_TO_RUN,
-        /// The set of services and their tags.
+        /// Changes with the set of services or their tags.
         SET_OF_SERVICES
     }
 

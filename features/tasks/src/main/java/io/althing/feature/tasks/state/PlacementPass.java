@@ -89,8 +89,9 @@ final class PlacementPass {
         return nodes.get(id) instanceof Node node && node.isLost() && node.silentFromMillis() <= keys.timeMillis();
     }
 
-    /// Returns whether an actor or group must end because its job has ended. One that a detached
-    /// actor created after the end of the job does not end, as long as the job is still stored.
+    /// Returns whether an actor or group must end because its job has ended. A detached actor
+    /// outlives its job, and can create further actors and groups. These do not end as long as the
+    /// ended job is still stored.
     private boolean endsWithJob(int id, Row<?, ?> row) {
         return !(jobs.get((long) id) instanceof Job job) || job.endedRevision() > row.createRevision();
     }

@@ -134,8 +134,8 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
 
     @Override
     public void leaseEnded(long lease, boolean isExpiry, Workspace keys) {
-        // A node does not learn that its lease was revoked. It may keep serving until the TTL has passed since its
-        // last renewal.
+        // A node is not notified when its lease is revoked. So, unlike after an expiry, it may keep serving until
+        // the TTL has passed since its last renewal.
         end(lease, !isExpiry, keys);
     }
 

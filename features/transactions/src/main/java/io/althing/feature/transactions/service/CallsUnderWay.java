@@ -47,9 +47,10 @@ final class CallsUnderWay {
         this.rates = rates;
     }
 
-    /// Returns how many more calls to a participant may start. A participant must wait once it has
-    /// as many calls or bytes in flight as remain free overall. So some capacity is always left for
-    /// others, however many participants do not respond.
+    /// Returns how many more calls to a participant may start. A participant must wait once its own
+    /// calls or bytes in flight reach the capacity that is still free. So one participant takes at
+    /// most about half of what the others leave, and participants that do not respond cannot use up
+    /// everything.
     private int free(String participant) {
         var load = loads.getOrDefault(participant, Load.NONE);
         int most = Math.min(OF_PARTICIPANT_MAX, ALL_MAX - calls.size());

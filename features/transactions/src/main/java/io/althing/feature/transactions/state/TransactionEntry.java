@@ -10,7 +10,8 @@ final class TransactionEntry {
     /// The transaction as it was when this copy was created.
     private final Transaction stored;
 
-    /// Of the request that began the transaction, to recognise a repetition of it.
+    /// The number of branches in the request that began the transaction. It is kept to recognise a
+    /// retry of that request.
     final int begunBranches;
 
     final boolean isBegunSubmitted;

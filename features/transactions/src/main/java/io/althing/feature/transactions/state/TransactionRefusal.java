@@ -31,7 +31,8 @@ public enum TransactionRefusal implements Refusal.Reason {
             + " prepared: the program that added it has not reported that (ReportTry), and may have failed."
             + " Roll back, and begin a new transaction"),
 
-    // The refusals of the barrier: see TransactionOperation.EnterBarrier.
+    // The following refusals tell a participant not to execute a call, because the call is repeated, late or
+    // unnecessary: see TransactionOperation.EnterBarrier.
     ALREADY_DONE("NAME was done before: respond as then"),
     NOTHING_TO_UNDO("NAME was never done: there is nothing to undo"),
     TOO_LATE("NAME was undone before: do not do it now"),

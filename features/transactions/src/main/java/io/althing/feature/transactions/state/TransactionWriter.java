@@ -143,7 +143,7 @@ final class TransactionWriter {
                 .equals(branchesOf(begin));
     }
 
-    /// A branch that a request has twice is added once.
+    /// Returns the branches of the request without duplicates.
     private static List<BranchSpec> branchesOf(TransactionOperation.Begin begin) {
         return begin.branches().stream().distinct().toList();
     }
@@ -152,7 +152,8 @@ final class TransactionWriter {
     private boolean addBranch(TransactionEntry transaction, BranchSpec spec, boolean isReported) {
         var existing = log.reader.branch(transaction, spec.name());
         if (existing != null) {
-            // Until the try is reported, the stage shows whether the first request has announced a report.
+            // A retry must have the same `isReported` as the first request. While the outcome of `try` is unknown,
+            // the stage TRYING shows that the first request has set it.
             boolean isReportNew = isReported
                     && transaction.hasTries()
                     && existing.tried == TryState.UNKNOWN

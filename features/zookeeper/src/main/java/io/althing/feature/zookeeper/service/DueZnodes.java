@@ -20,8 +20,8 @@ public record DueZnodes(ControllerContext context) implements Controller {
     public CompletionStage<Long> reconcile(long nowMillis) {
         boolean isIdle = context.read(ZooKeeperModule.MACHINE, keys -> new ZnodeTree(keys).dueNodes(nowMillis, 1))
                 .isEmpty();
-        // After a deletion, run again at once. With only one log entry per interval, clients could leave nodes
-        // behind faster than they are deleted.
+        // After a deletion, run again at once. One log entry deletes a limited number of nodes, so with one entry
+        // per interval, expired nodes could pile up.
         return isIdle
                 ? Controller.next(context.provided(Settings.class).interval().toMillis())
                 : context.write(ZooKeeperModule.MACHINE, new ZooKeeperRequest.DeleteDue())

@@ -24,10 +24,10 @@ record ZnodeListing(ZnodeTree tree) {
 
     /// Returns one page of the children of a node that the caller may read. The token for the next
     /// page is normally the name of the last listed node. If the page ends because too many nodes
-    /// were scanned, the token is a slash followed by a sealed name.
+    /// were scanned, the token is a slash followed by an encrypted name.
     ///
-    /// @param secret the key for sealing the name, which may belong to a node that the caller may
-    ///     not read
+    /// @param secret the key for encrypting the name, which may belong to a node that the caller
+    ///     may not read
     ListZnodesResponse nodes(ListZnodesRequest request, TreeAccess access, Bytes secret) {
         String path = request.getPath();
         var parent = tree.find(path);

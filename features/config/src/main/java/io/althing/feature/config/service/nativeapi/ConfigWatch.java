@@ -93,7 +93,7 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
         this.out = out;
         this.onEnd = onEnd;
         out.setOnCancelHandler(this::end);
-        // An interceptor can end the call, too: when this member has lost its leader.
+        // Clean up on close too, because an interceptor ends the call when this member loses its leader.
         out.setOnCloseHandler(this::end);
         out.setOnReadyHandler(this::readNext);
     }

@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 /// Changes ACL policies, roles and tokens. In the same command, it updates the cluster users and
 /// roles that represent them. Each operation uses a new writer.
 public final class AclWriter {
-    /// The number is limited because all users are kept in memory, and every change copies all of
-    /// them.
+    /// The maximum number of tokens, and also of policies and of roles. It is limited because all
+    /// users are kept in memory, and every change copies all of them.
     @Limit(of = "ACL tokens, and as many policies and roles")
     private static final int COUNT_MAX = 10_000;
 

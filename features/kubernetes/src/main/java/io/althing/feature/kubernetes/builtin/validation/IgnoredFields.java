@@ -110,8 +110,8 @@ public final class IgnoredFields {
                             + "backoffLimit activeDeadlineSeconds ttlSecondsAfterFinished podFailurePolicy "
                             + "podReplacementPolicy managedBy"));
 
-    /// The values that need no warning, as JSON by field name. The server fills them in, or they
-    /// ask for what happens anyway.
+    /// For each field name, the JSON values that cause no warning. Either the server sets these
+    /// values by default, or they request what Althing does anyway.
     private static final Map<String, Set<String>> HARMLESS = Map.ofEntries(
             fields("serviceAccountName", "\"default\""),
             fields("preemptionPolicy", "\"PreemptLowerPriority\" \"Never\""),

@@ -10,8 +10,8 @@ import java.util.Set;
 
 /// Validates labels, selectors and scheduling constraints.
 final class SelectorValidation {
-    /// Selectors are limited, because controllers match each selector of a namespace against each
-    /// of its pods.
+    /// The maximum number of labels and values in a selector. It is limited because controllers
+    /// match each selector of a namespace against each pod in it.
     @Limit(of = "labels and values in the selector of a Kubernetes object")
     private static final int TERMS_MAX = 500;
 

@@ -62,7 +62,8 @@ record RolloutSizes(long replicas, long surge, long unavailable) {
             return sizes;
         }
         long availableMin = replicas - unavailable;
-        // New pods that are not available yet may never become so. Do not remove old pods on their account.
+        // New pods that are not available yet may never become available, so they do not count as replacements for
+        // old pods.
         long removable = Arrays.stream(sizes).sum() - availableMin - (current.wanted - current.available);
         for (int i = 0; i < last; i++) {
             long removed = Math.clamp(removable, 0, sizes[i] - sets.get(i).available);

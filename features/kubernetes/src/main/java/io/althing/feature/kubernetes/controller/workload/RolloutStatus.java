@@ -120,7 +120,7 @@ final class RolloutStatus {
     static long deadlineMillis(JsonNode deployment, JsonNode status) {
         JsonNode progress = StatusConditions.find(status, PROGRESSING);
         long seconds = deployment.path("spec").path("progressDeadlineSeconds").asLong(Integer.MAX_VALUE);
-        // One more second, because the time of the update is rounded down.
+        // Add one second, because `lastUpdateTime` is rounded down to whole seconds.
         return progress.path("reason").asText().equals(UPDATED)
                 ? Timestamps.millis(progress.path("lastUpdateTime")) + (seconds + 1) * 1000
                 : Long.MAX_VALUE;

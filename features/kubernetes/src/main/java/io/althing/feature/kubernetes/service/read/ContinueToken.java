@@ -20,7 +20,7 @@ record ContinueToken(long revision, String namespace, String name) {
                 return new ContinueToken(Long.parseLong(parts[0]), parts[1], parts[2]);
             }
         } catch (IllegalArgumentException _) {
-            // Reported below.
+            // The token is malformed. The exception below reports that.
         }
         throw ApiStatusException.badRequest("invalid continue token: send the one of the last page, or none");
     }

@@ -14,7 +14,8 @@ public interface StoreLink extends Executor {
     /// Starts a request on this executor. The future fails if too many requests are waiting.
     <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> request);
 
-    /// Completes once this member has applied all that was committed before this call.
+    /// Returns a future that completes once this member has applied every log entry that was
+    /// committed before this call.
     CompletableFuture<?> catchUp();
 
     CompletableFuture<ModuleResponse> write(ObjectOperation operation);

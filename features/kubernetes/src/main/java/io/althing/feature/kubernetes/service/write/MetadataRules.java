@@ -25,8 +25,9 @@ final class MetadataRules {
     @Limit(of = "annotations of a Kubernetes object", unit = Limit.Unit.BYTES)
     private static final int ANNOTATIONS_BYTES_MAX = 256 << 10;
 
-    /// These lists are limited, because for each reference the garbage collector reads an owner,
-    /// which has such lists too.
+    /// The maximum number of owner references of an object, and also of its finalizers. For each
+    /// reference, the garbage collector reads an owner with its own lists, so long lists would make
+    /// it slow.
     @Limit(of = "owners of a Kubernetes object, and its finalizers")
     private static final int REFERENCES_MAX = 250;
 

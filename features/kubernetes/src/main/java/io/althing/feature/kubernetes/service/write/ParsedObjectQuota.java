@@ -75,8 +75,8 @@ final class ParsedObjectQuota {
 
     private static final int UNMEASURED_PART = 16;
 
-    /// Updates may exceed a limit by one part in this many, so that pods can still get their status
-    /// when the quota is full.
+    /// Updates may exceed a limit by `limit / UPDATES_PART`, so that pods can still get their
+    /// status when the quota is full.
     private static final int UPDATES_PART = 4;
 
     private static final long REFUSAL_MILLIS = 1_000;

@@ -52,8 +52,8 @@ record WriteLoop(
     private Seen read() {
         MemberObjects objects = reader.objects();
         return objects.read(keys -> {
-            // The resource may be newer than these keys, but never older. If it is newer, the condition of the
-            // write fails.
+            // The definition of the resource may come from a newer state than `keys`, but never from an older one.
+            // That is safe: if it is newer, the condition of the write fails.
             Resource resource = objects.resource(type.group(), type.version(), type.plural());
             StoredKey key = ObjectCodec.keyOf(resource == null ? type : resource.storedType(), namespace, name);
             ObjectVersion version = ObjectVersion.latest(keys, key);

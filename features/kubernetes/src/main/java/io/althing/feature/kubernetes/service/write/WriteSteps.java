@@ -253,7 +253,7 @@ record WriteSteps(
             return sent;
         }
         sent.remove("status");
-        // Decode again, because a built-in kind always shows the zero values of an empty status.
+        // Decode again to restore the status with its zero values, which a built-in kind always shows.
         return resource.isCustom() ? sent : decodeAgain(sent);
     }
 

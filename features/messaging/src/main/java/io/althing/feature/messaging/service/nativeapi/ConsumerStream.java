@@ -117,7 +117,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         this.ended = ended;
         this.lease = access.consumers().newLease();
         out.setOnCancelHandler(this::end);
-        // An interceptor can also end the call, when this member has lost its leader.
+        // Clean up on close too, because an interceptor ends the call when this member loses its leader.
         out.setOnCloseHandler(this::end);
         out.setOnReadyHandler(this::ready);
     }
@@ -281,7 +281,8 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         }
         if (delivery != null) {
             for (Delivery.Received each : delivery.messages()) {
-                // The credit may have been withdrawn meanwhile.
+                // Do not go below zero: the client may have withdrawn its credit while this delivery was on its
+                // way.
                 messages = Math.max(0, messages - 1);
                 bytes -= each.message().message().body().length();
             }
@@ -333,7 +334,8 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
                 return false;
             }
             isOver = true;
-            // Send these before the lease is revoked, because that redelivers all unsettled messages.
+            // Write the client's pending acknowledgements before the lease is revoked, because revoking it
+            // redelivers all unsettled messages.
             sendUnsettled();
             waiting = abandoned;
         }

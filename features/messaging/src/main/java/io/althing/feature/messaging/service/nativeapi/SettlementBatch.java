@@ -46,7 +46,7 @@ final class SettlementBatch {
     void add(Settlement settlement) {
         var kind = new Kind(MessagingMessages.outcome(settlement), settlement.getDelayMillis());
         var handles = settlement.getHandlesList().stream().map(Handle::parse).toList();
-        // Checks the outcome and the number of handles.
+        // Validate the outcome and the number of handles before the batch is changed.
         operation(kind, handles).validate();
         handlesByKind.computeIfAbsent(kind, _ -> new ArrayList<>()).addAll(handles);
         count += handles.size();

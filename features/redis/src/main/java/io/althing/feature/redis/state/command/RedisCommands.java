@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// All commands that the state machine executes, by name.
 ///
-/// Scripts call them by name at apply. So a command or an option that is added later must be
-/// unknown while the cluster's feature level is lower than the one that adds it.
+/// Scripts look up commands while the log is applied, and all members must get the same result
+/// during a rolling upgrade. So a command or an option that a later version adds must stay unknown
+/// until all members have that version, which the cluster's feature level shows.
 public final class RedisCommands {
     private static final SortedMap<String, RedisCommand> BY_NAME = new TreeMap<>();
 

@@ -308,7 +308,7 @@ final class LuaInterpreter {
         run.line = constructor.line();
         table.appendAll(run, positional);
         for (int i = 0; i < keyed.size(); i += 2) {
-            // A positional value wins over a key with its index.
+            // In a constructor such as `{"a", [1] = "b"}`, the positional value wins over the explicit key.
             if (!(keyed.get(i) instanceof Double key && key >= 1 && key <= positional.size() && key % 1 == 0)) {
                 table.set(run, keyed.get(i), keyed.get(i + 1));
             }

@@ -24,7 +24,8 @@ import java.util.function.Function;
 final class CopyWriter {
     private static final System.Logger LOG = System.getLogger(CopyWriter.class.getName());
 
-    /// The size of an entry is limited because members can apply nothing else while they apply it.
+    /// The maximum number of operations in one log entry. Members can apply nothing else while they
+    /// apply the entry.
     private static final int OPERATIONS_MAX = 500;
 
     private static final int BYTES_MAX = 256 << 10;

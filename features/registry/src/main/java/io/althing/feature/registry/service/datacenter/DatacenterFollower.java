@@ -230,7 +230,7 @@ final class DatacenterFollower {
             Registered<Datacenter> known, Datacenter reached, List<RegistryOperation> entries) {
         Datacenter before = known.value();
         boolean isConfirmationDue = !before.problem().isEmpty()
-                // Compare in both directions, because the previous leader's clock may have been ahead.
+                // Use the absolute difference, because the previous leader's clock may have been ahead.
                 || Math.abs(reached.currentMillis() - before.currentMillis()) >= CONFIRMATION_MILLIS;
         // The source may have changed only data that is not copied. It then responds at once to every request,
         // until a later revision is stored in the copy. The pause prevents a busy loop.

@@ -153,7 +153,7 @@ record DatacenterOptions(String name, List<FollowedDatacenter> followed) {
                 return URI.create(uri.getScheme() + "://" + uri.getHost() + ":" + port);
             }
         } catch (IllegalArgumentException _) {
-            // Reported below.
+            // The address is malformed. The exception below reports that.
         }
         throw new IllegalArgumentException(place + " has \"" + text.replaceFirst("//.*@", "//…@")
                 + "\" where host:port, http://host:port or https://host:port is expected");

@@ -72,7 +72,8 @@ public final class CheckRunnerLease implements Controller {
                         Background.logFailure(context.<CommandResult>ask(reply -> member.write(grant, reply))
                                 .thenRun(() -> Background.logFailure(registry.write(runChecks))));
                     } else if (!registry.read(RegistryView::checkRunners).contains(self)) {
-                        // The registration after the grant was lost, for example because the leader changed.
+                        // The lease exists, but this member's registration was lost, for example because the leader
+                        // changed. Register again.
                         Background.logFailure(registry.write(runChecks));
                     }
                 }));

@@ -75,7 +75,8 @@ public final class MemberNode implements Controller {
         Node node = node(context.member().status(), Objects.requireNonNull(registration.settings));
         List<RegistryOperation> missing = registry.read(view -> missing(view, node));
         if (!missing.isEmpty()) {
-            // A new cluster refuses the request until all members have reported their modules.
+            // Ignore a failure and retry: a new cluster refuses the request until all members have reported which
+            // state machines they support.
             return context.write(RegistryModule.MACHINE, new RegistryRequest(missing))
                     .handle((_, _) -> RETRY_MILLIS);
         }

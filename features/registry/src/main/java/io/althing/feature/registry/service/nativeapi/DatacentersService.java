@@ -123,8 +123,8 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
             ReadRegistryResponse unchanged = ReadRegistryResponse.newBuilder()
                     .setCluster(context.member().status().clusterId())
                     .setDatacenter(Datacenters.of(context).local())
-                    // Taken before the read, so that a concurrent change of permissions causes a new list next
-                    // time.
+                    // This revision of the permissions is taken before the registry is read. So if the permissions
+                    // change meanwhile, the next call gets a new list.
                     .setPermissions(auth.isEnabled() ? auth.revision() : 0)
                     .setRevision(known)
                     .setOperations(encode(List.of()))

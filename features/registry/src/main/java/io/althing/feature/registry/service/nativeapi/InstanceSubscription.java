@@ -69,7 +69,7 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
         this.caller = caller;
         this.out = out;
         out.setOnCancelHandler(() -> end(true));
-        // An interceptor can end the call, too: when this member has lost its leader.
+        // Clean up on close too, because an interceptor ends the call when this member loses its leader.
         out.setOnCloseHandler(() -> end(true));
         out.setOnReadyHandler(this::send);
     }

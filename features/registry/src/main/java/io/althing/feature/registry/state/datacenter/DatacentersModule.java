@@ -21,7 +21,7 @@ import java.util.List;
 public final class DatacentersModule extends TypedStateMachine<DatacenterRequest> {
     public static final int NUMBER = 6;
 
-    /// The number is limited because each data centre takes a connection, and memory on every
+    /// The maximum number of other data centres. Each takes a connection, and memory on every
     /// member.
     @Limit(of = "other data centres")
     public static final int DATACENTERS_MAX = 64;

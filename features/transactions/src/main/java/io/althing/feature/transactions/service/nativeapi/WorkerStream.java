@@ -58,7 +58,7 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
         this.caller = caller;
         this.out = out;
         out.setOnCancelHandler(this::end);
-        // An interceptor can also end the call, when this member has lost its leader.
+        // Clean up on close too, because an interceptor ends the call when this member loses its leader.
         out.setOnCloseHandler(this::end);
     }
 
