@@ -33,7 +33,8 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     @GuardedBy("this")
     private int inProgress;
 
-    /// The number of finished requests for which no further request has been asked from gRPC yet.
+    /// The number of requests that have finished since this stream last asked gRPC for more
+    /// requests.
     @GuardedBy("this")
     private int finished;
 

@@ -82,7 +82,8 @@ final class ZooKeeperProtocol implements Protocol {
 
     @Override
     public List<HttpRoute> httpRoutes() {
-        // The route is filtered: each command requires the same access as its four-letter word.
+        // The route itself admits every client. Each command then checks for the same access as its four-letter
+        // word.
         return List.of(new TokenCallers(member, environment.authentication())
                 .route(
                         HttpRoute.ANY_METHOD,

@@ -166,8 +166,8 @@ public final class ZooKeeperModule extends TypedStateMachine<ZooKeeperRequest> {
         };
     }
 
-    /// Classifies creating, attaching and closing sessions as liveness work. All other requests are
-    /// ordinary work.
+    /// Returns the priority of a request. Creating, attaching and closing sessions get the highest
+    /// priority. All other requests get the ordinary priority.
     @Override
     protected WorkClass workClassOf(ZooKeeperRequest request) {
         return switch (request) {

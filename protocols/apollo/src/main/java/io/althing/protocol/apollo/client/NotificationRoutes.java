@@ -96,7 +96,8 @@ public final class NotificationRoutes {
 
         ApolloConfigNotification notification(long revision) {
             var notification = new ApolloConfigNotification(name, revision);
-            // The client sends this back when it reads the namespace.
+            // The client sends this revision back when it reads the namespace, so that it never gets an older
+            // state.
             notification.addMessage(String.join("+", id.application(), id.cluster(), id.name()), revision);
             return notification;
         }

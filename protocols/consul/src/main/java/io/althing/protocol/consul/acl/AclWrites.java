@@ -127,7 +127,7 @@ final class AclWrites {
     private void create(AclToken draft, String givenSecret, long expiresMillis, Change change) {
         String secret = givenSecret.isEmpty() ? UUID.randomUUID().toString() : givenSecret;
         // Accept more than UUIDs: Consul allows any text as the initial management token, and such tokens must keep
-        // working. The accessor is not secret, so it cannot be the secret.
+        // working. Reject a secret that equals the token's accessor id, because that id is not confidential.
         if (!secret.matches("[!-9;-~]{16,256}")
                 || secret.equalsIgnoreCase(draft.accessor().toString())) {
             throw ApiException.badRequest("Invalid Token: SecretID must be a UUID, or another text of 16 to 256"
@@ -169,7 +169,7 @@ final class AclWrites {
                 view -> view.token(token.accessor()).map(stored -> {
                     JsonObject json = AclJson.token(stored, secret, view);
                     if (change == Change.BOOTSTRAP) {
-                        // Scripts for Consul before 1.4 read this.
+                        // Scripts written for Consul before 1.4 read the secret from the field `ID`.
                         json.addProperty("ID", secret);
                     }
                     return json;

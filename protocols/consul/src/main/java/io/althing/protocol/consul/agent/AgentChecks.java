@@ -131,7 +131,8 @@ final class AgentChecks {
                             if (outcome instanceof Outcome.Answered<Long>(var ttlSeconds) && ttlSeconds > 0) {
                                 call.respondOk();
                             } else {
-                                // The lease has just expired or could not be renewed, so write the report.
+                                // The lease has just expired or could not be renewed, so write the check's health
+                                // to the log instead.
                                 RegistryProposer.write(call, List.of(operation), call::respondOk);
                             }
                         }));

@@ -152,7 +152,7 @@ public final class AgentRoutes {
                         "dc",
                         call.environment().datacenter(),
                         "build",
-                        // Nomad reads the version only if a revision follows.
+                        // Nomad reads the version only if a colon and a build name follow it.
                         API_VERSION + ":althing",
                         "acls",
                         call.environment().member().store().auth().isEnabled() ? "1" : "0"))));

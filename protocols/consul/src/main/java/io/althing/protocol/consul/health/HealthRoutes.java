@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 /// The routes of `/v1/health`, with which clients find healthy instances and read health checks.
 public final class HealthRoutes {
     /// The query parameter with which an agent lists only the checks that it must run itself. Its
-    /// node can also have checks that members run. A user with an instance on the node can add
-    /// those without a permission for the node.
+    /// node can also have checks that members run. The agent must not run those, because a user who
+    /// has an instance on the node can add them without a permission for the node.
     public static final String RUN_BY_AGENT = "run-by-agent";
 
     private HealthRoutes() {}

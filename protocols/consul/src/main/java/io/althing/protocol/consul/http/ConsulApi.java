@@ -13,8 +13,9 @@ import java.util.List;
 /// Dispatches each HTTP request to its route. Before that, it checks the common parameters,
 /// authenticates the client, and forwards requests for other data centres.
 public final class ConsulApi {
-    /// The largest value with which the release of a lock still counts as a renewal. A release also
-    /// sets the key's value, so a large one could bypass the user's limit on bytes per second.
+    /// The largest value with which the release of a lock is still treated like a session renewal,
+    /// which the user's other traffic does not delay. A release also sets the key's value, so a
+    /// large value could otherwise bypass the user's limit on bytes per second.
     @Limit(
             of = "value in the release of a lock that counts as a renewal",
             unit = Limit.Unit.BYTES,
@@ -50,7 +51,7 @@ public final class ConsulApi {
         FullHttpRequest http = exchange.request();
         var uri = new QueryStringDecoder(http.uri());
         HttpRouter.Found<ApiRoute> match = find(http.method().name(), uri.rawPath());
-        // The first part after the version, such as `agent`.
+        // The group is the first path segment after `/v1`, such as `agent`.
         String group = match.route().pattern().split("/", 4)[2];
         environment.metrics().countRequest(group);
         ApiRequest request;

@@ -46,8 +46,8 @@ public final class RegistrationPermissions {
         RegistryProposer.checkPermission(call, new RegistryRequest(operations));
         call.findAgent(agent -> {
             for (String node : nodes) {
-                // Accept only the agent's own node. Its permission for other nodes is only meant for recording
-                // their failure.
+                // An agent's token counts only for the agent's own node. It may also write other nodes, but that is
+                // meant only for reporting that they have failed.
                 if (!node.equals(call.otherAgent()) || !call.mayWrite(agent, RegistryView.nodeName(node))) {
                     throw new ApiException(
                             403,

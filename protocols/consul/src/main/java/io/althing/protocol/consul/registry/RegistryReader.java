@@ -173,8 +173,8 @@ public final class RegistryReader {
         for (var check : nodeChecks.computeIfAbsent(instance.id().node(), this::checksOfNode)) {
             var node = MemberCheck.is(check.value()) ? view.node(instance.id().node()) : null;
             if (node == null || !MemberCheck.isIgnoredBy(instance, node.value(), check.value())) {
-                // Show serfHealth without a permission check. Every node has it, so every response would be marked
-                // as filtered.
+                // Show the check `serfHealth` without a permission check. Every node has it, so otherwise every
+                // response would get the header that says that results were filtered.
                 boolean isShown = check.value().id().name().equals(MemberCheck.NAME)
                         || maySeeNode(instance.id().node());
                 checks.add(CheckJson.of(isShown ? check : withoutDetails(check), null));

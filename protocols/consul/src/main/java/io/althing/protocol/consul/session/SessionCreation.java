@@ -123,7 +123,7 @@ final class SessionCreation {
     private static Duration ttl(JsonFields fields) {
         Duration ttl = fields.duration("TTL");
         if (!ttl.isZero() && (ttl.compareTo(TTL_MIN) < 0 || ttl.compareTo(TTL_MAX) > 0)) {
-            // Patroni recognises Consul's status and text.
+            // Use exactly Consul's status and text, because the client Patroni matches on them.
             throw new ApiException(500, "Invalid Session TTL '" + ttl.toNanos() + "', must be between [10s=24h0m0s]");
         }
         return Duration.ofMillis(ttl.toMillis());

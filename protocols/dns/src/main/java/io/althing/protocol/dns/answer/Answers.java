@@ -145,7 +145,7 @@ final class Answers {
         if (available.isEmpty()) {
             return DnsAnswer.NO_SUCH_NAME;
         }
-        // Several instances may share an address.
+        // Use a map to drop duplicate records, because several instances may share an address.
         Map<Record, Entry> entries = new LinkedHashMap<>();
         for (int i = 0; i < available.size() && entries.size() < instancesMax; i++) {
             Collections.swap(available, i, ThreadLocalRandom.current().nextInt(i, available.size()));

@@ -31,7 +31,8 @@ public interface DnsDirectory {
     @Nullable
     QueryResult query(String name);
 
-    /// Returns null if there is no such node, or if DNS may not read it.
+    /// Returns the node with this name, or null if there is no such node or DNS clients may not
+    /// read it.
     @Nullable
     Node node(String name);
 

@@ -162,8 +162,8 @@ final class EtcdLockQueue {
         }
         notifications.revision = revision;
         for (Waiter waiter : List.copyOf(waiting.getOrDefault(head.createRevision(), List.of()))) {
-            // Keys that one transaction created share a create revision, and this waiter's event may not have
-            // arrived yet.
+            // Check the waiter's own key too. Keys that one transaction created share a create revision, and the
+            // event for this waiter's key may not have arrived yet.
             if (order.createRevision(waiter.key()) == waiter.createRevision()) {
                 notifications.atHead.add(waiter);
                 leave(waiter);

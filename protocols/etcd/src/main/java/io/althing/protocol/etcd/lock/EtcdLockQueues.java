@@ -45,7 +45,7 @@ public final class EtcdLockQueues {
 
     /// Returns the range of all keys in the queue of this name.
     static KeyRange queueRange(ByteString name) {
-        // The character after '/' is '0'.
+        // '0' follows '/' in ASCII, so the range from "NAME/" to "NAME0" covers all keys with the prefix "NAME/".
         return new KeyRange(
                 ByteStrings.toBytes(name.concat(ByteString.copyFromUtf8("/"))),
                 ByteStrings.toBytes(name.concat(ByteString.copyFromUtf8("0"))));

@@ -147,8 +147,8 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
         }
     }
 
-    /// Starts waiting in the queue. Loading a long queue takes time, so this leaves the thread that
-    /// applies log entries.
+    /// Starts waiting in the queue. Loading a long queue takes time, so the work is handed to
+    /// another thread instead of blocking the thread that applies log entries.
     private void await() {
         try {
             waitingCalls.callbackExecutor().executor().execute(() -> call.hold(this::join));

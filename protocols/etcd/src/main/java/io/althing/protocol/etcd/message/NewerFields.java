@@ -164,7 +164,9 @@ public final class NewerFields {
                 .build();
     }
 
-    /// Adds Althing's field `taken_revision`, see `SessionNews` in `coordination.proto`.
+    /// Builds the response to a lease renewal, with a field that only Althing has: the revision at
+    /// which one of the session's locks was last released by force. See `SessionNews` in
+    /// `coordination.proto`.
     public static LeaseKeepAliveResponse renewed(LeaseKeepAliveResponse.Builder response, long takenRevision) {
         if (takenRevision > 0) {
             response.setUnknownFields(UnknownFieldSet.newBuilder()

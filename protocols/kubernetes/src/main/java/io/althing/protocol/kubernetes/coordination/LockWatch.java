@@ -53,7 +53,7 @@ final class LockWatch implements ObjectWatch, ChangeFeed.Listener {
     private volatile @Nullable RuntimeException failure;
     private volatile boolean isBookmarkDue;
 
-    // Guarded by this. The oldest change comes first.
+    // The changes that have not been sent yet, the oldest first.
     @GuardedBy("this")
     private final SequencedMap<ResourceId, Pending> changes = new LinkedHashMap<>();
 

@@ -178,7 +178,7 @@ public final class KubernetesCall {
         String plain = text.substring(0, Math.min(text.length(), WARNING_LENGTH_MAX))
                 .replaceAll("\\p{Cntrl}", " ")
                 .replaceAll("[\\\\\"]", "\\\\$0");
-        // Netty writes each character of a header as one byte.
+        // Netty writes each character of a header as one byte, so turn each UTF-8 byte into one character.
         String value = "299 - \"" + new String(plain.getBytes(UTF_8), StandardCharsets.ISO_8859_1) + "\"";
         synchronized (warnings) {
             if (warningBytes < WARNING_BYTES_MAX && warnings.add(value)) {

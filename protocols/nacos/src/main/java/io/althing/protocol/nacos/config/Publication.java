@@ -44,7 +44,8 @@ public record Publication(
         if (!type.matches("[a-zA-Z0-9.+_-]{0,64}")) {
             throw new IllegalArgumentException("the type must be a word such as yaml");
         }
-        // Other names that begin with "cipher-" may be encrypted by a key management service, without a data key.
+        // Check only the prefix "cipher-aes-". Other files whose names begin with "cipher-" may be encrypted by a
+        // key management service, and then have no data key.
         if (dataId.startsWith("cipher-aes-") && dataKey.isEmpty()) {
             throw new IllegalArgumentException("the prefix cipher-aes- asks for encryption, but the content has no"
                     + " encryptedDataKey: publish it from a client with Nacos' encryption plugin");

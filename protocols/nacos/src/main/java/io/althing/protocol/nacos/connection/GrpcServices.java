@@ -125,7 +125,8 @@ public final class GrpcServices {
             // A client that was asked to move can pick this member again. This error makes it try the next member.
             respond(call, ErrorResponse.build(NacosException.INVALID_SERVER_STATUS, "the member is stopping"));
         } else if (payload.type().equals(ServerCheckRequest.class.getSimpleName())) {
-            // Clients begin with this request, and wait for its response.
+            // Clients begin with this request and wait for its response, so delay it until the cluster can serve
+            // them.
             Background.logFailure(
                     modulesReady.thenRun(() -> respond(call, new ServerCheckResponse(connection.id(), true))));
         } else if (!connection.isOpen()) {

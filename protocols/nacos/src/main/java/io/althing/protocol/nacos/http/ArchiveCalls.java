@@ -44,7 +44,7 @@ final class ArchiveCalls {
     private final NacosConfigs configs;
     private final ConfigCatalog catalog;
 
-    /// Packs and unpacks one archive at a time.
+    /// The work queue that packs and unpacks archives, one at a time.
     private final ReadQueue worker;
 
     private final Executor callbacks;

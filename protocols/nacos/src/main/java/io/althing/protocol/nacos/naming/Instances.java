@@ -117,8 +117,8 @@ final class Instances {
             io.althing.feature.registry.state.model.Instance before, InstanceUpdate update, boolean isHealthy) {
         SortedMap<String, String> labels = new TreeMap<>(before.labels());
         update.metadata().forEach((name, value) -> labels.put(label(name), value));
-        // Only Nacos instances get this label. The owners of other instances change the state without maintaining
-        // it.
+        // Set the health label only on Nacos instances. The owners of other instances do not update it when they
+        // change the state, so it would become wrong.
         if (before.id().node().startsWith(NODE)) {
             labels.compute(HEALTH_LABEL, (_, _) -> isHealthy ? null : "true");
         }

@@ -26,12 +26,12 @@ public final class PayloadMarshaller implements MethodDescriptor.Marshaller<Payl
     private static final int METADATA = 2;
     private static final int BODY = 3;
 
-    // Fields of the metadata.
+    // The protobuf field numbers of the message Metadata.
     private static final int TYPE = 3;
     private static final int HEADERS = 7;
     private static final int CLIENT_IP = 8;
 
-    // Fields of an entry of a map.
+    // The protobuf field numbers of a map entry.
     private static final int KEY = 1;
     private static final int VALUE = 2;
 

@@ -198,7 +198,8 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
         return tableOf(interest).getOrDefault(interest.name, Set.of()).size();
     }
 
-    /// Returns some of the subscribed patterns and channels, the patterns first.
+    /// Returns up to `limit` of the patterns and channels that have subscribers, the patterns
+    /// first.
     List<Interest> interests(int limit) {
         return Stream.concat(
                         patterns.keySet().stream().map(name -> new Interest(true, name)),
@@ -211,7 +212,8 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
         return channels.isEmpty() && patterns.isEmpty();
     }
 
-    /// Adds to an operation the subscribers at this member that its `PUBLISH` commands should count.
+    /// Returns the operation with the subscriber counts of this member attached, from which its
+    /// `PUBLISH` commands compute their replies.
     public RedisOperation.Execute withSubscribers(RedisOperation.Execute operation) {
         return isEmpty()
                 ? operation

@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Chooses the [SubscriberCount]s that go into the log with a script or a transaction. A script can
-/// compute the name of its channel, so all subscriptions of this member are added while they fit.
+/// Chooses the subscriber counts that go into the log with a script or a transaction, so that its
+/// `PUBLISH` commands return the same number on all members. A script can compute the name of its
+/// channel at run time, so all subscriptions of this member are included, up to [#BYTES_MAX].
 public final class SubscriberCounts {
     @Limit(
             of = "subscriptions that a script or a transaction can count, with 16 bytes added to each name",
@@ -26,8 +27,8 @@ public final class SubscriberCounts {
             beyond = "PUBLISH does not count the others; channels that the commands name come first")
     public static final int BYTES_MAX = 4 << 10;
 
-    /// How much source of stored scripts is searched for channel names. A short `EVALSHA` stands for a
-    /// long script, so the size of a transaction does not bound this work.
+    /// The maximum number of bytes of stored scripts that are searched for channel names. A short
+    /// `EVALSHA` can refer to a long script, so the size of a transaction does not bound this work.
     private static final int SEARCHED_BYTES_MAX = 128 << 10;
 
     private static final int ENTRY_BYTES = 16;
@@ -37,7 +38,8 @@ public final class SubscriberCounts {
 
     private SubscriberCounts() {}
 
-    /// Returns nothing for commands that do not publish, so that the usual lock scripts stay small.
+    /// Returns the subscriber counts to send with these commands. The list is empty if the commands
+    /// do not publish, so that the log entries of the usual lock scripts stay small.
     static List<SubscriberCount> of(List<RedisWords> commands, ChannelHub hub, StoreView store) {
         List<Bytes> named = new ArrayList<>();
         boolean mayPublish = false;
@@ -51,7 +53,8 @@ public final class SubscriberCounts {
                 var script = sourceBytes < SEARCHED_BYTES_MAX
                         ? RedisTables.SCRIPTS.get(store.keys(RedisModule.NUMBER), words.option(1))
                         : null;
-                // A script may publish if it is not searched, or if this member has not applied its loading yet.
+                // Assume that a script publishes if its source is unknown here: the search limit was reached, or
+                // this member has not applied the script's loading yet.
                 mayPublish |= script == null;
                 named.add(script == null ? Bytes.EMPTY : script.source());
                 sourceBytes += named.getLast().length();
@@ -79,7 +82,8 @@ public final class SubscriberCounts {
         return counts;
     }
 
-    /// Returns the pieces between quotation marks, among which are the string constants of a script.
+    /// Splits a text at its quotation marks. The pieces include all string constants of a script,
+    /// and so its literal channel names.
     private static Stream<Bytes> quotedIn(Bytes word) {
         return QUOTE.splitAsStream(text(word)).map(piece -> Bytes.wrap(piece.getBytes(ISO_8859_1)));
     }

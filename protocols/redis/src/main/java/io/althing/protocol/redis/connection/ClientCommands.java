@@ -143,7 +143,7 @@ record ClientCommands(RedisSession session) {
                     default -> throw new CommandException("ERR Unrecognized option '" + words.quoted(2) + "'");
                 }
             }
-            // Neither clients nor keys are ever evicted here.
+            // Accept these subcommands and do nothing, because neither clients nor keys are ever evicted here.
             case "no-evict", "no-touch" -> words.requireForSubcommand(3);
             case "id", "getname", "info", "list" -> {
                 words.requireForSubcommand(2);

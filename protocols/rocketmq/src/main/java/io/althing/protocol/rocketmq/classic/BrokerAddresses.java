@@ -80,7 +80,8 @@ public final class BrokerAddresses {
     /// Returns the other voting members, or an empty list if their addresses are not known.
     private List<Peer> peers(int port) {
         if (advertised.isEmpty() && !ownAddress.isEmpty()) {
-            // Behind NAT or a load balancer, clients cannot reach the hosts of the client URLs.
+            // Only this member's public address is configured, which suggests NAT or a load balancer. Clients then
+            // cannot reach the other members at the hosts of their client URLs.
             return List.of();
         }
         List<Peer> all = member.members().stream()
@@ -88,7 +89,7 @@ public final class BrokerAddresses {
                 .flatMap(each -> addressOf(each, port).map(address -> new Peer(each.id(), address)))
                 .toList();
         if (Set.copyOf(all.stream().map(Peer::address).toList()).size() < all.size()) {
-            // Members that share a host have different ports, which cannot be guessed.
+            // Some members share a host, so they must listen on different ports, which are not known here.
             return List.of();
         }
         long self = member.status().memberId();

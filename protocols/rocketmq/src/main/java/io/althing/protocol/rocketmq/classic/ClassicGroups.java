@@ -43,7 +43,7 @@ final class ClassicGroups {
         JsonObject body = RemotingJson.read(call.request().body().array());
         for (JsonObject producer : RemotingJson.objects(body, "producerDataSet")) {
             String group = RemotingJson.text(producer, "groupName");
-            // Every client has this internal group for its own use.
+            // Skip the producer group that every RocketMQ client creates for its internal use.
             if (!group.equals("CLIENT_INNER_PRODUCER")) {
                 ClassicProducer.register(call, group, access);
             }

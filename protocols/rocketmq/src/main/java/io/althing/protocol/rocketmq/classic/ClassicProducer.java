@@ -72,7 +72,8 @@ record ClassicProducer(String group, Caller caller, ClassicConnection connection
     @Override
     public void ask(PreparedMessage prepared) {
         if (!prepared.id().matches(TRANSACTION + "\\d{1,18}")) {
-            // This is not a classic transaction: a gRPC client uses the id of this group as its client id.
+            // Skip a message that no classic client has prepared. It gets here only if a gRPC client uses this
+            // producer group's id as its client id.
             return;
         }
         var number = new PhysicalOffset(Long.parseLong(prepared.id().substring(TRANSACTION.length())));

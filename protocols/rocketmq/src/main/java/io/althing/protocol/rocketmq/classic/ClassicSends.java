@@ -203,8 +203,9 @@ final class ClassicSends {
                 && access.read(call.caller(), isMissing).join();
     }
 
-    /// Returns the position that the response names for a message which enters its queue only later. The
-    /// message must then enter this queue.
+    /// Returns a placeholder position for the response to a message that is not in its queue yet,
+    /// such as a delayed message. The position names the queue that the request has chosen, so the
+    /// message must later enter that queue.
     private static Position noPosition(ClassicCall call) {
         return new Position(Math.max(0, call.request().integer("queueId", 0)), 0);
     }
@@ -284,7 +285,8 @@ final class ClassicSends {
                 })
                 .join();
         if (found.isEmpty() || found.getFirst().position().offset() != physical.offset()) {
-            // After this error, the client sends its own copy of the message.
+            // After this error, the client sends its own copy of the message to the retry topic, so nothing is
+            // lost.
             throw RemotingResult.ERROR.because("the topic " + topic + " does not keep this message any more");
         }
         Message message = found.getFirst().message();

@@ -35,12 +35,14 @@ final class NameServer {
         var local = call.connection().localAddress();
         var onlyOwn = CompletableFuture.completedFuture(List.of(addresses.own(local)));
         if (name.equals(ClassicNames.CLUSTER) || createsTopics && name.equals(ClassicNames.TEMPLATE_TOPIC)) {
-            // Tools find the broker through a route for the cluster's name. From the template topic, a producer
-            // takes as many queues as it wants.
+            // Two names that are not real topics have routes. Tools ask for the cluster's name to find the broker.
+            // A producer asks for the template topic before its own topic is created, and uses as many of its
+            // queues as it wants.
             return (name.equals(ClassicNames.CLUSTER) ? onlyOwn : addresses.all(local))
                     .thenApply(brokers -> route(brokers, Topic.QUEUES_MAX, READ_WRITE));
         }
-        // A consumer must send its retries to the member that knows whether it is orderly.
+        // For retry and dead-letter topics, list only this member. A consumer must send its retries to the member
+        // that it reads from, because only that member knows whether it consumes in order.
         boolean isOfConsumers = ConsumerGroup.isDeadLetters(name) || ClassicNames.groupOfRetries(name) != null;
         return access.read(call.caller(), ClassicCall.toSeeTopic(name), reader -> ClassicCall.topic(reader, name))
                 .thenCompose(topic -> (isOfConsumers ? onlyOwn : addresses.all(local))
@@ -60,7 +62,8 @@ final class NameServer {
         for (int i = 0; i < addresses.size(); i++) {
             String name = i == 0 ? ClassicNames.BROKER : ClassicNames.BROKER + "-send-" + i;
             brokers.add(broker(name, addresses.get(i)));
-            // Producers read the number of queues of a template topic from readQueueNums.
+            // Set readQueueNums for write-only brokers too, because producers take the number of queues of the
+            // template topic from it.
             queuesOfBrokers.add(Map.of(
                     "brokerName", name,
                     "readQueueNums", queues,

@@ -42,7 +42,7 @@ public final class RemotingJson {
                 return object;
             }
         } catch (JsonParseException _) {
-            // Reported below.
+            // The text is not JSON. The exception below reports that.
         }
         throw new IllegalArgumentException("the request needs an object in JSON");
     }

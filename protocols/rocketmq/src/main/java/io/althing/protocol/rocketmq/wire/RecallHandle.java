@@ -21,7 +21,7 @@ public record RecallHandle(long dueMillis, long scheduled, String messageId) {
                 return new RecallHandle(Long.parseLong(parts[0], 36), Long.parseLong(parts[1], 36), parts[2]);
             }
         } catch (NumberFormatException _) {
-            // Reported below.
+            // The handle is malformed. The exception below reports that.
         }
         throw new StatusException(Code.BAD_REQUEST, "not the recall handle of a delayed message: \"" + text + "\"");
     }

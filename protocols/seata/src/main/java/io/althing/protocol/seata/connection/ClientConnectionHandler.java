@@ -79,7 +79,8 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
     protected void channelRead0(ChannelHandlerContext context, Frame frame) {
         environment.requests().increment();
         if (application != null && !environment.authenticator().admits(client)) {
-            // Heartbeats are checked here too, so even an idle client is disconnected soon after it loses its user.
+            // Heartbeats are checked here too, so even an idle client is disconnected soon after its user is no
+            // longer admitted.
             close(new IllegalStateException(environment.authenticator().refusal()));
             return;
         }

@@ -201,8 +201,9 @@ public final class Participants implements ParticipantCaller {
         if (turn == null) {
             call.outcome().complete(outcome(call.due(), response));
         } else if (calls.remove(id, call)) {
-            // Once the saga's change of direction is written, the log ignores this failure. If that write fails,
-            // the failure causes a retry of the call.
+            // The saga engine wants to reverse the saga's direction. Write that, and then report this call as
+            // failed. If the write succeeds, the transaction log ignores the failure. Otherwise the failure causes
+            // a retry of the call.
             var failure = CallOutcomes.failed(response.getBranchStatus().name());
             Background.logFailure(access.write(Caller.of(User.ROOT), turn)
                     .whenComplete((_, _) -> call.outcome().complete(failure)));

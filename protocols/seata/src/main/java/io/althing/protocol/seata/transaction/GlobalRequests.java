@@ -80,8 +80,8 @@ final class GlobalRequests {
                     if (failure != null) {
                         return undecided(response, failure);
                     }
-                    // Clients mistake some rollback statuses for a successful commit, so report the timeout
-                    // variants instead.
+                    // If the transaction was rolled back instead, report the status of a rollback after a timeout.
+                    // Clients mistake some of the plain rollback statuses for a successful commit.
                     boolean isRolledBack = status == GlobalStatus.Rollbacked;
                     boolean isRollingBack =
                             status == GlobalStatus.Rollbacking || status == GlobalStatus.RollbackRetrying;

@@ -80,7 +80,7 @@ final class LoginRequests {
     }
 
     private void digest(String login, Consumer<Response> reply) {
-        // Without a password, the whole text is the user.
+        // The login has the form user:password. Without a colon, the whole text is the user name.
         String[] userAndPassword = login.split(":", 2);
         String user = userAndPassword[0];
         var identity = new Identity("digest", user + ":" + hash(login));

@@ -61,7 +61,8 @@ public final class TreeFollower implements AutoCloseable {
         // Poll once: the watcher only calls back after a poll has found no more events.
         takeEvents(opened);
         if (isReplaced(member.store())) {
-            // The state that is read next may be older than the first event.
+            // A snapshot is replacing the store, so the state that is read next may be older than the first event.
+            // Make the clients set their watches again.
             eventLoop.execute(() -> interrupt(opened));
         }
     }
