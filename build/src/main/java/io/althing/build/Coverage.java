@@ -40,7 +40,7 @@ final class Coverage {
             long total = 0;
             for (String row : Files.readAllLines(writeReport(top, modules))) {
                 String[] cells = row.split(",", -1);
-                // Leaves out the heading and the code that is generated from other systems' schemas.
+                // Skip the header row of the CSV file, and the code that is generated from other systems' schemas.
                 if (cells[PACKAGE].startsWith("io.althing") && !cells[PACKAGE].contains("tfplugin")) {
                     covered += Long.parseLong(cells[LINES_COVERED]);
                     total += Long.parseLong(cells[LINES_COVERED]) + Long.parseLong(cells[LINES_MISSED]);

@@ -105,7 +105,8 @@ public final class ScheduledJob {
                     try {
                         job.runOnce(System.currentTimeMillis() / 1000);
                     } catch (AlthingException e) {
-                        // An exception would end the schedule.
+                        // Catch the error, because an uncaught exception would cancel all further runs of this
+                        // task.
                         System.out.println("skipped: " + e.getMessage());
                     }
                 },

@@ -137,7 +137,8 @@ record BenchOptions(
                         flag + (DEFAULTS.containsKey(name) ? " needs a value" : " is unknown"));
             }
             values.given.put(name, arguments.get(i + 1));
-            // The report must not contain the name of its file.
+            // The report shows this command line, so leave out the flags that only name the report's file and
+            // title.
             command.append(
                     name.equals("report") || name.equals("title") ? "" : " " + flag + " " + arguments.get(i + 1));
         }
@@ -285,7 +286,7 @@ record BenchOptions(
                     return number;
                 }
             } catch (NumberFormatException _) {
-                // The exception below covers this case too.
+                // The value is not a number. The exception below reports that.
             }
             throw new IllegalArgumentException(
                     String.format("--%s must be a number from %.0f to %.0f, not %s", name, least, most, value));

@@ -72,7 +72,7 @@ public final class Main {
     }
 
     private static int run(List<String> arguments) {
-        // ZooKeeper's client logs every step.
+        // Log only warnings, because ZooKeeper's client logs every step.
         LOGS.setLevel(Level.WARNING);
         System.setProperty("logback.configurationFile", "io/althing/bench/log.xml");
         if (arguments.contains("--help") || arguments.contains("help")) {
@@ -147,12 +147,13 @@ public final class Main {
                 new LockComparison(folder, WARM_UP, MEASURED, System.out::println)
                         .run(Path.of(System.getProperty("althing.program", "programs/server/target/althing")));
             } else {
-                // The members of this comparison run in this process.
+                // Turn logging off, because the members of this comparison run in this process and would log into
+                // its output.
                 LOGS.setLevel(Level.OFF);
                 FailoverComparison.run(folder, System.out::println);
             }
         } catch (Exception e) {
-            // Curator's methods throw Exception.
+            // Catch Exception, because Curator's methods declare no more specific type.
             throw new IOException(e.getMessage(), e);
         }
         FileTrees.delete(folder);

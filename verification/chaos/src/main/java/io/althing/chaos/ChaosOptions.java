@@ -135,7 +135,7 @@ public record ChaosOptions(
                 return number;
             }
         } catch (NumberFormatException _) {
-            // The exception below covers this case too.
+            // The value is not a number. The exception below reports that.
         }
         throw new IllegalArgumentException(
                 String.format("%s must be a number from %.0f to %.0f, not %s", flag, least, most, value));

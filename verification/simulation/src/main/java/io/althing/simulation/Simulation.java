@@ -178,7 +178,7 @@ public final class Simulation {
         workloads.forEach(Workload::start);
         faultInjector.start();
         scheduler.run(simulationScript.simConditions().safetyNanos(), this::afterEvent, () -> false);
-        // Leases still exist here, unlike in the final state.
+        // Check the invariants now too, because leases still exist here, unlike in the final state.
         checkModules();
         Probe.disableChances();
         recorder.deliverAllReplies();

@@ -17,7 +17,8 @@ final class PreparedData {
         TestCluster original = original(layout.size);
         layout.isNew = false;
         if (layout.size > 1) {
-            // The data contains the addresses at which the members find each other.
+            // Reuse the original's peer ports, because the copied data contains the addresses at which the members
+            // find each other.
             layout.peerPorts = original.layout().peerPorts;
         }
         try {

@@ -52,7 +52,7 @@ final class DemoScreen {
                     keys.accept(key);
                 }
             } catch (IOException _) {
-                // The terminal is gone, and its signal ends the demo.
+                // The terminal was closed. The hangup signal that this causes ends the demo.
             }
         });
     }

@@ -87,7 +87,7 @@ final class CuratorLocks implements AutoCloseable {
                 Thread.currentThread().interrupt();
                 end.completeExceptionally(e);
             } catch (Exception e) {
-                // Curator's methods throw Exception.
+                // Catch Exception, because Curator's methods declare no more specific type.
                 end.completeExceptionally(e);
             }
         });

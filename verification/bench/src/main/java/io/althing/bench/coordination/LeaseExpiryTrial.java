@@ -69,8 +69,8 @@ public final class LeaseExpiryTrial implements Trial {
     private static double fill(EtcdClients etcdClients, Scale scale) throws IOException {
         LoadProfile loadProfile = scale.loadProfile();
         int few = Math.clamp(scale.leases(), 1, CALIBRATION_MOST);
-        // Members that have just started are several times slower, so the first attempt does not
-        // count.
+        // Run the calibration twice and ignore the first run, because members that have just started are several
+        // times slower.
         grantAndRevoke(etcdClients, few, loadProfile);
         double fewSeconds = grantAndRevoke(etcdClients, few, loadProfile);
         // Allow twice the extrapolated time. That is generous, because the calibration also revoked each lease.

@@ -115,7 +115,8 @@ public final class SessionStormTrial implements Trial {
         }
 
         private CompletionStage<?> end(int number) {
-            // A session that has ended closes its connection, possibly before the response.
+            // Ignore a failure: the server closes the connection of an ended session, possibly before the response
+            // arrives.
             return sessions[number].request(OpCode.closeSession).handle((_, _) -> true);
         }
     }

@@ -68,7 +68,8 @@ public final class DelayedMessageTrial implements Trial {
                 EtcdClient client = new EtcdClient(first)) {
             SdkMessages.createTopic(althing, "calibration");
             SdkMessages.createTopic(althing, TOPIC);
-            // The first requests of new JVMs are several times slower.
+            // Run the calibration twice and ignore the first run, because the first requests to new JVMs are
+            // several times slower.
             fill(client, "calibration", few, System.currentTimeMillis() + YEAR_MILLIS);
             double fewSeconds = fill(client, "calibration", few, System.currentTimeMillis() + YEAR_MILLIS);
             // Allow twice the extrapolated time for sending all messages.

@@ -120,7 +120,7 @@ public final class FloodTrial implements Trial {
 
     private static void prepare(List<String> endpoints) throws IOException {
         try (Althing admin = SdkMessages.open(endpoints)) {
-            // Floods would exceed the quota of the cluster otherwise.
+            // Limit the topic's size, because the floods would otherwise exceed the cluster's storage quota.
             SdkMessages.createTopic(admin, TopicSettings.of(TOPIC).retentionBytes(128 << 20));
             Access access = admin.access();
             for (String user : List.of("root", "locker", "light", "heavy")) {

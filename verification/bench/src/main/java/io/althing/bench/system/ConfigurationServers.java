@@ -105,7 +105,7 @@ public final class ConfigurationServers {
                 "-Djava.io.tmpdir=" + folder,
                 "-Dserver.address=127.0.0.1",
                 "-D" + portProperty + "=" + port,
-                // Tomcat would close each connection after 100 requests.
+                // Keep connections open. By default, Tomcat closes each connection after 100 requests.
                 "-Dserver.tomcat.max-keep-alive-requests=-1"));
         properties.forEach(property -> command.add("-D" + property));
         command.addAll(List.of("-jar", jar.toString()));

@@ -90,7 +90,7 @@ final class EtcdLauncher {
                 "--listen-peer-urls=" + peer(member),
                 "--initial-advertise-peer-urls=" + peer(member),
                 "--initial-cluster=" + String.join(",", founders),
-                // The default quota would be used up during a run.
+                // Raise the storage quota, because a run would use up the default.
                 "--quota-backend-bytes=" + QUOTA_BYTES);
     }
 }

@@ -46,7 +46,7 @@ public final class EtcdSystem implements ComparedSystem {
         try {
             InstalledServers.find(source == null ? "etcd" : "go");
             if (source != null && built == null) {
-                // Go does nothing if the program from an earlier run is current.
+                // Always run the build. Go skips the work if the program from an earlier run is current.
                 Path program = source.toAbsolutePath().resolve("../../target/peers/" + name);
                 GoBuild.build(source, program.normalize());
                 built = program.normalize();

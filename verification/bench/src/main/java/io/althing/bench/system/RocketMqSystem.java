@@ -110,7 +110,7 @@ public final class RocketMqSystem extends Broker {
 
     private ChildProgram server(Path folder, String... arguments) {
         List<String> options = new ArrayList<>(OPTIONS);
-        // RocketMQ writes its logs to the home directory.
+        // Redirect the home directory, because RocketMQ writes its logs there.
         options.add("-Duser.home=" + folder);
         options.addAll(List.of(arguments));
         return java(options).environment("ROCKETMQ_HOME", folder.toString());

@@ -34,7 +34,7 @@ public final class SeataSystem extends Broker {
         ChildProgram server = java(List.of(
                 "-Xmx2g",
                 "-Duser.home=" + folder,
-                // Otherwise it logs each request, which Althing does not.
+                // Log only warnings. By default, Seata logs each request, which Althing does not.
                 "-Dlogging.level.root=WARN",
                 "-Dserver.address=127.0.0.1",
                 "-Dserver.port=" + ports.getLast(),

@@ -25,7 +25,8 @@ public final class LoadMeter {
             return new Schedule(seconds, minute / 6, minute / 4);
         }
 
-        /// Returns 60, or the seconds until the warm part begins if that is less.
+        /// Returns the length of the early period over which the average request rate is reported:
+        /// the first minute, or the time before the warm part if that is shorter.
         public double earlySeconds() {
             return Math.min(60, seconds - warmSeconds);
         }

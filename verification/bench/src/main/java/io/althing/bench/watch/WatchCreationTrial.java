@@ -63,7 +63,7 @@ public final class WatchCreationTrial implements Trial {
             CompletableFuture<Void> created = etcdClients.watch(watches, _ -> {}, asyncFailures);
             asyncFailures.await(created, () -> "not all watches are created");
             double seconds = Timing.secondsSince(fromNanos);
-            // Memory may have been freed meanwhile.
+            // The difference can be negative if other memory was freed meanwhile, so report at least 0.
             return new Round(seconds, Math.max(0, benchCluster.usage().residentBytes() - before));
         }
     }

@@ -82,7 +82,7 @@ final class KeyValueClients {
         if (isWorthRetrying
                 && recordedCall.command instanceof Command.Transaction guarded
                 && !guarded.keyConditions().isEmpty()) {
-            // Of two attempts with the same condition only one can succeed.
+            // Retrying is safe: both attempts have the same condition, so only one of them can succeed.
             List<String> values = new ArrayList<>();
             Command again = requestGenerator.withFreshValues(guarded, values);
             recorder.write(client, member(client), again, values, next -> handleResponse(next, client));

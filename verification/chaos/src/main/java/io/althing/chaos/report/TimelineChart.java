@@ -25,7 +25,7 @@ final class TimelineChart {
 
     private TimelineChart(ChaosResult chaosResult) {
         this.chaosResult = chaosResult;
-        // Long runs scroll horizontally.
+        // Use at least two pixels per second. The chart of a long run then scrolls horizontally.
         this.scale = Math.max(2, WIDTH_MIN / Math.max(1, chaosResult.seconds()));
         this.width = LEFT + (int) (chaosResult.seconds() * scale) + 10;
         this.height = LEADERS_TOP + (chaosResult.members() + 2) * LANE + 30;

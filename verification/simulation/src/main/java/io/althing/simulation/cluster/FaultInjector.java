@@ -61,7 +61,8 @@ public final class FaultInjector {
         isStopped = true;
         List<SimMember> core = new ArrayList<>(cluster.usableMembers());
         core.removeIf(each -> each.disk.isDamaged());
-        // After a membership change the configuration may be smaller, so each of these members may be needed.
+        // After a membership change, heal all undamaged members. The configuration may have shrunk, so any of them
+        // may be needed for a majority.
         int spare = changes.hasAny() ? 0 : core.size() - (cluster.size() / 2 + 1);
         for (int left = random.nextInt(spare + 1); left > 0; left--) {
             core.remove(random.nextInt(core.size()));

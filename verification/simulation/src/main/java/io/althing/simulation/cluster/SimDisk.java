@@ -304,7 +304,7 @@ public final class SimDisk {
 
         @Override
         public AutoCloseable lock(Path file) {
-            // Each machine runs one process at a time.
+            // No real lock is needed, because each simulated machine runs one process at a time.
             return () -> {};
         }
 

@@ -123,7 +123,7 @@ public final class PatchCompiler {
                 try {
                     files.put(hunk.file(), hunk.apply(source));
                 } catch (IllegalArgumentException _) {
-                    // The file stays as it is.
+                    // The mutant has changed the lines of this hunk, so skip the hunk.
                 }
             }
         }

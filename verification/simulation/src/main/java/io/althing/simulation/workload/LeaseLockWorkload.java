@@ -273,7 +273,8 @@ public final class LeaseLockWorkload {
             Optional<SimMember> member = member();
             int how = random.nextInt(4);
             if (how == 0 || member.isEmpty()) {
-                // The client stops without releasing, and reuses the id as soon as it is free.
+                // The client stops without releasing the lock, and requests a lease with the same id as soon as
+                // that id is free.
                 isOver = true;
                 open(recordedLease.client, random, recordedLease);
                 return;

@@ -118,7 +118,8 @@ public final class RequestGenerator {
             keyOperations.addFirst(get(third));
         }
         if (random.nextInt(6) == 0) {
-            // The first of two writes must never be visible.
+            // Write the same key a second time in this transaction. The value of the first write must never be
+            // visible.
             keyOperations.add(new Command.Transaction(List.of(), List.of(put(key, values)), List.of()));
         }
         return new Command.Transaction(List.of(), keyOperations, List.of());

@@ -23,7 +23,7 @@ public final class WatchWorkload {
         public final boolean wantsDeletes;
         public final boolean withPrevious;
 
-        /// The start revision.
+        /// The revision at which the watch started.
         public final long from;
 
         private final List<KeyEvent> keyEvents = new ArrayList<>();

@@ -80,7 +80,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
         var current = exchange;
         if (current == null) {
-            // A response that was not requested.
+            // The server has sent a response without a request, so close the connection.
             Channels.close(channel);
             return;
         }
