@@ -119,7 +119,8 @@ public final class Documents {
         }
         left -= VALUE_SIZE + size;
         if (left < 0) {
-            throw new ProgramException("the file has too many values with its aliases and paths written out");
+            throw new ProgramException("the file has too many values, counted with their full paths and with"
+                    + " aliases expanded: divide it into several namespaces");
         }
         steps.charge(STEPS_PER_CHARACTER * (VALUE_SIZE + size));
     }

@@ -152,7 +152,10 @@ final class OperationPreparer {
 
     private NamespaceFile encrypt(ConfigReader reader, NamespaceId id, NamespaceFile file) {
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(file.text())) {
-            throw ConfigRefusal.notValid(id, "has half of a surrogate pair, which UTF-8 cannot encode");
+            throw ConfigRefusal.notValid(
+                    id,
+                    "has an incomplete Unicode character (half of a surrogate pair), which UTF-8"
+                            + " cannot encode: remove it");
         }
         boolean hasClear = Secrets.hasClear(file.text());
         if (!hasClear && !Secrets.hasEncrypted(file.text())) {
@@ -182,7 +185,9 @@ final class OperationPreparer {
     /// @return the revision of the settings whose schema was used; 0 if there is no schema
     private static long check(ConfigReader reader, NamespaceId id, NamespaceFile file) {
         if (TextMerge.hasConflicts(file.text())) {
-            throw ConfigRefusal.notValid(id, "has conflict markers: choose one of both texts in each place");
+            throw ConfigRefusal.notValid(
+                    id,
+                    "has conflict markers: keep one of the two versions at each conflict, and" + " remove the markers");
         }
         String schema = reader.settings(id).schema();
         if (schema.isEmpty()) {

@@ -47,7 +47,7 @@ final class SchemaCheck {
         } catch (ProgramException e) {
             throw new IllegalArgumentException("cannot be used: " + e.getMessage(), e);
         } catch (JsonParseException | JsonSchemaException e) {
-            throw new IllegalArgumentException("is no JSON Schema: " + e.getMessage(), e);
+            throw new IllegalArgumentException("is not a valid JSON Schema: " + e.getMessage(), e);
         } catch (StackOverflowError e) {
             throw new IllegalArgumentException("is nested too deeply", e);
         }

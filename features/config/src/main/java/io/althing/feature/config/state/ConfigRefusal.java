@@ -63,7 +63,7 @@ public enum ConfigRefusal implements Refusal.Reason {
     }
 
     static RefusalException noSuchRelease(NamespaceId id) {
-        return NO_SUCH_RELEASE.because(id.path() + " has no such release");
+        return NO_SUCH_RELEASE.because(id.path() + " has no such release: choose one from its history");
     }
 
     static RefusalException notApproved(NamespaceId id) {
@@ -71,8 +71,8 @@ public enum ConfigRefusal implements Refusal.Reason {
     }
 
     static RefusalException tooMany() {
-        return TOO_MANY.because("a namespace can have " + CanaryWriter.CANARIES_MAX + " canaries, and a request "
-                + ConfigRequest.OPERATIONS_MAX + " operations");
+        return TOO_MANY.because("a namespace can have at most " + CanaryWriter.CANARIES_MAX
+                + " canaries, and a request at most " + ConfigRequest.OPERATIONS_MAX + " operations");
     }
 
     /// Returns a [#NOT_VALID] refusal for a namespace's file.

@@ -66,8 +66,8 @@ final class ConfigWriter {
         boolean isOwner = owner.equals(id.application());
         if (put.settings().isPublic() && !isOwner) {
             if (!owner.isEmpty()) {
-                throw ConfigRefusal.PUBLIC_NAME_TAKEN.because(
-                        "the application " + owner + " has a public namespace of this name");
+                throw ConfigRefusal.PUBLIC_NAME_TAKEN.because("the application " + owner
+                        + " already has a public namespace of this name: choose another name");
             }
             PUBLIC_OWNERS.put(keys, PublicName.of(id), id.application());
         } else if (!put.settings().isPublic() && isOwner) {

@@ -134,7 +134,8 @@ final class ReleaseWriter {
             List<String> authors,
             ChangeNote releaseNote) {
         if (isReleasedNow(id)) {
-            throw ConfigRefusal.RELEASED_TWICE.because("a request can release " + id.path() + " once only");
+            throw ConfigRefusal.RELEASED_TWICE.because(
+                    "a request can release " + id.path() + " only once: use a separate request for each release");
         }
         long revision = keys.nextRevision();
         var release = new Release(id, revision, kind, source, file, authors, releaseNote);

@@ -208,7 +208,7 @@ class ConfigAccessTest {
                 .hasMessageContaining("/port");
         var noSchema = new NamespaceSettings("", false, null, 0, 0, "{\"type\": 7}");
         assertThat(error(write(new ConfigOperation.PutSettings(ORDERS, noSchema, ConfigOperation.ANY))))
-                .hasMessageContaining("is no JSON Schema");
+                .hasMessageContaining("is not a valid JSON Schema");
     }
 
     @Test

@@ -139,7 +139,8 @@ public final class ConsulKeysService extends ConsulKeysGrpc.ConsulKeysImplBase {
     public void delete(DeleteConsulKeyRequest request, StreamObserver<ConsulChangeResponse> call) {
         respond(call, () -> {
             if (request.getPrefix() && request.hasIfIndex()) {
-                throw new IllegalArgumentException("an index can be required of one key only, not of a prefix");
+                throw new IllegalArgumentException(
+                        "if_index works only for a single key, not for a prefix: leave one of them out");
             }
             if (request.getKey().isEmpty() && !request.getPrefix()) {
                 throw new IllegalArgumentException("the key must not be empty, unless it is a prefix");

@@ -88,7 +88,7 @@ final class KvTransaction {
 
     private KvWriter writer() {
         if (writer == null) {
-            throw new IllegalArgumentException("an operation writes: send a request");
+            throw new IllegalArgumentException("a read-only transaction cannot have an operation that writes");
         }
         return writer;
     }

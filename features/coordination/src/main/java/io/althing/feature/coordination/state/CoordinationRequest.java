@@ -273,7 +273,9 @@ public sealed interface CoordinationRequest extends Validated {
     record ResizeSemaphore(ResourceRequest semaphore) implements CoordinationRequest {
         @Override
         public void validate() {
-            require(semaphore.resourceType() == ResourceType.SEMAPHORE, "only a semaphore has permits");
+            require(
+                    semaphore.resourceType() == ResourceType.SEMAPHORE,
+                    "only a semaphore has permits, so other resources cannot be resized");
         }
 
         @Override

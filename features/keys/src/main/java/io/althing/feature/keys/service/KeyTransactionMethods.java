@@ -73,7 +73,7 @@ final class KeyTransactionMethods {
     private CompletableFuture<ReadKeysResponse> read(Caller caller, ReadKeysRequest request) {
         if (request.getLimit() < 0 || request.getLimit() > PAGE_KEYS_MAX || request.getSnapshot() < 0) {
             throw new IllegalArgumentException(
-                    "the limit is 0 to " + PAGE_KEYS_MAX + ", and the snapshot not negative");
+                    "the limit must be from 0 to " + PAGE_KEYS_MAX + ", and the snapshot must not be negative");
         }
         int limit = request.getLimit() == 0 ? PAGE_KEYS_MAX : request.getLimit();
         if (request.getKey().isEmpty() && request.getRangeEnd().isEmpty() && !request.getSharded()) {

@@ -24,7 +24,7 @@ final class OrdinaryCommit {
         KeyOutcomes.requireRunning(keys, commit.transaction(), commit.user());
         if (commit.snapshot() < 0 || commit.snapshot() > keys.revision()) {
             throw Refusal.Kind.INVALID_ARGUMENT.because(
-                    "the snapshot is no revision of this cluster: send that of a read");
+                    "the snapshot is not a revision of this cluster: send the snapshot that a" + " read has returned");
         }
         boolean hasLocks = !KeysTables.OPEN.all().isEmpty(keys);
         boolean ownsLocks = hasLocks && !KeyLocks.isOfOtherUser(keys, commit.transaction(), commit.user());

@@ -74,8 +74,8 @@ public final class RangeMoves {
             return;
         }
         if (part != null) {
-            throw Refusal.Kind.FAILED_PRECONDITION.because("these endpoints are those of the cluster " + part.name()
-                    + (part.mapId() == mapId ? " of this map" : " of another map") + ": check them");
+            throw Refusal.Kind.FAILED_PRECONDITION.because("these endpoints already belong to the cluster "
+                    + part.name() + (part.mapId() == mapId ? " of this map" : " of another map") + ": check them");
         }
         if (KeysTables.HOME.get(keys, KeysTables.ONLY) instanceof KeysTables.Home home && home.id() != mapId) {
             throw Refusal.Kind.FAILED_PRECONDITION.because("this cluster keeps another map: check the endpoints");
@@ -103,8 +103,8 @@ public final class RangeMoves {
     private static @Nullable RangeMove begin(Workspace keys, RangeMove wanted) {
         var home = home(keys);
         if (!home.clusters().containsKey(wanted.target())) {
-            throw Refusal.Kind.NOT_FOUND.because(
-                    "the map has no such cluster, only " + home.clusters().keySet());
+            throw Refusal.Kind.NOT_FOUND.because("the map has no such cluster; its clusters are "
+                    + home.clusters().keySet());
         }
         if (home.move() != null || home.ranges().isOwnedBy(wanted.range(), wanted.target())) {
             return home.move();

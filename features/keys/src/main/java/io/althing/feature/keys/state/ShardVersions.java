@@ -59,7 +59,8 @@ public final class ShardVersions {
     /// Validates a timestamp from a client, and raises this cluster's clock to it.
     static void observe(Workspace keys, long timestamp) {
         if (timestamp <= 0 || timestamp % 2 != 0) {
-            throw Refusal.Kind.INVALID_ARGUMENT.because(timestamp + " is no timestamp: take one from Shards.Timestamp");
+            throw Refusal.Kind.INVALID_ARGUMENT.because(
+                    timestamp + " is not a valid timestamp: get one from Shards.Timestamp");
         }
         if (timestamp > clock(keys).timestamp()
                 && timestamp >> COUNTER_BITS > keys.timeAfter(KeysLimits.SKEW_MILLIS_MAX)) {
@@ -86,7 +87,8 @@ public final class ShardVersions {
 
     private static RefusalException collected() {
         return KeysReason.SNAPSHOT_COLLECTED.because(
-                "the versions of this snapshot were compacted, or stayed behind when their range moved: begin again");
+                "the snapshot is too old: its versions were compacted, or were not copied"
+                        + " when their range moved to this cluster. Begin the transaction again");
     }
 
     static <V> Slice<Bytes, V> slice(Table<Bytes, V> table, KeyRange range) {

@@ -106,8 +106,8 @@ public final class MessagingAccess implements AutoCloseable {
                 && usedBytes > quotaBytes / 100 * QUOTA_PERCENT
                 && request.operations().stream().anyMatch(this::addsMessages)) {
             throw MessagingRefusal.TOPIC_FULL.because("the cluster accepts messages up to " + QUOTA_PERCENT
-                    + " % of its quota of " + quotaBytes + " bytes, and keeps " + usedBytes
-                    + ": free space with ctl topic retention, or raise --quota-backend-bytes");
+                    + " % of its quota of " + quotaBytes + " bytes, and already stores " + usedBytes
+                    + " bytes: free space with ctl topic retention, or raise --quota-backend-bytes");
         }
     }
 

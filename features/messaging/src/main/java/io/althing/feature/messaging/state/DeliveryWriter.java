@@ -151,7 +151,8 @@ final class DeliveryWriter {
         var entry = delivery.remove(handle);
         if (stored == null || entry == null) {
             throw MessagingRefusal.HANDLE_EXPIRED.because(
-                    "the message is not delivered to this consumer any more: its time was up, or it was"
+                    "this consumer no longer holds the message: its delivery has expired, or it"
+                            + " was already"
                             + " acknowledged");
         }
         save(delivery);

@@ -93,7 +93,7 @@ final class MessagingWriter {
                 var key = new ScheduledKey(dueMillis, scheduled);
                 if (!SCHEDULED.contains(keys, key)) {
                     throw MessagingRefusal.NOT_SCHEDULED.because(
-                            "the message was delivered or cancelled before: " + scheduled);
+                            "the delayed message was already delivered or cancelled: " + scheduled);
                 }
                 SCHEDULED.delete(keys, key);
             }
@@ -293,7 +293,7 @@ final class MessagingWriter {
     private Taken take(Topic topic, Take take) {
         // The lease belongs to the consumer's member. Clients cannot choose it, so it needs no permission check.
         if (take.lease() != 0 && !keys.hasLease(take.lease())) {
-            throw MessagingRefusal.NO_SUCH_LEASE.because("the lease of the consumer has ended");
+            throw MessagingRefusal.NO_SUCH_LEASE.because("the lease of the consumer has ended: reconnect the consumer");
         }
         var group = topics.groupOrNew(take.group(), topic);
         var subscription = filters.select(take, topics.subscription(topic, group, number()));

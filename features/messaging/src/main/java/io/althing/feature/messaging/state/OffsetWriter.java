@@ -69,7 +69,7 @@ final class OffsetWriter {
 
     private void join(JoinGroup join) {
         if (!keys.hasLease(join.lease())) {
-            throw MessagingRefusal.NO_SUCH_LEASE.because("the lease of the consumer has ended");
+            throw MessagingRefusal.NO_SUCH_LEASE.because("the lease of the consumer has ended: reconnect the consumer");
         }
         var key = new MemberKey(join.group(), join.client(), join.lease());
         long connections = MEMBERS.where(join.group(), join.client()).count(keys);

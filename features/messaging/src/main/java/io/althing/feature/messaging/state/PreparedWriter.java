@@ -87,6 +87,7 @@ final class PreparedWriter {
     }
 
     private static RefusalException decided(String id) {
-        return MessagingRefusal.DECIDED.because(id + " was decided otherwise before");
+        return MessagingRefusal.DECIDED.because(
+                "the transaction " + id + " was already decided, and its outcome cannot be changed");
     }
 }

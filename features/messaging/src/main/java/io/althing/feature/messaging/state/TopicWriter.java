@@ -44,7 +44,7 @@ final class TopicWriter {
         var existing = TOPICS.get(keys, topic.name());
         if (existing != null && existing.isDeleted()) {
             throw MessagingRefusal.BEING_DELETED.because("the topic " + topic.name()
-                    + " was deleted, and its messages still are being deleted: try again soon");
+                    + " was deleted, and its messages are still being removed: try again soon");
         }
         if (existing != null && existing.topic().equals(topic)) {
             return false;

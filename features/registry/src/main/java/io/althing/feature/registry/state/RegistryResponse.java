@@ -57,7 +57,8 @@ public sealed interface RegistryResponse extends ModuleResponse {
         TOO_MANY_SPELLINGS(
                 Kind.FAILED_PRECONDITION,
                 RegistryRequest.SPELLINGS_MAX
-                        + " services have the name NAME in other cases: use one of their spellings");
+                        + " services have the name NAME in other mixes of upper and lower case: use"
+                        + " one of their spellings");
 
         private final Kind kind;
         private final String text;

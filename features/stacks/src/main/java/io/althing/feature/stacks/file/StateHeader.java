@@ -38,7 +38,7 @@ public record StateHeader(String lineage, long serial, int resources, long sizeB
                 }
             });
             if (json.peek() != JsonToken.END_DOCUMENT) {
-                throw new IOException("something follows the state");
+                throw new IOException("there is more data after the state's JSON object");
             }
         } catch (IOException e) {
             throw new IllegalArgumentException("the state is not complete, valid JSON: send it again", e);

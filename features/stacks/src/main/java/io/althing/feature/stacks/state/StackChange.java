@@ -125,7 +125,8 @@ public sealed interface StackChange {
         @Override
         public void validate() {
             if (batch < 1 || records.size() > BATCH_MAX) {
-                throw new IllegalArgumentException("a batch has a number from 1, and at most 1,000 records");
+                throw new IllegalArgumentException(
+                        "a batch must have a number of 1 or more, and at most 1,000 records");
             }
         }
     }
@@ -193,8 +194,8 @@ public sealed interface StackChange {
             requireShort("an error", error, DETAIL_CHARS_MAX);
             resources.forEach(each -> requireShort("an address", each, LINE_CHARS_MAX));
             if (resources.size() > Math.min(count, DRIFTED_MAX)) {
-                throw new IllegalArgumentException(
-                        "a report names at most " + DRIFTED_MAX + " resources, and no more than it counts");
+                throw new IllegalArgumentException("a drift report can list at most " + DRIFTED_MAX
+                        + " resources, and no more than its own count of them");
             }
         }
     }
@@ -213,7 +214,7 @@ public sealed interface StackChange {
 
     private static void requireExpiry(long millis) {
         if (millis != 0 && (millis < 1_000 || millis > EXPIRY_MILLIS_MAX)) {
-            throw new IllegalArgumentException("the expiry of locks is 0, or from one second to one year");
+            throw new IllegalArgumentException("the expiry of locks must be 0, or from one second to one year");
         }
     }
 }

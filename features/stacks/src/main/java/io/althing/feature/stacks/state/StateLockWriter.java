@@ -181,7 +181,7 @@ final class StateLockWriter {
                 || !holder.client().id().equals(id)
                 || holder.expiresAtMillis() == 0
                 || holder.expiresAtMillis() > keys.timeMillis()) {
-            throw Refusal.Kind.ABORTED.because("the lock of " + name + " is not due");
+            throw Refusal.Kind.ABORTED.because("the lock of " + name + " has not expired");
         }
         release(holder, Event.Kind.LOCK_EXPIRED);
     }

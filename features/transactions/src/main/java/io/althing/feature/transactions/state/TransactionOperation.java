@@ -67,7 +67,8 @@ public sealed interface TransactionOperation extends Validated {
                         + " ms, not " + timeoutMillis);
             }
             if (check != null && kind != TransactionKind.MESSAGE) {
-                throw new IllegalArgumentException("only the sender of a message can be asked, not that of a " + kind);
+                throw new IllegalArgumentException(
+                        "only a transaction of the kind MESSAGE can have a check call, not one of the kind " + kind);
             }
             if (kind == TransactionKind.SEATA_SAGA && branches.size() != 1) {
                 throw new IllegalArgumentException("a saga of Seata has one branch, not " + branches.size());

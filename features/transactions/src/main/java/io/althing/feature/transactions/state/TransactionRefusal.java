@@ -9,7 +9,7 @@ public enum TransactionRefusal implements Refusal.Reason {
     NO_SUCH_TRANSACTION(Kind.NOT_FOUND, "there is no transaction NAME: it was not begun, or ended long ago"),
     NO_SUCH_BRANCH(Kind.NOT_FOUND, "the transaction has no branch NAME"),
     EXISTS(Kind.ALREADY_EXISTS, "NAME exists with other content: choose another name, or send the same content again"),
-    DECIDED("the transaction NAME was already decided, perhaps because its time was up: read its state"),
+    DECIDED("the transaction NAME was already decided, perhaps because it timed out:" + " read its state"),
     OVER("NAME is over: there is nothing left to do"),
     NOT_DUE("NAME has no call to make yet: the transaction is not decided, or other branches come first"),
     WRONG_ORDER(
@@ -33,7 +33,7 @@ public enum TransactionRefusal implements Refusal.Reason {
 
     // The following refusals tell a participant not to execute a call, because the call is repeated, late or
     // unnecessary: see TransactionOperation.EnterBarrier.
-    ALREADY_DONE("NAME was done before: respond as then"),
+    ALREADY_DONE("NAME was done before: do not repeat it, and send the same response as the first time"),
     NOTHING_TO_UNDO("NAME was never done: there is nothing to undo"),
     TOO_LATE("NAME was undone before: do not do it now"),
     NOT_TRIED("branch NAME has no successful try in the barrier, so there is nothing to confirm: do its work by"

@@ -51,7 +51,8 @@ public final class AgentRoutes {
                         "/v1/agent/leave",
                         "a member does not leave its cluster through this API: use \"althing ctl member remove\""),
                 ApiRoute.put("/v1/agent/reload", AgentRoutes::reload),
-                ApiRoute.refused("PUT", "/v1/agent/token/{}", "tokens are not kept: send one with each request"),
+                ApiRoute.refused(
+                        "PUT", "/v1/agent/token/{}", "a member stores no agent tokens: send a token with each request"),
                 ApiRoute.ofPublic("/v1/agent/connect/{*}", AgentRoutes::connect),
                 ApiRoute.ofPublic("/v1/connect/{*}", AgentRoutes::connect));
         return Stream.of(own, AgentServices.routes(), AgentChecks.routes())

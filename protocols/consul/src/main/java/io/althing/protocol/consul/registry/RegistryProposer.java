@@ -80,7 +80,7 @@ public final class RegistryProposer {
             case TOO_LARGE -> new ApiException(413, "the registration of " + name + " takes more than 64 KiB");
             case TOO_MANY_SPELLINGS ->
                 ApiException.badRequest(RegistryRequest.SPELLINGS_MAX + " services have the name " + name
-                        + " in other cases: use one of their spellings");
+                        + " in other mixes of upper and lower case: use one of their spellings");
             case NO_SUCH_LEASE, CHANGED, CHECK_IS_CRITICAL ->
                 new ApiException(500, "refused: " + refusal.reason() + " " + name);
         };

@@ -27,7 +27,9 @@ public final class CoordinateRoutes {
                 ApiRoute.filtered("/v1/coordinate/nodes", CoordinateRoutes::nodes),
                 ApiRoute.filtered("/v1/coordinate/node/{*}", CoordinateRoutes::node),
                 ApiRoute.refused(
-                        "PUT", "/v1/coordinate/update", "distances between nodes are not kept: do not send them"));
+                        "PUT",
+                        "/v1/coordinate/update",
+                        "network coordinates of nodes are not stored: do not send them"));
     }
 
     private static JsonObject entry(String node) {

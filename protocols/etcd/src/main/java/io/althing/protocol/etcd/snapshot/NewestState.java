@@ -19,7 +19,7 @@ public record NewestState(List<KeyValue> keys, AuthState auth) {
     /// @throws IOException if the file is damaged or is not an etcd snapshot
     public static NewestState of(Path path) throws IOException {
         if (!SnapshotFile.hasHash(path)) {
-            throw new SnapshotException(path + " is cut off or no snapshot of etcd: it has no hash at its end."
+            throw new SnapshotException(path + " is cut off or is not a snapshot of etcd: it has no hash at its end."
                     + " Make one with `etcdctl snapshot save`");
         }
         SnapshotFile.verify(path);

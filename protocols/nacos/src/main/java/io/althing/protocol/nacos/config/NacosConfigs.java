@@ -75,8 +75,9 @@ public final class NacosConfigs {
             case "", PUBLIC_TENANT -> NamespaceId.DEFAULT;
             case NamespaceId.DEFAULT -> DEFAULT_TENANT_ENVIRONMENT;
             case DEFAULT_TENANT_ENVIRONMENT ->
-                throw new IllegalArgumentException(
-                        DEFAULT_TENANT_ENVIRONMENT + " is the environment of the tenant default: name that tenant");
+                throw new IllegalArgumentException(DEFAULT_TENANT_ENVIRONMENT
+                        + " is a reserved name, under which the tenant default is stored: use default"
+                        + " as the tenant");
             default -> given;
         };
     }
@@ -164,7 +165,8 @@ public final class NacosConfigs {
                 throw new IllegalArgumentException("a beta release cannot depend on an MD5 sum: leave out casMd5");
             }
             if (publication.tag().contains(",")) {
-                throw new IllegalArgumentException("a tag has no comma: publish the file once for each tag");
+                throw new IllegalArgumentException(
+                        "a tag must not contain a comma: publish the file once for each tag");
             }
             boolean isBeta = !publication.betaIps().isBlank();
             var rule = new CanaryRule(

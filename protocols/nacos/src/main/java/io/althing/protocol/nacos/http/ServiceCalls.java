@@ -107,7 +107,9 @@ record ServiceCalls(Naming naming) {
         return naming.allInstances(caller, service).thenApply(all -> {
             if (all.isEmpty()) {
                 throw new RequestException(
-                        ErrorKind.NOT_FOUND, "the service has no instance: it exists only while it has one");
+                        ErrorKind.NOT_FOUND,
+                        "the service has no instance, and a service exists only while it has"
+                                + " instances: register one");
             }
             Map<String, Object> clusters = new TreeMap<>();
             String clusterName = call.version() == 1 ? "name" : "clusterName";

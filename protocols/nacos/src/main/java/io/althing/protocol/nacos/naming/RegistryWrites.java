@@ -81,7 +81,7 @@ final class RegistryWrites {
                         + RegistryRequest.OPERATIONS_MAX + " instances");
             case TOO_MANY_SPELLINGS ->
                 new IllegalArgumentException(RegistryRequest.SPELLINGS_MAX + " services have the name \""
-                        + refused.name() + "\" in other cases: use one of their spellings");
+                        + refused.name() + "\" in other mixes of upper and lower case: use one of their spellings");
             case NO_SUCH_LEASE -> refusal("the connection was lost: connect again");
             case CHANGED -> refusal("another client has changed the instance at the same time: try again");
             case NO_SUCH_NODE, NO_SUCH_INSTANCE, NO_SUCH_CHECK, CHECK_IS_CRITICAL ->

@@ -93,7 +93,7 @@ public final class PayloadMarshaller implements MethodDescriptor.Marshaller<Payl
                     payload.message(BODY).last(VALUE_OF_ANY));
         } catch (IOException e) {
             throw Status.INVALID_ARGUMENT
-                    .withDescription("the message is no payload of Nacos' protocol")
+                    .withDescription("the message is not a payload of Nacos' protocol")
                     .withCause(e)
                     .asRuntimeException();
         }

@@ -34,6 +34,6 @@ class PayloadMarshallerTest {
         var truncated = new ByteArrayInputStream(new byte[] {2 << 3 | 2, 100, 1});
         assertThatThrownBy(() -> marshaller.parse(truncated))
                 .isInstanceOf(StatusRuntimeException.class)
-                .hasMessageContaining("no payload of Nacos' protocol");
+                .hasMessageContaining("not a payload of Nacos' protocol");
     }
 }

@@ -251,7 +251,8 @@ final class ClassicSends {
     private CompletableFuture<RemotingReply> sendRetry(ClassicCall call, String group, Sent sent) {
         String original = sent.properties().get(ClassicProperties.RETRY_TOPIC);
         if (original == null) {
-            throw RemotingResult.BAD_MESSAGE.because("only consumers send to the topic of their retries");
+            throw RemotingResult.BAD_MESSAGE.because(
+                    "only consumers can send to a retry topic: send new messages to an ordinary topic");
         }
         int retries = call.request().integer("reconsumeTimes", 0);
         long level = ClassicProperties.number(sent.properties(), "DELAY", FIRST_RETRY_LEVEL);

@@ -65,7 +65,8 @@ final class MqadminTopics {
                     + known.queues() + " -w " + known.queues() + ", or create another topic");
         }
         if ((request.integer("perm", NameServer.READ_WRITE) & NameServer.READ_WRITE) != NameServer.READ_WRITE) {
-            throw new IllegalArgumentException("a topic has the perm 6: restrict its users with ctl role instead");
+            throw new IllegalArgumentException(
+                    "the perm of a topic must be 6 (read and write): restrict its users with ctl" + " role instead");
         }
         var topic = new Topic(
                 name,

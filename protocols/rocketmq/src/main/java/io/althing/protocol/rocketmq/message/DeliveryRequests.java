@@ -36,7 +36,7 @@ public final class DeliveryRequests {
     /// applications search for it.
     private static final Status EXPIRED = Statuses.of(
             Code.INVALID_RECEIPT_HANDLE,
-            Code.INVALID_RECEIPT_HANDLE + ": the time for this message is over: it is delivered again");
+            Code.INVALID_RECEIPT_HANDLE + ": the receipt handle has expired, so the message will be delivered again");
 
     private final MessagingAccess access;
     private final ClientSessions sessions;
@@ -86,7 +86,9 @@ public final class DeliveryRequests {
         } else if (expired == handles.size()) {
             response.setStatus(EXPIRED);
         } else {
-            response.setStatus(Statuses.of(Code.MULTIPLE_RESULTS, "the time for some messages is over"));
+            response.setStatus(Statuses.of(
+                    Code.MULTIPLE_RESULTS,
+                    "some receipt handles have expired, so their messages will be delivered again"));
         }
         return response.build();
     }

@@ -102,7 +102,8 @@ public final class SendRequests {
         long deliverAtMillis = now.toClusterMillis(MessageCodec.deliveryMillis(system), message.bornMillis());
         if (deliverAtMillis < 0
                 || deliverAtMillis > Math.max(now.clusterMillis(), now.majorityMillis()) + Publish.DELAY_MILLIS_MAX) {
-            throw new StatusException(Code.ILLEGAL_DELIVERY_TIME, "a message can be delivered within a year");
+            throw new StatusException(
+                    Code.ILLEGAL_DELIVERY_TIME, "the delivery time of a message must be within a year from now");
         }
         return new Publish(topic, List.of(message), "", 0, deliverAtMillis);
     }

@@ -78,7 +78,7 @@ public enum RemotingRequest {
                 + switch (code) {
                     case 12, 33 -> "messages are not found by key or id; read them with ctl topic, or by offset";
                     case 370 -> "recall delayed messages with the gRPC client";
-                    case 400, 401, 200_050 -> "the mode POP is absent; use the gRPC client";
+                    case 400, 401, 200_050 -> "the mode POP is not supported; use the gRPC client";
                     default -> "see \"What is absent\" in docs/move-from/rocketmq.md";
                 });
     }

@@ -94,7 +94,7 @@ public final class MessageCodec {
     private static void checkKey(String key) {
         if (key.isBlank() || key.chars().anyMatch(Character::isISOControl)) {
             throw new StatusException(
-                    Code.ILLEGAL_MESSAGE_KEY, "a key of a message is not empty, and has no control characters");
+                    Code.ILLEGAL_MESSAGE_KEY, "a key of a message must not be empty or have control characters");
         }
     }
 
@@ -102,7 +102,7 @@ public final class MessageCodec {
         if (name.startsWith(RESERVED) || (name + value).chars().anyMatch(Character::isISOControl)) {
             throw new StatusException(
                     Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
-                    "a property has no control characters, and its name does not begin with " + RESERVED);
+                    "a property must not have control characters, and its name must not begin with " + RESERVED);
         }
     }
 

@@ -62,8 +62,7 @@ final class ConfigMessages {
             case XML -> FileFormat.XML;
             case HTML -> FileFormat.HTML;
             case TEXT -> FileFormat.TEXT;
-            case UNRECOGNIZED ->
-                throw new IllegalArgumentException("this version does not know the format of the file");
+            case UNRECOGNIZED -> throw new IllegalArgumentException("unknown file format: upgrade the server");
         };
     }
 
@@ -174,7 +173,7 @@ final class ConfigMessages {
             case APPLIED -> ReportStatus.APPLIED;
             case REFUSED -> ReportStatus.REFUSED;
             case UNHEALTHY -> ReportStatus.UNHEALTHY;
-            case UNRECOGNIZED -> throw new IllegalArgumentException("this version does not know the reported status");
+            case UNRECOGNIZED -> throw new IllegalArgumentException("unknown status in the report: upgrade the server");
         };
     }
 

@@ -118,8 +118,8 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
         respond(call, caller -> {
             var client = ConfigMessages.client(request.getClient(), caller);
             if (client.isTooLong()) {
-                throw new IllegalArgumentException(
-                        "the description of a client that reports can have " + ConfigClient.LENGTH_MAX + " characters");
+                throw new IllegalArgumentException("the client's id, address, zone and labels together have more than "
+                        + ConfigClient.LENGTH_MAX + " characters: shorten them");
             }
             return change(
                     caller,

@@ -66,7 +66,8 @@ public final class MessageFilter implements Predicate<Message> {
         Set<String> tags = new TreeSet<>();
         for (String tag : text.split("\\|\\|", -1)) {
             if (tag.isBlank()) {
-                throw new IllegalArgumentException("a filter names tags between ||, not \"" + text + "\"");
+                throw new IllegalArgumentException(
+                        "the filter \"" + text + "\" has an empty tag: write tags as in paid || cancelled");
             }
             tags.add(tag.strip());
         }

@@ -196,7 +196,7 @@ public final class RedisDatabase {
     public static void requireAtMost(long actual, long max, String what) {
         if (actual > max) {
             throw Refusal.Kind.OUT_OF_RANGE.because("there can be at most " + max + " " + what
-                    + ", so nothing has changed: use less, or another store");
+                    + ", so nothing has changed: send less data, or keep it in another system");
         }
     }
 }

@@ -141,7 +141,9 @@ final class DatacenterFollower {
     /// @throws IllegalArgumentException with a message that says what the operator must change
     private List<RegistryOperation> entries(ReadRegistryResponse response) {
         if (response.getCluster() == context.member().status().clusterId()) {
-            throw new IllegalArgumentException("the endpoints are those of this cluster itself");
+            throw new IllegalArgumentException(
+                    "the endpoints belong to this cluster itself: put those of the other data"
+                            + " centre into --follow-datacenters");
         }
         if (!response.getDatacenter().equals(name)) {
             throw new IllegalArgumentException("the cluster there is the data centre " + response.getDatacenter()

@@ -50,7 +50,7 @@ record DatacenterOptions(String name, List<FollowedDatacenter> followed) {
         for (FollowedDatacenter each : followed) {
             if (each.name().equals(name)) {
                 throw new IOException("--follow-datacenters has " + name
-                        + ", the name of this cluster: every cluster needs another --datacenter");
+                        + ", the name of this cluster: give each cluster a different --datacenter");
             }
             if (each.login() != null && !isPlaintextAllowed) {
                 checkEncrypted(each);

@@ -54,7 +54,7 @@ final class InstanceMessages {
     static Instance instance(io.althing.api.v1.Instance message) {
         String node = message.getId().getNode();
         if (message.getService().isEmpty() || message.getId().getName().isEmpty()) {
-            throw Reason.INVALID.because("an instance needs the name of its service and one of its own");
+            throw Reason.INVALID.because("an instance needs both a service name and an instance name");
         }
         if (node.isEmpty() && message.getHost().isEmpty()) {
             throw Reason.INVALID.because("an instance needs a host, or a node that has an address");

@@ -108,7 +108,7 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
             return;
         }
         if (request.getService().isEmpty()) {
-            fail(Reason.INVALID.because("the first request of a subscription names a service"));
+            fail(Reason.INVALID.because("the first request of a subscription must name a service"));
             return;
         }
         String datacenter = request.getDatacenter().toLowerCase(Locale.ROOT);

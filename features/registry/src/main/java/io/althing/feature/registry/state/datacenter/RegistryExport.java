@@ -79,8 +79,8 @@ public final class RegistryExport {
                     RegistryOperation.DeleteNode _,
                     RegistryOperation.DeleteInstance _ -> {}
             default ->
-                throw new IllegalArgumentException(
-                        "a copy does not follow " + operation.getClass().getSimpleName());
+                throw new IllegalArgumentException("a copy of a registry cannot apply the operation "
+                        + operation.getClass().getSimpleName());
         }
     }
 

@@ -75,7 +75,7 @@ final class TransactionMessages {
             case MESSAGE -> TransactionKind.MESSAGE;
             case AT, SEATA_SAGA ->
                 throw new IllegalArgumentException("only clients of Seata can begin transactions of kind " + wire);
-            case UNRECOGNIZED -> throw new IllegalArgumentException("the kind of the transaction is not known");
+            case UNRECOGNIZED -> throw new IllegalArgumentException("unknown kind of transaction: upgrade the server");
         };
     }
 
@@ -156,7 +156,8 @@ final class TransactionMessages {
             case ROLLING_BACK -> TransactionState.ROLLING_BACK;
             case COMMITTED -> TransactionState.COMMITTED;
             case ROLLED_BACK -> TransactionState.ROLLED_BACK;
-            case UNRECOGNIZED -> throw new IllegalArgumentException("the state is not known");
+            case UNRECOGNIZED ->
+                throw new IllegalArgumentException("unknown state of a transaction: upgrade the server");
         };
     }
 

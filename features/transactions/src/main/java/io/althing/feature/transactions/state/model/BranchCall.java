@@ -43,8 +43,8 @@ public record BranchCall(String target, String action, int timeoutMillis, String
         if (!orderKey.isEmpty()) {
             Names.check("order key", orderKey);
             if (!target.startsWith(TOPIC)) {
-                throw new IllegalArgumentException("only a topic keeps the order of a key, and \"" + target
-                        + "\" is none: send the message to a topic, or through an outbox");
+                throw new IllegalArgumentException("an order key needs a topic as the target, and \"" + target
+                        + "\" is not a topic: send the message to a topic, or through an outbox");
             }
         }
         if (timeoutMillis < 1 || timeoutMillis > TIMEOUT_MILLIS_MAX) {

@@ -54,7 +54,8 @@ public record BranchSpec(
         Names.check("branch", name);
         if (after.size() > LINKS_MAX || new TreeSet<>(after).size() < after.size()) {
             throw new IllegalArgumentException("branch \"" + name + "\" must follow at most " + LINKS_MAX
-                    + " others, each named once: let a step without a call join more of them");
+                    + " others, each named once: to wait for more steps, put steps without a call"
+                    + " in between");
         }
         checkInput(name, input);
         if (locks.size() > LOCKS_MAX
