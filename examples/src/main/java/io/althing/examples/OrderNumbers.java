@@ -36,7 +36,7 @@ import java.util.function.LongSupplier;
 /// Invoices need this; for orders it would cost a round trip and a write each without need.
 public final class OrderNumbers implements AutoCloseable {
     private static final int SEGMENT = 100;
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final HttpServer server;
     private final ExecutorService threads = Executors.newFixedThreadPool(16);
@@ -45,7 +45,7 @@ public final class OrderNumbers implements AutoCloseable {
     ///
     /// @param port the port to listen on; 0 selects a free port
     public OrderNumbers(Althing althing, int port) throws IOException {
-        SegmentIds orders = new SegmentIds(althing.numbers().segments("examples/orders"), SEGMENT, PATIENCE);
+        SegmentIds orders = new SegmentIds(althing.numbers().segments("examples/orders"), SEGMENT, TIMEOUT);
         DistributedNumber invoices = althing.numbers().number("examples/invoices");
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
         server.createContext("/orders", exchange -> answer(exchange, orders::next));

@@ -103,7 +103,7 @@ class ElectedWorkerTest {
     void aReplacedLeaderCannotWrite(TestCluster cluster) throws Exception {
         start("replaced");
         String leader = leaderBeside(List.of());
-        cluster.expire(clients.get(leader).sessions().own().await().id());
+        cluster.expire(clients.get(leader).sessions().defaultSession().await().id());
         String next = leaderBeside(List.of(leader));
         workers.values().forEach(ElectedWorker::close);
         assertThat(next).isNotEqualTo(leader);

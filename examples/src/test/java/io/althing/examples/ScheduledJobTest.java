@@ -109,7 +109,7 @@ class ScheduledJobTest {
         try (ExecutorService thread = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<Boolean> run = thread.submit(() -> frozen.runOnce(1));
             await(began);
-            cluster.expire(clients.get(0).sessions().own().await().id());
+            cluster.expire(clients.get(0).sessions().defaultSession().await().id());
             assertThat(instance(1, "within").runOnce(1)).isFalse();
             assertThat(instance(1, "within").runOnce(2)).isTrue();
             wakesUp.countDown();

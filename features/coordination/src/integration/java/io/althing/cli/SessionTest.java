@@ -45,7 +45,7 @@ class SessionTest {
             assertThat(list.lines().getFirst()).matches("SESSION +USER +OPEN FOR +LEFT +TTL +LABEL +HOLDS +WAITS FOR");
             assertThat(line(list, grant.session()))
                     .matches("[0-9a-f]+ +- +\\d+ s +[56]\\d s +60 s +report on web-1 +lock jobs/report");
-            assertThat(line(list, waiter.sessions().own().await()))
+            assertThat(line(list, waiter.sessions().defaultSession().await()))
                     .matches("[0-9a-f]+ +- +\\d+ s +[56]\\d s +60 s +report on web-2 +- +lock jobs/report");
             assertThat(line(cliRunner.run("session", "list", "-o", "json"), grant.session()))
                     .contains("\"label\":\"report on web-1\"", "\"remainingSeconds\":", "\"ttlSeconds\":60")
@@ -112,7 +112,7 @@ class SessionTest {
             anonymous.run("user", "grant-role", "root", "root");
             assertThat(anonymous.run("auth", "enable").code()).isZero();
             try (Althing ann = secured.connect(AlthingOptions.defaults().login("ann", "pw"))) {
-                ann.sessions().own().await();
+                ann.sessions().defaultSession().await();
                 CliRunner cliRunner = CliRunner.of(secured).with("ALTHING_PASSWORD", "pw");
                 for (String user : new String[] {"root", "ann"}) {
                     assertThat(cliRunner

@@ -42,7 +42,7 @@ class ForcedOutTest {
     void connect(TestCluster cluster) {
         for (int member = 0; member < cluster.size(); member++) {
             cluster.restart(member);
-            cluster.mend(member);
+            cluster.heal(member);
         }
         cluster.leader();
         mine = cluster.connect(

@@ -68,7 +68,7 @@ class HeldTest {
     @Test
     void readingTheCurrentSessionOpensNone() {
         assertThat(mine.sessions().current()).isEmpty();
-        Session opened = mine.sessions().own().await();
+        Session opened = mine.sessions().defaultSession().await();
         assertThat(mine.sessions().current()).containsSame(opened);
     }
 }

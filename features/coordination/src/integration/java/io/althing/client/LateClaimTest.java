@@ -34,8 +34,8 @@ class LateClaimTest {
     }
 
     /// The waiting requests enter the log before all later ones.
-    private static void mend(TestCluster cluster, int member) {
-        cluster.mend(member);
+    private static void heal(TestCluster cluster, int member) {
+        cluster.heal(member);
         try (Althing there = Althing.connect(cluster.endpoint(member).toString())) {
             there.kv().put("after", "").await();
         }
@@ -55,10 +55,10 @@ class LateClaimTest {
             awaitAsked(cluster, slow);
             relay.moveTo(other);
             twice.await().release().await();
-            mend(cluster, slow);
+            heal(cluster, slow);
             awaitFree(althing, "twice");
         } finally {
-            cluster.mend(slow);
+            cluster.heal(slow);
         }
     }
 
@@ -75,10 +75,10 @@ class LateClaimTest {
             relay.moveTo(other);
             assertThat(twice.await()).isEmpty();
             held.release().await();
-            mend(cluster, slow);
+            heal(cluster, slow);
             awaitFree(althing, "busy");
         } finally {
-            cluster.mend(slow);
+            cluster.heal(slow);
         }
     }
 }

@@ -184,7 +184,7 @@ class LocksTest {
 
     @Test
     void theDefaultSessionIsReplacedAfterItWasLost(TestCluster cluster) {
-        Session first = mine.sessions().own().await();
+        Session first = mine.sessions().defaultSession().await();
         cluster.expire(first.id());
         until(first::isOver);
         try (Grant grant = locks.lock("f").acquire().await()) {
@@ -242,10 +242,10 @@ class LocksTest {
             cluster.cut(away);
             before.release().await();
             lock.acquire().await().release().await();
-            cluster.mend(away);
+            cluster.heal(away);
             assertThat(waits.get(WAIT_SECONDS, TimeUnit.SECONDS).token()).isGreaterThan(before.token());
         } finally {
-            cluster.mend(away);
+            cluster.heal(away);
         }
     }
 
@@ -393,7 +393,7 @@ class LocksTest {
         DistributedDoubleBarrier barrier = locks.doubleBarrier("n", 2);
         DistributedDoubleBarrier same = other.locks().doubleBarrier("n", 2);
         Answer<Grant> first = barrier.enter();
-        until(() -> mine.sessions().own().isDone());
+        until(() -> mine.sessions().defaultSession().isDone());
         assertThat(first.isDone()).isFalse();
         Grant second = same.enter().await();
         Answer<Boolean> left = barrier.leave(first.await());

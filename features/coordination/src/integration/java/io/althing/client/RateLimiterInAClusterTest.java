@@ -25,7 +25,7 @@ class RateLimiterInAClusterTest {
     private static final Rate RATE = Rate.perSecond(200).burst(20);
     private static final int CLIENTS = 8;
     private static final int THREADS_EACH = 4;
-    private static final long PATIENCE_NANOS = 60_000_000_000L;
+    private static final long TIMEOUT_NANOS = 60_000_000_000L;
 
     /// The number of granted permits, and the duration of the run.
     private record Passed(long count, double seconds) {
@@ -61,7 +61,7 @@ class RateLimiterInAClusterTest {
                 for (int i = 0; i < THREADS_EACH; i++) {
                     boolean isPatient = i % 2 == 0;
                     callers.add(threads.submit(() -> {
-                        while (!isReached.get() && System.nanoTime() - start < PATIENCE_NANOS) {
+                        while (!isReached.get() && System.nanoTime() - start < TIMEOUT_NANOS) {
                             long passed = count.addAndGet(passes(limiter, isPatient) ? 1 : 0);
                             long elapsed = System.nanoTime() - start;
                             if (elapsed >= nanos && passed > elapsed / 1e9 * perSecond) {

@@ -80,7 +80,7 @@ class DatacentersTest {
     }
 
     @AfterEach
-    void mend() {
+    void heal() {
         link.moveTo(remote.endpoint(0));
         for (int member = 0; member < local.size(); member++) {
             local.restart(member);

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @AlthingTest(members = 3)
 class ServicesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String HOST = "10.0.0.1";
 
     @BeforeEach
@@ -110,7 +110,7 @@ class ServicesTest {
             for (int port = 2; port < 12; port++) {
                 Registration next = two.services().register(InstanceOptions.of("drained", HOST, port));
                 next.started().await();
-                assertThat(next.drain(PATIENCE).await()).isTrue();
+                assertThat(next.drain(TIMEOUT).await()).isTrue();
                 stopped.add(port);
                 next.close();
             }
@@ -237,7 +237,7 @@ class ServicesTest {
                     return responded.size() == cluster.size();
                 });
             } finally {
-                channel.shutdownNow().awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                channel.shutdownNow().awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
         }
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /// Transactions whose coordinator fails.
 class TransactionsInAClusterTest {
     private static final int SAGAS = 20;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final TestCluster cluster = TestCluster.start(3, "--participant-networks=127.0.0.1");
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -78,7 +78,7 @@ class TransactionsInAClusterTest {
             cluster.stop(cluster.leader());
             isLeaderGone.countDown();
             for (String id : sagas) {
-                assertThat(althing.transactions().whenOver(id).await(PATIENCE).isCommitted())
+                assertThat(althing.transactions().whenOver(id).await(TIMEOUT).isCommitted())
                         .isTrue();
             }
             assertThat(calls).hasSize(2 * SAGAS);

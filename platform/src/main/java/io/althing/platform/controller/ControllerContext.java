@@ -54,7 +54,7 @@ public final class ControllerContext implements Executor {
     }
 
     /// Returns the member, for example to manage leases. The member runs callbacks on other
-    /// threads; use [#ask] to get the result on the scheduler.
+    /// threads; use [#call] to get the result on the scheduler.
     public Member member() {
         return environment.member();
     }
@@ -101,9 +101,9 @@ public final class ControllerContext implements Executor {
     }
 
     /// Adapts a callback-style method of [#member] to a future that completes on the scheduler. For
-    /// example: `ask(reply -> member().keepAlive(id, reply))`. The future fails if the cluster is
+    /// example: `call(reply -> member().keepAlive(id, reply))`. The future fails if the cluster is
     /// unavailable.
-    public <T> CompletableFuture<T> ask(Consumer<Consumer<Outcome<T>>> request) {
+    public <T> CompletableFuture<T> call(Consumer<Consumer<Outcome<T>>> request) {
         var result = new CompletableFuture<T>();
         request.accept(outcome -> execute(() -> {
             switch (outcome) {
@@ -116,7 +116,7 @@ public final class ControllerContext implements Executor {
 
     /// Returns which members are alive, as the leader sees it. The future fails if no leader responds.
     public CompletableFuture<ClusterHealth> health() {
-        return ask(reply -> member().health(health -> reply.accept(
+        return call(reply -> member().health(health -> reply.accept(
                 health.leaderId() == 0
                         ? new Outcome.Unavailable<>(Outcome.Reason.NO_LEADER, true)
                         : new Outcome.Answered<>(health))));
@@ -126,7 +126,7 @@ public final class ControllerContext implements Executor {
     /// before this call. That needs a confirmation from a majority. A [#read] afterwards is
     /// linearizable.
     public CompletableFuture<?> catchUp() {
-        return this.<StoreView>ask(member()::awaitLinearizable);
+        return this.<StoreView>call(member()::awaitLinearizable);
     }
 
     /// Wakes the controller whenever a key in the range changes, until the controller is closed.

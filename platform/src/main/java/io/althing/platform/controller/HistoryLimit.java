@@ -82,7 +82,7 @@ public final class HistoryLimit implements Controller, ChangeFeed.Listener {
     @Override
     public CompletionStage<Long> reconcile(long nowMillis) {
         var compact = new Command.Compact(earlierMark);
-        return context.<CommandResult>ask(reply -> context.member().write(compact, reply))
+        return context.<CommandResult>call(reply -> context.member().write(compact, reply))
                 .thenApply(result -> {
                     if (result instanceof CommandResult.Compacted) {
                         LOG.log(

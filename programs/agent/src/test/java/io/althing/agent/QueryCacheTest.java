@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A blocking query waits at the first of two members. The tests move the clock and send the probes.
 class QueryCacheTest {
     private static final String WEB = "/v1/health/service/web";
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final AtomicLong nowMillis = new AtomicLong(System.currentTimeMillis());
     private FakeMember first;
@@ -52,7 +52,7 @@ class QueryCacheTest {
 
     private long ageMillis() {
         try {
-            return cache.get(WEB, "", 0, PATIENCE).ageMillis(nowMillis.get());
+            return cache.get(WEB, "", 0, TIMEOUT).ageMillis(nowMillis.get());
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
@@ -96,7 +96,7 @@ class QueryCacheTest {
 
     @Test
     void nothingIsWrittenAfterTheClose() throws Exception {
-        CachedResponse cached = cache.get(WEB, "", 0, PATIENCE);
+        CachedResponse cached = cache.get(WEB, "", 0, TIMEOUT);
 
         files.close();
         files.write("/v1/other", "", cached);

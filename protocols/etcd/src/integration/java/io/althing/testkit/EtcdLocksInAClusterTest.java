@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /// etcd's Lock and Election services with real members, sockets and time.
 class EtcdLocksInAClusterTest {
     private static final ByteString NAME = ByteString.copyFromUtf8("jobs");
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
 
     private final TestCluster cluster = TestCluster.start(3);
     private final List<ManagedChannel> channels = new ArrayList<>();
@@ -78,18 +78,18 @@ class EtcdLocksInAClusterTest {
     private long since(int member, ByteString key) {
         var found = KVGrpc.newBlockingStub(channels.get(member))
                 .withWaitForReady()
-                .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .range(RangeRequest.newBuilder().setKey(key).build());
         return found.getKvsCount() == 0 ? 0 : found.getKvs(0).getCreateRevision();
     }
 
     private static <A> A get(ListenableFuture<A> answer) throws Exception {
-        return answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return answer.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     private void unlock(int member, ByteString key) {
         LockGrpc.newBlockingStub(channels.get(member))
-                .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .unlock(UnlockRequest.newBuilder().setKey(key).build());
     }
 
@@ -148,7 +148,7 @@ class EtcdLocksInAClusterTest {
         unlock(one, held.getKey());
         assertThat(third).isNotDone();
         // A request at the isolated member gets a response when the member is connected again.
-        cluster.mend(leader);
+        cluster.heal(leader);
         unlock(two, get(cutOff).getKey());
         assertThat(get(third)).isNotNull();
     }

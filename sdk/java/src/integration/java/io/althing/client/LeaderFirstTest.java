@@ -68,7 +68,7 @@ class LeaderFirstTest {
             first.release().await();
             assertThat(second.await(Duration.ofSeconds(60)).isSafe()).isTrue();
         } finally {
-            cluster.mend(cutOff);
+            cluster.heal(cutOff);
         }
     }
 

@@ -182,7 +182,7 @@ public final class Althing implements AutoCloseable {
                         + each.lastFailure().map(why -> " (" + why + ")").orElse(""))
                 .collect(Collectors.joining(", "));
         return new UnavailableException(
-                "no member responds within " + rpc.patience().toMillis() + " ms at " + tried, cause);
+                "no member responds within " + rpc.effectiveTimeout().toMillis() + " ms at " + tried, cause);
     }
 
     /// Returns the API that reads and writes keys.

@@ -42,10 +42,10 @@ class LinkFaultsTest {
     }
 
     @AfterEach
-    void mend(TestCluster cluster) {
+    void heal(TestCluster cluster) {
         for (int member = 0; member < cluster.size(); member++) {
             cluster.restart(member);
-            cluster.mendLink(member, (member + 1) % 3);
+            cluster.healLink(member, (member + 1) % 3);
         }
     }
 
@@ -77,7 +77,7 @@ class LinkFaultsTest {
                     .isInstanceOf(UnavailableException.class);
             assertThat(value(alone, Get.key("cut").allowStale())).isEqualTo("before");
             assertThat(cluster.leader()).isEqualTo(leader);
-            cluster.mendLink(leader, follower);
+            cluster.healLink(leader, follower);
             assertThat(value(alone, Get.key("cut"))).isEqualTo("meanwhile");
         }
     }
@@ -94,7 +94,7 @@ class LinkFaultsTest {
                 LockSupport.parkNanos(1_000_000);
             }
             assertThatThrownBy(write::await).isInstanceOf(UnknownOutcomeException.class);
-            cluster.mendLink(follower, leader);
+            cluster.healLink(follower, leader);
             assertThat(value(alone, Get.key("one-way"))).isEqualTo("arrived");
         }
     }
@@ -131,7 +131,7 @@ class LinkFaultsTest {
                             () -> alone.kv().withTimeout(SOON).put("back", "1").await())
                     .isInstanceOf(AlthingException.class);
             cluster.cut(follower);
-            cluster.mend(follower);
+            cluster.heal(follower);
             assertThatThrownBy(
                             () -> alone.kv().withTimeout(SOON).put("back", "1").await())
                     .as("another link was repaired")

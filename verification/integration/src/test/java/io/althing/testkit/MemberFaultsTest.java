@@ -42,7 +42,7 @@ class MemberFaultsTest {
         for (int member = 0; member < cluster.size(); member++) {
             cluster.restart(member);
             cluster.resume(member);
-            cluster.mend(member);
+            cluster.heal(member);
         }
         cluster.leader();
     }
@@ -119,7 +119,7 @@ class MemberFaultsTest {
                 assertThat(stale(alone, "c")).isEqualTo("before");
                 assertThatThrownBy(() -> alone.kv().withTimeout(SOON).get("c").await())
                         .isInstanceOf(UnavailableException.class);
-                cluster.mend(away);
+                cluster.heal(away);
                 assertThat(alone.kv().get("c").await().orElseThrow().value().utf8())
                         .isEqualTo("meanwhile");
             }
@@ -144,7 +144,7 @@ class MemberFaultsTest {
                     .commit(Fence.of(next), Put.of("balance", "200"))
                     .await();
 
-            cluster.mend(away);
+            cluster.heal(away);
             assertThatThrownBy(() -> new KvGuard(alone.kv())
                             .commit(Fence.of(held), Put.of("balance", "100"))
                             .await())

@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 
 /// Runs the members of a [TestCluster]: in this JVM, or as processes.
 sealed interface ClusterMembers permits JvmMembers, ProcessMembers {
-    Duration PATIENCE = Duration.ofSeconds(60);
+    Duration TIMEOUT = Duration.ofSeconds(60);
 
     /// Starts a member, and does not wait until it serves.
     void start(int member, List<String> flags);
@@ -35,7 +35,7 @@ sealed interface ClusterMembers permits JvmMembers, ProcessMembers {
 
     /// Waits until a condition is true.
     ///
-    /// @throws AssertionError if the condition stays false for [#PATIENCE], or if [#check()] fails
+    /// @throws AssertionError if the condition stays false for [#TIMEOUT], or if [#check()] fails
     void await(String what, BooleanSupplier condition);
 
     /// Returns the last lines of each member's log. The result is empty for members in this JVM,

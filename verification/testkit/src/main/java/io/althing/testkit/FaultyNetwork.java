@@ -47,7 +47,7 @@ final class FaultyNetwork implements PeerNetwork {
         if (link.isBroken()) {
             cut(peer);
         } else {
-            mend(peer);
+            heal(peer);
         }
         if (link.isLossy()) {
             lossy.add(peer);
@@ -69,7 +69,7 @@ final class FaultyNetwork implements PeerNetwork {
 
     /// Restores a broken link and reports the peer as connected. If the real connection is down,
     /// the real network reports the next connection itself.
-    private void mend(MemberId peer) {
+    private void heal(MemberId peer) {
         if (broken.remove(peer)) {
             core.execute(() -> Objects.requireNonNull(events).connected(peer));
         }

@@ -146,7 +146,7 @@ final class JvmMembers implements ClusterMembers {
 
     private void end(int member, Consumer<AlthingServer> how) {
         resume(member);
-        changeLinks(links -> links.mend(member));
+        changeLinks(links -> links.heal(member));
         faults.remove(member);
         AlthingServer server = running.remove(member);
         if (server != null) {
@@ -164,13 +164,13 @@ final class JvmMembers implements ClusterMembers {
 
     @Override
     public void await(String what, BooleanSupplier condition) {
-        boolean isMet = Polling.isTrueWithin(PATIENCE, POLL_INTERVAL, () -> {
+        boolean isMet = Polling.isTrueWithin(TIMEOUT, POLL_INTERVAL, () -> {
             check();
             return condition.getAsBoolean();
         });
         if (!isMet) {
             throw new AssertionError(
-                    "not within " + PATIENCE.toSeconds() + " s: " + what + "; running members: " + running.keySet());
+                    "not within " + TIMEOUT.toSeconds() + " s: " + what + "; running members: " + running.keySet());
         }
     }
 

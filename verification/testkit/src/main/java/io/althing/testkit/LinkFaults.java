@@ -41,7 +41,7 @@ final class LinkFaults {
         alone.add(member);
     }
 
-    void mend(int member) {
+    void heal(int member) {
         alone.remove(member);
     }
 
@@ -66,7 +66,7 @@ final class LinkFaults {
         slow.put(direction(other, one), delay);
     }
 
-    void mend(int one, int other) {
+    void heal(int one, int other) {
         for (Direction direction : List.of(direction(one, other), direction(other, one))) {
             broken.remove(direction);
             lossy.remove(direction);

@@ -115,8 +115,8 @@ final class ProcessMembers implements ClusterMembers {
 
     @Override
     public void await(String what, BooleanSupplier condition) {
-        if (!Polling.isTrueWithin(PATIENCE, condition)) {
-            throw new AssertionError("not within " + PATIENCE.toSeconds() + " s: " + what + logs());
+        if (!Polling.isTrueWithin(TIMEOUT, condition)) {
+            throw new AssertionError("not within " + TIMEOUT.toSeconds() + " s: " + what + logs());
         }
     }
 

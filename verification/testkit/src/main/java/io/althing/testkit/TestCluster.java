@@ -427,8 +427,8 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// Reconnects a member that was cut off. Has no effect if it was not.
-    public void mend(int member) {
-        jvm().changeLinks(links -> links.mend(member));
+    public void heal(int member) {
+        jvm().changeLinks(links -> links.heal(member));
         members.check();
     }
 
@@ -453,8 +453,8 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// Removes all faults of the link between two members. Has no effect if there are none.
-    public void mendLink(int one, int other) {
-        jvm().changeLinks(links -> links.mend(one, other));
+    public void healLink(int one, int other) {
+        jvm().changeLinks(links -> links.heal(one, other));
         members.check();
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Requests to a state machine module reach the log only if every member has the module.
 class ModulePublicationTest {
-    private static final long PATIENCE = 20 * VirtualCluster.SECOND;
+    private static final long TIMEOUT = 20 * VirtualCluster.SECOND;
     private static final int NEXT = FeatureLevel.NEWEST + 1;
     private static final StateMachineModules MODULES = StateMachineModules.of(new LastName());
 
@@ -84,7 +84,7 @@ class ModulePublicationTest {
             cluster.crash(new MemberId(id));
             cluster.start(new MemberId(id));
             int members = (int) id;
-            assertThat(cluster.virtualEnvironment.run(PATIENCE, () -> arePublished(cluster, members)))
+            assertThat(cluster.virtualEnvironment.run(TIMEOUT, () -> arePublished(cluster, members)))
                     .isTrue();
         }
         assertThat(request(cluster, REQUEST)).isInstanceOf(LastName.Stored.class);
@@ -98,7 +98,7 @@ class ModulePublicationTest {
             cluster.crash(new MemberId(id));
             cluster.start(new MemberId(id));
         }
-        assertThat(cluster.virtualEnvironment.run(PATIENCE, () -> arePublished(cluster, 3)))
+        assertThat(cluster.virtualEnvironment.run(TIMEOUT, () -> arePublished(cluster, 3)))
                 .isTrue();
         cluster.featureLevelMax = NEXT;
         for (long id = 1; id <= 3; id++) {
@@ -126,7 +126,7 @@ class ModulePublicationTest {
             cluster.crash(new MemberId(id));
             cluster.start(new MemberId(id));
         }
-        assertThat(cluster.virtualEnvironment.run(PATIENCE, () -> arePublished(cluster, 2)))
+        assertThat(cluster.virtualEnvironment.run(TIMEOUT, () -> arePublished(cluster, 2)))
                 .isTrue();
         // One of the others leads then.
         cluster.crash(new MemberId(3));
@@ -164,6 +164,6 @@ class ModulePublicationTest {
     private static void restartAlone(VirtualCluster cluster) {
         cluster.crash(new MemberId(1));
         cluster.start(new MemberId(1));
-        cluster.virtualEnvironment.run(PATIENCE, () -> false);
+        cluster.virtualEnvironment.run(TIMEOUT, () -> false);
     }
 }

@@ -92,7 +92,7 @@ class WorkerClocksTest {
                         return next(ids, offset, random, refused);
                     })
                     .toArray();
-            cluster.expire(althing.sessions().own().await().id());
+            cluster.expire(althing.sessions().defaultSession().await().id());
             return made;
         }
     }

@@ -26,7 +26,7 @@ final class ConsoleBrowser implements AutoCloseable {
     private static final int HEIGHT = 800;
 
     /// For actions and assertions. With less, they fail while many other processes run.
-    private static final double PATIENCE_MILLIS = 20_000;
+    private static final double TIMEOUT_MILLIS = 20_000;
 
     /// Starting a browser takes seconds, so all test classes of a JVM use the same one. Its driver ends
     /// it when the JVM ends.
@@ -48,7 +48,7 @@ final class ConsoleBrowser implements AutoCloseable {
         Assumptions.assumeTrue(
                 chromium.isPresent(), "no browser to test the console with: install the package chromium");
         if (shared == null) {
-            PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MILLIS);
+            PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
             shared = launch(chromium.orElseThrow());
         }
         return new ConsoleBrowser(shared);
@@ -77,7 +77,7 @@ final class ConsoleBrowser implements AutoCloseable {
                 new Browser.NewContextOptions().setViewportSize(WIDTH, HEIGHT).setLocale("en-US"));
         contexts.add(context);
         Page page = context.newPage();
-        page.setDefaultTimeout(PATIENCE_MILLIS);
+        page.setDefaultTimeout(TIMEOUT_MILLIS);
         page.onConsoleMessage(message -> {
             if (message.type().equals("error") || message.type().equals("warning")) {
                 errors.add(message.text());

@@ -53,10 +53,10 @@ record KeyHistory(Optional<KeyValue> oldest, Deque<WatchEvent> events, long left
         }
         try (WatchReader reader = althing.watches().read(Watch.key(key).since(compacted + 1))) {
             reader.started();
-            while (reader.told() < now) {
+            while (reader.deliveredRevision() < now) {
                 // Request a progress notification, because the key may never get an event that shows that the watch
                 // has reached `now`.
-                reader.askProgress();
+                reader.requestProgress();
                 for (WatchEvent event : reader.next(POLL_TIMEOUT)) {
                     if (event.revision() <= now) {
                         kept.add(event);

@@ -270,7 +270,7 @@ class ApolloClientTest {
             release("payments", "application", "limit", "2");
             assertThat(next(limits)).isEqualTo("2");
         } finally {
-            cluster.mend(leader);
+            cluster.heal(leader);
         }
     }
 }

@@ -60,7 +60,7 @@ public final class EtcdProtocol implements Protocol {
                 health.getHealthService().bindService());
         ClientVersionInterceptor clientVersion = new ClientVersionInterceptor();
         return context.intercept("etcd", services, new EtcdMethodPolicy()).stream()
-                .map(PatientDeletions::install)
+                .map(BlockingDeletions::install)
                 .map(service -> ServerInterceptors.intercept(service, clientVersion))
                 .toList();
     }

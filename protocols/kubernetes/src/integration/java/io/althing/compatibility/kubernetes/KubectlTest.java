@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The everyday commands of the real `kubectl`, with the file that `ctl kubeconfig` prints.
 @Tag("extended")
 class KubectlTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String DEPLOYMENT = """
         apiVersion: apps/v1
         kind: Deployment
@@ -96,14 +96,14 @@ class KubectlTest {
                 var watch = waiting.start("get configmap state --watch")) {
             Polling.await(
                     "the watches",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> watch.out().contains("state") && wait.err().contains("watch=true"));
             kubectl.ok("patch configmap state -p {\"data\":{\"phase\":\"new\",\"more\":\"x\"}}");
 
             assertThat(wait.result().ok()).isEqualTo("configmap/state condition met");
             assertThat(wait.err().contains("sendInitialEvents=true"))
                     .isEqualTo(Boolean.parseBoolean(usesStreamedLists));
-            Polling.await("a second row", PATIENCE, () -> watch.out().matches("(?s)NAME.*state +1 .*state +2 .*"));
+            Polling.await("a second row", TIMEOUT, () -> watch.out().matches("(?s)NAME.*state +1 .*state +2 .*"));
         }
     }
 
@@ -188,9 +188,9 @@ class KubectlTest {
                         .containsPattern("election.althing.io/shop:leader .* 10.0.0.7 ");
                 assertThat(kubectl.ok("get lock shop:report~201 -o jsonpath={.spec.name}"))
                         .isEqualTo("shop/report 1");
-                Polling.await("the lock", PATIENCE, () -> watch.out().matches("(?s).*ADDED +shop:report.*"));
+                Polling.await("the lock", TIMEOUT, () -> watch.out().matches("(?s).*ADDED +shop:report.*"));
             }
-            Polling.await("the release", PATIENCE, () -> watch.out().matches("(?s).*DELETED +shop:report.*"));
+            Polling.await("the release", TIMEOUT, () -> watch.out().matches("(?s).*DELETED +shop:report.*"));
         }
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The real `tofu` and `terraform` on the backends that a cluster serves.
 @Tag("extended")
 class BackendClientsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /// An apply that holds its lock until the file `go` exists.
     private static final String WAITING = """
@@ -49,7 +49,7 @@ class BackendClientsTest {
         Started apply = user.start("apply", "-auto-approve", "-no-color", "-var=run=" + run);
         Polling.await(
                 "the provisioner runs",
-                PATIENCE,
+                TIMEOUT,
                 () -> Files.exists(user.folder().resolve("started")));
         return apply;
     }
@@ -66,7 +66,7 @@ class BackendClientsTest {
         Started second = bob.start("apply", "-auto-approve", "-no-color", "-lock-timeout=60s", "-var=run=bob");
         Polling.await(
                 "the second user waits",
-                PATIENCE,
+                TIMEOUT,
                 () -> !stack.describe().waiters().isEmpty());
         ann.write("go", "");
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /// The rules of the backend, with requests that the real clients send rarely or never.
 class HttpBackendTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final StackCluster cluster = StackCluster.shared();
     private final String name = "rules/" + UUID.randomUUID();
@@ -143,7 +143,7 @@ class HttpBackendTest {
 
         Polling.await(
                 "the lock ends",
-                PATIENCE,
+                TIMEOUT,
                 () -> stack.describe().summary().lock().isEmpty());
 
         expect(post("ann", state("x", 1, "late")), 409, "expired");

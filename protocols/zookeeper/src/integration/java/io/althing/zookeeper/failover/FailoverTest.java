@@ -73,7 +73,7 @@ class FailoverTest {
         try (var workload = Workload.start(cluster, "/no-majority", TIMEOUT_MILLIS)) {
             int follower = (cluster.leader() + 1) % cluster.size();
             workload.awaitMoveFrom(follower, () -> cluster.cut(follower));
-            cluster.mend(follower);
+            cluster.heal(follower);
             workload.awaitProgress();
             workload.check();
         }
@@ -92,7 +92,7 @@ class FailoverTest {
                     "entries that the follower misses",
                     Duration.ofSeconds(30),
                     () -> cluster.member(leader).status().appliedIndex() > missed);
-            cluster.mend(follower);
+            cluster.heal(follower);
             workload.awaitProgress();
             workload.check();
         }

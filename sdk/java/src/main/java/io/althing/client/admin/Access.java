@@ -50,7 +50,7 @@ public final class Access {
     }
 
     public Answer<AccessState> status() {
-        return rpc.ask(STATUS, AuthEnableRequest.getDefaultInstance(), RetryMode.READ, answer -> {
+        return rpc.call(STATUS, AuthEnableRequest.getDefaultInstance(), RetryMode.READ, answer -> {
             UnknownFieldSet fields = answer.getUnknownFields();
             return new AccessState(number(fields, ENABLED_FIELD) != 0, number(fields, REVISION_FIELD));
         });
@@ -64,7 +64,7 @@ public final class Access {
     /// Enables authentication: from then on every request needs a user. A user `root` with the role
     /// `root` must exist.
     public Answer<Long> enable() {
-        return rpc.ask(
+        return rpc.call(
                 AuthGrpc.getAuthEnableMethod(),
                 AuthEnableRequest.getDefaultInstance(),
                 RetryMode.WRITE,
@@ -73,7 +73,7 @@ public final class Access {
 
     /// Disables authentication: from then on every client has all permissions.
     public Answer<Long> disable() {
-        return rpc.ask(
+        return rpc.call(
                 AuthGrpc.getAuthDisableMethod(),
                 AuthDisableRequest.getDefaultInstance(),
                 RetryMode.WRITE,
@@ -82,7 +82,7 @@ public final class Access {
 
     /// Returns the names of all users.
     public Answer<List<String>> users() {
-        return rpc.ask(
+        return rpc.call(
                 AuthGrpc.getUserListMethod(),
                 AuthUserListRequest.getDefaultInstance(),
                 RetryMode.READ,
@@ -91,7 +91,7 @@ public final class Access {
 
     /// Returns the roles of a user.
     public Answer<List<String>> rolesOf(String user) {
-        return rpc.ask(
+        return rpc.call(
                 AuthGrpc.getUserGetMethod(),
                 AuthUserGetRequest.newBuilder().setName(user).build(),
                 RetryMode.READ,
@@ -140,7 +140,7 @@ public final class Access {
     }
 
     private Answer<Long> add(AuthUserAddRequest request) {
-        return rpc.ask(
+        return rpc.call(
                 AuthGrpc.getUserAddMethod(),
                 request,
                 RetryMode.WRITE,
@@ -148,7 +148,7 @@ public final class Access {
     }
 
     public Answer<Long> deleteUser(String name) {
-        return rpc.ask(
+        return rpc.call(
                 AuthGrpc.getUserDeleteMethod(),
                 AuthUserDeleteRequest.newBuilder().setName(name).build(),
                 RetryMode.WRITE,
@@ -156,7 +156,7 @@ public final class Access {
     }
 
     public Answer<Long> changePassword(String user, String password) {
-        return rpc.ask(
+        return rpc.call(
                 AuthGrpc.getUserChangePasswordMethod(),
                 AuthUserChangePasswordRequest.newBuilder()
                         .setName(user)
@@ -167,7 +167,7 @@ public final class Access {
     }
 
     public Answer<Long> grantRole(String user, String role) {
-        return rpc.ask(
+        return rpc.call(
                 AuthGrpc.getUserGrantRoleMethod(),
                 AuthUserGrantRoleRequest.newBuilder()
                         .setUser(user)
@@ -178,7 +178,7 @@ public final class Access {
     }
 
     public Answer<Long> revokeRole(String user, String role) {
-        return rpc.ask(
+        return rpc.call(
                 AuthGrpc.getUserRevokeRoleMethod(),
                 AuthUserRevokeRoleRequest.newBuilder()
                         .setName(user)
@@ -190,7 +190,7 @@ public final class Access {
 
     /// Returns the names of all roles.
     public Answer<List<String>> roles() {
-        return rpc.ask(
+        return rpc.call(
                 AuthGrpc.getRoleListMethod(),
                 AuthRoleListRequest.getDefaultInstance(),
                 RetryMode.READ,
@@ -199,7 +199,7 @@ public final class Access {
 
     /// Returns the permissions of a role.
     public Answer<List<Permission>> permissionsOf(String role) {
-        return rpc.ask(
+        return rpc.call(
                 AuthGrpc.getRoleGetMethod(),
                 AuthRoleGetRequest.newBuilder().setRole(role).build(),
                 RetryMode.READ,
@@ -207,7 +207,7 @@ public final class Access {
     }
 
     public Answer<Long> addRole(String name) {
-        return rpc.ask(
+        return rpc.call(
                 AuthGrpc.getRoleAddMethod(),
                 AuthRoleAddRequest.newBuilder().setName(name).build(),
                 RetryMode.WRITE,
@@ -215,7 +215,7 @@ public final class Access {
     }
 
     public Answer<Long> deleteRole(String name) {
-        return rpc.ask(
+        return rpc.call(
                 AuthGrpc.getRoleDeleteMethod(),
                 AuthRoleDeleteRequest.newBuilder().setRole(name).build(),
                 RetryMode.WRITE,
@@ -225,7 +225,7 @@ public final class Access {
     /// Grants a permission. It replaces the role's permission for exactly these keys, if there is
     /// one.
     public Answer<Long> grant(String role, Permission permission) {
-        return rpc.ask(
+        return rpc.call(
                 AuthGrpc.getRoleGrantPermissionMethod(),
                 AuthRoleGrantPermissionRequest.newBuilder()
                         .setName(role)
@@ -237,7 +237,7 @@ public final class Access {
 
     /// Revokes the permission for exactly these keys.
     public Answer<Long> revoke(String role, Keys keys) {
-        return rpc.ask(
+        return rpc.call(
                 AuthGrpc.getRoleRevokePermissionMethod(),
                 AuthRoleRevokePermissionRequest.newBuilder()
                         .setRole(role)

@@ -43,7 +43,7 @@ public final class AuditLog {
                 .setLimit(limit)
                 .setBefore(place)
                 .build();
-        return rpc.ask(
+        return rpc.call(
                 AuditGrpc.getListMethod(),
                 request,
                 RetryMode.READ,

@@ -29,7 +29,7 @@ public final class ConsulKeys {
     /// Reads a key. Fails with [io.althing.client.error.NotFoundException] if the key does not
     /// exist.
     public Answer<ConsulKey> get(String key) {
-        return rpc.ask(
+        return rpc.call(
                 ConsulKeysGrpc.getGetMethod(),
                 GetConsulKeyRequest.newBuilder().setKey(key).build(),
                 RetryMode.READ,
@@ -47,7 +47,7 @@ public final class ConsulKeys {
                 .setPrefix(prefix)
                 .setSeparator(separator)
                 .setLimit(PAGE);
-        return CoordinationAdmin.pages(page -> rpc.ask(
+        return CoordinationAdmin.pages(page -> rpc.call(
                 ConsulKeysGrpc.getListMethod(),
                 request.clone().setPage(page).build(),
                 RetryMode.READ,
@@ -68,7 +68,7 @@ public final class ConsulKeys {
         if (ifIndex != ANY_INDEX) {
             request.setIfIndex(ifIndex);
         }
-        return rpc.ask(
+        return rpc.call(
                 ConsulKeysGrpc.getPutMethod(), request.build(), RetryMode.WRITE, ConsulChangeResponse::getModifyIndex);
     }
 
@@ -87,7 +87,7 @@ public final class ConsulKeys {
     }
 
     private Answer<Long> delete(DeleteConsulKeyRequest.Builder request) {
-        return rpc.ask(
+        return rpc.call(
                 ConsulKeysGrpc.getDeleteMethod(), request.build(), RetryMode.WRITE, ConsulChangeResponse::getRevision);
     }
 }

@@ -38,7 +38,7 @@ public final class CoordinationAdmin {
     /// Lists all open sessions. The stream fetches pages lazily, so consuming it blocks and can
     /// throw as [Answer#await()] does.
     public Stream<OpenSession> sessions() {
-        return pages(page -> rpc.ask(
+        return pages(page -> rpc.call(
                 SessionsGrpc.getListMethod(),
                 ListSessionsRequest.newBuilder().setLimit(PAGE).setPage(page).build(),
                 RetryMode.READ,
@@ -56,7 +56,7 @@ public final class CoordinationAdmin {
         ListResourcesRequest.Builder request =
                 ListResourcesRequest.newBuilder().setPrefix(prefix).setLimit(PAGE);
         kinds.forEach(each -> request.addKinds(each.toWire()));
-        return pages(page -> rpc.ask(
+        return pages(page -> rpc.call(
                 LocksGrpc.getListMethod(),
                 request.clone().setPage(page).build(),
                 RetryMode.READ,
@@ -71,7 +71,7 @@ public final class CoordinationAdmin {
     public Stream<RedisLock> redisLocks(String prefix) {
         ListRedisLocksRequest.Builder request =
                 ListRedisLocksRequest.newBuilder().setPrefix(prefix).setLimit(PAGE);
-        return pages(page -> rpc.ask(
+        return pages(page -> rpc.call(
                 RedisKeysGrpc.getListLocksMethod(),
                 request.clone().setPage(page).build(),
                 RetryMode.READ,
@@ -91,7 +91,7 @@ public final class CoordinationAdmin {
 
     /// Returns the state of one resource, with at most 100 holders and 100 waiters.
     public Answer<HeldResource> resource(ResourceKind kind, String name) {
-        return rpc.ask(
+        return rpc.call(
                 LocksGrpc.getLookMethod(),
                 LookRequest.newBuilder().setKind(kind.toWire()).setName(name).build(),
                 RetryMode.READ,
@@ -116,7 +116,7 @@ public final class CoordinationAdmin {
                 .setToken(holder.token())
                 .build();
         // Do not retry: if the first attempt succeeded, the second would report a failure.
-        return rpc.ask(LocksGrpc.getForceReleaseMethod(), request, RetryMode.WRITE, answer -> answer.getRevision());
+        return rpc.call(LocksGrpc.getForceReleaseMethod(), request, RetryMode.WRITE, answer -> answer.getRevision());
     }
 
     /// Ends a session immediately, without waiting for its lock-delay. Everything that the session
@@ -128,7 +128,7 @@ public final class CoordinationAdmin {
     /// @param id the session's id. If you pass the id of an ordinary lease, that lease is revoked
     ///     and its keys are deleted.
     public Answer<Boolean> endSession(long id) {
-        return rpc.ask(
+        return rpc.call(
                 SessionsGrpc.getCloseMethod(),
                 CloseSessionRequest.newBuilder().setSession(id).build(),
                 RetryMode.WRITE,

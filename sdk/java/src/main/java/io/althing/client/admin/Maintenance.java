@@ -32,7 +32,7 @@ public final class Maintenance {
     }
 
     public Answer<MemberStatus> status() {
-        return rpc.ask(
+        return rpc.call(
                 MaintenanceGrpc.getStatusMethod(),
                 StatusRequest.getDefaultInstance(),
                 RetryMode.READ,
@@ -64,7 +64,7 @@ public final class Maintenance {
     /// Returns the member's slow requests, its most requested keys, and each user's resource usage.
     /// With authentication enabled, this needs the role `root`.
     public Answer<MemberActivity> activity() {
-        return rpc.ask(
+        return rpc.call(
                 ActivityGrpc.getLookMethod(),
                 LookActivityRequest.getDefaultInstance(),
                 RetryMode.READ,
@@ -87,7 +87,7 @@ public final class Maintenance {
                 .setMemberID(alarm.member())
                 .setAlarm(AlarmType.valueOf(alarm.kind()))
                 .build();
-        return rpc.ask(MaintenanceGrpc.getAlarmMethod(), request, retryMode, Maintenance::alarms);
+        return rpc.call(MaintenanceGrpc.getAlarmMethod(), request, retryMode, Maintenance::alarms);
     }
 
     private static List<Alarm> alarms(AlarmResponse wire) {
@@ -101,7 +101,7 @@ public final class Maintenance {
     /// @param atMost time limit
     public Answer<Boolean> defragment(Duration atMost) {
         return rpc.waiting(atMost)
-                .ask(
+                .call(
                         MaintenanceGrpc.getDefragmentMethod(),
                         DefragmentRequest.getDefaultInstance(),
                         RetryMode.DEDUPLICATED,
@@ -112,7 +112,7 @@ public final class Maintenance {
     ///
     /// @param revision the revision up to which keys are hashed; 0 for the latest
     public Answer<StateHash> hash(long revision) {
-        return rpc.ask(
+        return rpc.call(
                 MaintenanceGrpc.getHashKVMethod(),
                 HashKVRequest.newBuilder().setRevision(revision).build(),
                 RetryMode.READ,
@@ -125,7 +125,7 @@ public final class Maintenance {
 
     /// Transfers leadership to another member. Only the leader accepts this request.
     public Answer<Boolean> moveLeader(long id) {
-        return rpc.ask(
+        return rpc.call(
                 MaintenanceGrpc.getMoveLeaderMethod(),
                 MoveLeaderRequest.newBuilder().setTargetID(id).build(),
                 RetryMode.WRITE,

@@ -53,7 +53,7 @@ public final class Membership {
     }
 
     public Answer<List<ClusterMember>> list() {
-        return rpc.ask(
+        return rpc.call(
                 ClusterGrpc.getMemberListMethod(),
                 MemberListRequest.getDefaultInstance(),
                 RetryMode.READ,
@@ -66,7 +66,7 @@ public final class Membership {
     /// @param isLearner whether it stays a learner until it is promoted; otherwise it becomes a
     ///     voter once it has caught up
     public Answer<Added> add(List<String> peerUrls, boolean isLearner) {
-        return rpc.ask(
+        return rpc.call(
                 ClusterGrpc.getMemberAddMethod(),
                 MemberAddRequest.newBuilder()
                         .addAllPeerURLs(peerUrls)
@@ -78,7 +78,7 @@ public final class Membership {
 
     /// Removes a member permanently, and returns the remaining members.
     public Answer<List<ClusterMember>> remove(long id) {
-        return rpc.ask(
+        return rpc.call(
                 ClusterGrpc.getMemberRemoveMethod(),
                 MemberRemoveRequest.newBuilder().setID(id).build(),
                 RetryMode.WRITE,
@@ -87,7 +87,7 @@ public final class Membership {
 
     /// Changes the addresses at which other members reach a member.
     public Answer<List<ClusterMember>> update(long id, List<String> peerUrls) {
-        return rpc.ask(
+        return rpc.call(
                 ClusterGrpc.getMemberUpdateMethod(),
                 MemberUpdateRequest.newBuilder()
                         .setID(id)
@@ -99,7 +99,7 @@ public final class Membership {
 
     /// Makes a learner a voter.
     public Answer<List<ClusterMember>> promote(long id) {
-        return rpc.ask(
+        return rpc.call(
                 ClusterGrpc.getMemberPromoteMethod(),
                 MemberPromoteRequest.newBuilder().setID(id).build(),
                 RetryMode.WRITE,
@@ -112,7 +112,7 @@ public final class Membership {
     ///
     /// @return the size of the jump; zero if no jump was held back
     public Answer<Duration> acceptClockJump() {
-        return rpc.ask(
+        return rpc.call(
                 MembersGrpc.getAcceptClockJumpMethod(),
                 AcceptClockJumpRequest.getDefaultInstance(),
                 RetryMode.WRITE,
@@ -124,7 +124,7 @@ public final class Membership {
     /// @param member the old member's name, or its id in hexadecimal
     /// @param peerUrls the addresses of the new member; empty to reuse those of the old member
     public Answer<Replaced> replace(String member, List<String> peerUrls) {
-        return rpc.ask(
+        return rpc.call(
                 MembersGrpc.getReplaceMethod(),
                 ReplaceMemberRequest.newBuilder()
                         .setMember(member)

@@ -45,7 +45,7 @@ public final class ObjectHistory {
     /// @param limit the maximum number of changes, 1 to 1000. Fewer are returned if their size
     ///     reaches megabytes.
     public Answer<List<Change>> changes(long before, int limit) {
-        return rpc.ask(
+        return rpc.call(
                 KubernetesGrpc.getHistoryMethod(),
                 object.toBuilder().setBefore(before).setLimit(limit).build(),
                 RetryMode.READ,
@@ -68,7 +68,7 @@ public final class ObjectHistory {
                 .setNamespace(object.getNamespace())
                 .setName(object.getName())
                 .setRevision(revision);
-        return rpc.ask(
+        return rpc.call(
                 KubernetesGrpc.getRestoreMethod(),
                 request.build(),
                 RetryMode.WRITE,

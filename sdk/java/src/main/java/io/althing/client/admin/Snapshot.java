@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// The download of a snapshot. The next chunk is requested only after the previous chunk has been
 /// written, so only one chunk is in memory.
 public final class Snapshot implements AutoCloseable {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     /// A piece, or the end of the stream.
     private record Arrival(
@@ -91,10 +91,10 @@ public final class Snapshot implements AutoCloseable {
 
     private Arrival next() throws IOException {
         try {
-            Arrival arrival = arrivals.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            Arrival arrival = arrivals.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             if (arrival == null) {
                 throw new UnavailableException(
-                        "the member has sent no data of the snapshot for " + PATIENCE_SECONDS + " s", null);
+                        "the member has sent no data of the snapshot for " + TIMEOUT_SECONDS + " s", null);
             }
             return arrival;
         } catch (InterruptedException e) {

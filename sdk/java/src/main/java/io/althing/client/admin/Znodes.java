@@ -40,7 +40,7 @@ public final class Znodes {
     /// Reads a node. Fails with [io.althing.client.error.NotFoundException] if the node does not
     /// exist.
     public Answer<Znode> get(String path) {
-        return rpc.ask(
+        return rpc.call(
                 ZnodesGrpc.getGetMethod(),
                 GetZnodeRequest.newBuilder().setPath(path).build(),
                 RetryMode.READ,
@@ -56,7 +56,7 @@ public final class Znodes {
                 .setPath(path)
                 .setStatOnly(isStatOnly)
                 .setLimit(PAGE);
-        return CoordinationAdmin.pages(page -> rpc.ask(
+        return CoordinationAdmin.pages(page -> rpc.call(
                 ZnodesGrpc.getListMethod(),
                 request.clone().setPage(page).build(),
                 RetryMode.READ,
@@ -109,7 +109,7 @@ public final class Znodes {
     }
 
     private <T> Answer<T> write(List<ZnodeOperation> operations, Function<WriteZnodesResponse, T> decode) {
-        return rpc.ask(
+        return rpc.call(
                 ZnodesGrpc.getWriteMethod(),
                 WriteZnodesRequest.newBuilder().addAllOperations(operations).build(),
                 RetryMode.WRITE,
@@ -123,7 +123,7 @@ public final class Znodes {
     /// @param source a description of the ensemble, for the audit log
     /// @return the number of deleted nodes; call this method again until it returns 0
     public Answer<Integer> beginImport(String source) {
-        return rpc.ask(
+        return rpc.call(
                 ZnodesGrpc.getBeginImportMethod(),
                 BeginZnodeImportRequest.newBuilder().setSource(source).build(),
                 RetryMode.DEDUPLICATED,
@@ -139,12 +139,12 @@ public final class Znodes {
                 .addAllNodes(nodes.stream().map(Znode::toWire).toList())
                 .addAllDeleted(deleted)
                 .build();
-        return rpc.ask(ZnodesGrpc.getImportNodesMethod(), request, RetryMode.DEDUPLICATED, answer -> answer.getZxid());
+        return rpc.call(ZnodesGrpc.getImportNodesMethod(), request, RetryMode.DEDUPLICATED, answer -> answer.getZxid());
     }
 
     /// Returns the sessions of ZooKeeper's clients. Pages are read as for [#children].
     public Stream<ZooKeeperSession> sessions() {
-        return CoordinationAdmin.pages(page -> rpc.ask(
+        return CoordinationAdmin.pages(page -> rpc.call(
                 ZnodesGrpc.getListSessionsMethod(),
                 ListZooKeeperSessionsRequest.newBuilder()
                         .setLimit(PAGE)

@@ -235,7 +235,7 @@ public final class ConfigAdmin {
     }
 
     private <Q extends Message> Answer<Long> change(MethodDescriptor<Q, ConfigChangeResponse> method, Q request) {
-        return rpc.atLeader().ask(method, request, RetryMode.DEDUPLICATED, ConfigChangeResponse::getRevision);
+        return rpc.atLeader().call(method, request, RetryMode.DEDUPLICATED, ConfigChangeResponse::getRevision);
     }
 
     /// Releases the file of an earlier release again.
@@ -325,7 +325,7 @@ public final class ConfigAdmin {
                 .addAllNames(names)
                 .setPage(page)
                 .build();
-        return rpc.ask(
+        return rpc.call(
                 ConfigsGrpc.getListMethod(),
                 request,
                 RetryMode.READ,
@@ -346,7 +346,7 @@ public final class ConfigAdmin {
         DescribeNamespaceRequest request = DescribeNamespaceRequest.newBuilder()
                 .setNamespace(name.toWire())
                 .build();
-        return rpc.ask(ConfigsGrpc.getDescribeMethod(), request, RetryMode.READ, Description::of);
+        return rpc.call(ConfigsGrpc.getDescribeMethod(), request, RetryMode.READ, Description::of);
     }
 
     /// Replaces all settings of a namespace, and returns the revision of the change.
@@ -374,7 +374,7 @@ public final class ConfigAdmin {
                 .setBefore(before)
                 .setLimit(limit)
                 .build();
-        return rpc.ask(
+        return rpc.call(
                 ConfigsGrpc.getHistoryMethod(),
                 request,
                 RetryMode.READ,

@@ -120,7 +120,7 @@ public final class ConfigDrafts {
                 .setReason(reason)
                 .setRequest(ConfigAdmin.newNumber())
                 .build();
-        return rpc.ask(
+        return rpc.call(
                 ConfigsGrpc.getSaveDraftMethod(),
                 request,
                 RetryMode.DEDUPLICATED,
@@ -141,7 +141,7 @@ public final class ConfigDrafts {
                 .setComment(comment)
                 .setRequest(ConfigAdmin.newNumber())
                 .build();
-        return rpc.ask(
+        return rpc.call(
                 ConfigsGrpc.getReviewDraftMethod(), request, RetryMode.DEDUPLICATED, answer -> answer.getRevision());
     }
 
@@ -156,7 +156,7 @@ public final class ConfigDrafts {
                 .setReason(reason)
                 .setRequest(ConfigAdmin.newNumber())
                 .build();
-        return rpc.ask(
+        return rpc.call(
                 ConfigsGrpc.getReleaseDraftMethod(), request, RetryMode.DEDUPLICATED, answer -> answer.getRevision());
     }
 
@@ -166,7 +166,7 @@ public final class ConfigDrafts {
                 .setDraft(draft)
                 .setRequest(ConfigAdmin.newNumber())
                 .build();
-        return rpc.ask(
+        return rpc.call(
                 ConfigsGrpc.getDeleteDraftMethod(), request, RetryMode.DEDUPLICATED, answer -> answer.getRevision());
     }
 }

@@ -102,7 +102,7 @@ final class ConfigReports {
         if (held == null) {
             leases.grant(TTL).directly(this::granted);
         } else if (report != null) {
-            rpc.ask(
+            rpc.call(
                             ConfigsGrpc.getReportMethod(),
                             report.toBuilder().setLease(held.id()).build(),
                             RetryMode.DEDUPLICATED,

@@ -359,7 +359,7 @@ public final class ConfigView<T> implements AutoCloseable {
                     .setNamespace(name.toWire())
                     .setClient(options.toWire())
                     .build();
-            rpc.ask(ConfigsGrpc.getGetMethod(), request, RetryMode.READ, config -> config)
+            rpc.call(ConfigsGrpc.getGetMethod(), request, RetryMode.READ, config -> config)
                     .directly((config, failure) -> worker.execute(() -> {
                         if (config != null && received.getRevision() == 0 && !started.isDone()) {
                             apply(config);

@@ -49,7 +49,7 @@ public final class Configs implements AutoCloseable {
     public Answer<ConfigFile> read(ConfigName name) {
         GetConfigRequest request =
                 GetConfigRequest.newBuilder().setNamespace(name.toWire()).build();
-        return rpc.ask(ConfigsGrpc.getGetMethod(), request, RetryMode.READ, config -> ConfigFile.of(config.getFile()));
+        return rpc.call(ConfigsGrpc.getGetMethod(), request, RetryMode.READ, config -> ConfigFile.of(config.getFile()));
     }
 
     /// Ends the subscriptions of this client.

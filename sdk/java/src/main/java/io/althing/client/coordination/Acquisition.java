@@ -52,7 +52,7 @@ public final class Acquisition {
     ///
     /// @param atMost how long to wait in the queue; zero to not wait
     Answer<Optional<Grant>> start(Duration atMost) {
-        current.ask(atMost);
+        current.sendRequest(atMost);
         return new Answer<>(result, rpc.callbacks(), this::withdraw);
     }
 
@@ -67,7 +67,7 @@ public final class Acquisition {
         } else if (!isWithdrawn.get()) {
             Request next = new Request();
             current = next;
-            next.ask(atMost);
+            next.sendRequest(atMost);
             if (isWithdrawn.get()) {
                 // The cancellation may have missed the new request.
                 next.claimCancellation.begin();
@@ -109,13 +109,14 @@ public final class Acquisition {
                 new ClaimCancellation(rpc, session, claimant, FIRST_REQUEST, claim.resources());
         private volatile boolean wasResent;
 
-        void ask(Duration atMost) {
+        void sendRequest(Duration atMost) {
             boolean isForever = isForever(atMost);
-            Rpc patient = isForever ? rpc.waiting(Rpc.FOREVER) : rpc.waiting(atMost.plus(rpc.timeout()));
+            Rpc waitingRpc = isForever ? rpc.waiting(Rpc.FOREVER) : rpc.waiting(atMost.plus(rpc.timeout()));
             long askedNanos = System.nanoTime();
             boolean mayWaitLong = claim.holdNanos() > 0 && !atMost.isZero();
             GrantClock clock = mayWaitLong ? new GrantClock(rpc, claim, askedNanos).begin() : null;
-            patient.ask(
+            waitingRpc
+                    .call(
                             LocksGrpc.getAcquireMethod(),
                             claim.toWire(claimant, FIRST_REQUEST, isForever ? -1 : atMost.toMillis()),
                             this::markResent,

@@ -114,7 +114,7 @@ public final class AtomicChanges {
     public Answer<Long> commit() {
         Grant grant = released;
         request.getMessagesList().forEach(each -> topics.flush(each.getTopic()));
-        return rpc.ask(MessagingGrpc.getCommitMethod(), request.build(), RetryMode.WRITE, response -> {
+        return rpc.call(MessagingGrpc.getCommitMethod(), request.build(), RetryMode.WRITE, response -> {
             if (grant != null) {
                 grant.releasedInCommit();
             }

@@ -48,7 +48,7 @@ final class ClaimCancellation {
         if (session.isOver() || rpc.isClosed()) {
             return;
         }
-        rpc.ask(LocksGrpc.getCancelMethod(), request, RetryMode.DEDUPLICATED, answer -> answer)
+        rpc.call(LocksGrpc.getCancelMethod(), request, RetryMode.DEDUPLICATED, answer -> answer)
                 .directly((answer, failure) -> {
                     if (failure instanceof SessionLostException) {
                         session.lose();

@@ -41,6 +41,6 @@ public final class DistributedDoubleBarrier {
                 .setWaitMillis(-1)
                 .build();
         return rpc.waiting(Rpc.FOREVER)
-                .ask(LocksGrpc.getAwaitMethod(), request, RetryMode.READ, answer -> answer.getReached());
+                .call(LocksGrpc.getAwaitMethod(), request, RetryMode.READ, answer -> answer.getReached());
     }
 }

@@ -93,7 +93,7 @@ public final class DistributedLock {
         Session named = session;
         Answer<Optional<Grant>> answer = named != null
                 ? new Acquisition(rpc, named, claim).start(atMost)
-                : sessions.own().then(own -> new Acquisition(rpc, own, claim).start(atMost));
+                : sessions.defaultSession().then(own -> new Acquisition(rpc, own, claim).start(atMost));
         boolean isBounded = !atMost.isZero() && atMost.compareTo(Rpc.FOREVER) < 0;
         return isBounded ? within(atMost.plus(ANSWER_WAIT), answer) : answer;
     }

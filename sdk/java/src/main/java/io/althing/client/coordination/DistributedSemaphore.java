@@ -48,7 +48,7 @@ public final class DistributedSemaphore {
                 .setSemaphore(name)
                 .setPermits(permits)
                 .build();
-        return rpc.ask(LocksGrpc.getResizeMethod(), request, RetryMode.DEDUPLICATED, answer -> answer.getRevision());
+        return rpc.call(LocksGrpc.getResizeMethod(), request, RetryMode.DEDUPLICATED, answer -> answer.getRevision());
     }
 
     static Claim claim(String name, int permits, int initially) {

@@ -29,7 +29,7 @@ public final class Election {
     ///     elected first
     public Answer<Leadership> campaign(Bytes value, int priority) {
         Claim claim = Claim.of(ResourceKind.ELECTION, name, 0).value(value).priority(priority);
-        return locks.taking(claim).acquire().map(grant -> new Leadership(grant, name));
+        return locks.lockFor(claim).acquire().map(grant -> new Leadership(grant, name));
     }
 
     /// Returns the current leader, if there is one.

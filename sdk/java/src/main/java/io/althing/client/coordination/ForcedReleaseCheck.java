@@ -81,7 +81,7 @@ final class ForcedReleaseCheck {
         } finally {
             lock.unlock();
         }
-        ask(session.held(), 0);
+        checkGrants(session.held(), 0);
     }
 
     private void ended(boolean isDone) {
@@ -100,7 +100,7 @@ final class ForcedReleaseCheck {
     /// Asks the cluster, in batches, which of the grants are no longer held.
     ///
     /// @param from the index of the first grant to check
-    private void ask(List<Grant> grants, int from) {
+    private void checkGrants(List<Grant> grants, int from) {
         ReviewClaimsRequest.Builder request = ReviewClaimsRequest.newBuilder().setSession(session.id());
         List<Grant> checked = new ArrayList<>();
         int next = from;
@@ -116,13 +116,13 @@ final class ForcedReleaseCheck {
             return;
         }
         int rest = next;
-        rpc.ask(SessionsGrpc.getReviewMethod(), request.build(), RetryMode.READ, answer -> answer)
+        rpc.call(SessionsGrpc.getReviewMethod(), request.build(), RetryMode.READ, answer -> answer)
                 .directly((answer, failure) -> {
                     if (answer != null) {
                         for (MissingClaim each : answer.getMissingList()) {
                             checked.get(each.getIndex()).taken(each.getForced(), each.getBy());
                         }
-                        ask(grants, rest);
+                        checkGrants(grants, rest);
                     } else {
                         ended(false);
                         if (failure instanceof SessionLostException) {

@@ -245,7 +245,7 @@ public final class Grant implements AutoCloseable {
         }
         settle();
         ReleaseRequest request = releaseOf(resources);
-        Answer<Boolean> released = ask(request);
+        Answer<Boolean> released = sendRelease(request);
         released.directly((answer, failure) -> {
             retryReleaseIfNeeded(request, failure);
             duplicateCancellations.forEach(ClaimCancellation::begin);
@@ -256,7 +256,7 @@ public final class Grant implements AutoCloseable {
     /// Releases these resources if they are still held.
     private void releaseHeld(List<Resource> some) {
         ReleaseRequest request = releaseOf(some).toBuilder().setRetry(true).build();
-        ask(request).directly((answer, failure) -> retryReleaseIfNeeded(request, failure));
+        sendRelease(request).directly((answer, failure) -> retryReleaseIfNeeded(request, failure));
     }
 
     private ReleaseRequest releaseOf(List<Resource> some) {
@@ -267,8 +267,8 @@ public final class Grant implements AutoCloseable {
                 .build();
     }
 
-    private Answer<Boolean> ask(ReleaseRequest request) {
-        return rpc.ask(
+    private Answer<Boolean> sendRelease(ReleaseRequest request) {
+        return rpc.call(
                 LocksGrpc.getReleaseMethod(),
                 request,
                 unsure -> unsure.toBuilder().setRetry(true).build(),
@@ -285,7 +285,9 @@ public final class Grant implements AutoCloseable {
             releaseHeld(request.getResourcesList());
         } else if (failure != null && !(failure instanceof NotHeldException) && !session.isOver() && !rpc.isClosed()) {
             ReleaseRequest again = request.toBuilder().setRetry(true).build();
-            rpc.after(PAUSE_NANOS, () -> ask(again).directly((answer, next) -> retryReleaseIfNeeded(again, next)));
+            rpc.after(
+                    PAUSE_NANOS,
+                    () -> sendRelease(again).directly((answer, next) -> retryReleaseIfNeeded(again, next)));
         }
     }
 
@@ -331,7 +333,7 @@ public final class Grant implements AutoCloseable {
         long askedNanos = System.nanoTime();
         ClaimCancellation claimCancellation =
                 new ClaimCancellation(rpc, session, claimant, request.getRequest(), shared.resources());
-        return rpc.ask(
+        return rpc.call(
                         LocksGrpc.getAcquireMethod(),
                         request,
                         unsure -> {
@@ -348,7 +350,7 @@ public final class Grant implements AutoCloseable {
                         throw new NotHeldException(names() + " was lost or released meanwhile", null);
                     }
                     settle();
-                    return ask(releaseOf(resources))
+                    return sendRelease(releaseOf(resources))
                             .map(released -> new Grant(
                                             rpc,
                                             session,
@@ -374,7 +376,7 @@ public final class Grant implements AutoCloseable {
                 .setElection(election)
                 .setValue(value.toByteString())
                 .build();
-        return rpc.ask(LocksGrpc.getProclaimMethod(), request, RetryMode.DEDUPLICATED, answer -> answer.getRevision());
+        return rpc.call(LocksGrpc.getProclaimMethod(), request, RetryMode.DEDUPLICATED, answer -> answer.getRevision());
     }
 
     @Override

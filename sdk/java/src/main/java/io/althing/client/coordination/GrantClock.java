@@ -65,7 +65,7 @@ final class GrantClock {
         }
         long sentNanos = System.nanoTime();
         Answer<Long> revision =
-                rpc.ask(LocksGrpc.getLookMethod(), look, RetryMode.READ, answer -> answer.getRevision());
+                rpc.call(LocksGrpc.getLookMethod(), look, RetryMode.READ, answer -> answer.getRevision());
         // Without a response, or without permission to read, an earlier bound is used.
         revision.directly((known, failure) -> {
             if (known != null) {

@@ -73,7 +73,7 @@ public final class LeasedWorkerNumber implements WorkerNumber, AutoCloseable {
                 .setLimit(limit)
                 .build();
         // A repeated request returns the number that this claimant already has.
-        return rpc.ask(WorkerNumbersGrpc.getTakeMethod(), request, RetryMode.DEDUPLICATED, answer -> answer)
+        return rpc.call(WorkerNumbersGrpc.getTakeMethod(), request, RetryMode.DEDUPLICATED, answer -> answer)
                 .then(taken -> {
                     ReserveWorkerRequest reservation = ReserveWorkerRequest.newBuilder()
                             .setClaimant(claimant)
@@ -106,7 +106,7 @@ public final class LeasedWorkerNumber implements WorkerNumber, AutoCloseable {
         ReserveWorkerRequest request = reservation.toBuilder()
                 .setUntilMillis(times.clockMillis.getAsLong() + times.ahead.toMillis())
                 .build();
-        return rpc.ask(WorkerNumbersGrpc.getReserveMethod(), request, RetryMode.DEDUPLICATED, answer -> answer);
+        return rpc.call(WorkerNumbersGrpc.getReserveMethod(), request, RetryMode.DEDUPLICATED, answer -> answer);
     }
 
     private void reserved(WorkerResponse answer) {
@@ -167,7 +167,7 @@ public final class LeasedWorkerNumber implements WorkerNumber, AutoCloseable {
                 .setGiveBack(true)
                 .build();
         try {
-            rpc.ask(WorkerNumbersGrpc.getReserveMethod(), request, RetryMode.DEDUPLICATED, answer -> true)
+            rpc.call(WorkerNumbersGrpc.getReserveMethod(), request, RetryMode.DEDUPLICATED, answer -> true)
                     .await(CLOSE_WAIT);
         } catch (AlthingException | TimeoutException e) {
             // The number will be released when the session ends.

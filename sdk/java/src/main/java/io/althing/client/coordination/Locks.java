@@ -23,13 +23,13 @@ public final class Locks {
         this.sessions = sessions;
     }
 
-    DistributedLock taking(Claim claim) {
+    DistributedLock lockFor(Claim claim) {
         return new DistributedLock(rpc, sessions, null, claim);
     }
 
     /// Returns the exclusive lock with this name.
     public DistributedLock lock(String name) {
-        return taking(Claim.of(ResourceKind.LOCK, name, 0));
+        return lockFor(Claim.of(ResourceKind.LOCK, name, 0));
     }
 
     /// Returns a lock that acquires all the named locks together or none of them. The order of the
@@ -40,11 +40,11 @@ public final class Locks {
         List<Resource> resources = names.stream()
                 .map(name -> Claim.resource(ResourceKind.LOCK, name, 0))
                 .toList();
-        return taking(Claim.of(resources));
+        return lockFor(Claim.of(resources));
     }
 
     public DistributedReadWriteLock readWriteLock(String name) {
-        return new DistributedReadWriteLock(taking(Claim.of(ResourceKind.LOCK, name, 1)), lock(name), name);
+        return new DistributedReadWriteLock(lockFor(Claim.of(ResourceKind.LOCK, name, 1)), lock(name), name);
     }
 
     /// Returns a fixed set of locks, in which the hash of an object selects its lock.
@@ -65,7 +65,7 @@ public final class Locks {
         if (permits < 0) {
             throw new IllegalArgumentException("the number of permits must not be negative: " + permits);
         }
-        return new DistributedSemaphore(rpc, name, count -> taking(DistributedSemaphore.claim(name, count, permits)));
+        return new DistributedSemaphore(rpc, name, count -> lockFor(DistributedSemaphore.claim(name, count, permits)));
     }
 
     /// Returns a barrier at which a fixed number of parties start together and finish together.
@@ -76,7 +76,7 @@ public final class Locks {
             throw new IllegalArgumentException("a barrier needs at least 1 party, not " + parties);
         }
         Claim place = Claim.of(ResourceKind.BARRIER, name, 1).semaphorePermits(parties);
-        return new DistributedDoubleBarrier(rpc, name, taking(place));
+        return new DistributedDoubleBarrier(rpc, name, lockFor(place));
     }
 
     public Election election(String name) {
@@ -100,7 +100,7 @@ public final class Locks {
     }
 
     Answer<LockState> state(ResourceKind kind, String name) {
-        return rpc.ask(LocksGrpc.getLookMethod(), request(kind, name), RetryMode.READ, LockState::of);
+        return rpc.call(LocksGrpc.getLookMethod(), request(kind, name), RetryMode.READ, LockState::of);
     }
 
     Observation observe(ResourceKind kind, String name, Consumer<LockState> listener) {

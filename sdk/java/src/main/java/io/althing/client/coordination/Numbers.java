@@ -66,6 +66,6 @@ public final class Numbers {
     }
 
     Answer<LeasedWorkerNumber> workerNumber(String pool, int limit, LeasedWorkerNumber.Times times) {
-        return sessions.own().then(session -> LeasedWorkerNumber.take(rpc, session, pool, limit, times));
+        return sessions.defaultSession().then(session -> LeasedWorkerNumber.take(rpc, session, pool, limit, times));
     }
 }

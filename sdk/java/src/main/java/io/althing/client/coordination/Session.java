@@ -137,7 +137,7 @@ public final class Session implements AutoCloseable {
         lease.abandon();
         CloseSessionRequest request =
                 CloseSessionRequest.newBuilder().setSession(id()).build();
-        return rpc.ask(SessionsGrpc.getCloseMethod(), request, RetryMode.DEDUPLICATED, answer -> true);
+        return rpc.call(SessionsGrpc.getCloseMethod(), request, RetryMode.DEDUPLICATED, answer -> true);
     }
 
     /// Ends the session like [#end()], and waits up to 2 seconds for the response. If the request

@@ -47,7 +47,7 @@ public final class Sessions {
                 .build();
         long askedNanos = System.nanoTime();
         // A repeated request may open an unused second session, which expires.
-        return rpc.ask(
+        return rpc.call(
                 SessionsGrpc.getOpenMethod(),
                 request,
                 RetryMode.DEDUPLICATED,
@@ -58,7 +58,7 @@ public final class Sessions {
     }
 
     /// Returns the client's default session, and opens it first if necessary.
-    public Answer<Session> own() {
+    public Answer<Session> defaultSession() {
         lock.lock();
         try {
             Answer<Session> held = own;

@@ -36,7 +36,7 @@ public final class DistributedNumber {
     /// Reads the current value.
     public Answer<Long> get() {
         GetCounterRequest request = GetCounterRequest.newBuilder().setName(name).build();
-        return rpc.ask(CountersGrpc.getGetMethod(), request, RetryMode.READ, answer -> answer.getNumber());
+        return rpc.call(CountersGrpc.getGetMethod(), request, RetryMode.READ, answer -> answer.getNumber());
     }
 
     /// Adds `delta`, and completes with the result.
@@ -72,8 +72,8 @@ public final class DistributedNumber {
                 .setAtMost(number)
                 .setWaitMillis(isForever ? -1 : wait.toMillis())
                 .build();
-        Rpc patient = rpc.waiting(isForever ? Rpc.FOREVER : wait.plus(rpc.timeout()));
-        return patient.ask(CountersGrpc.getAwaitMethod(), request, RetryMode.READ, answer -> answer.getReached());
+        Rpc waitingRpc = rpc.waiting(isForever ? Rpc.FOREVER : wait.plus(rpc.timeout()));
+        return waitingRpc.call(CountersGrpc.getAwaitMethod(), request, RetryMode.READ, answer -> answer.getReached());
     }
 
     private <T> Answer<T> change(
@@ -85,6 +85,6 @@ public final class DistributedNumber {
                 .setOperand(operand)
                 .setExpected(expected)
                 .build();
-        return rpc.ask(CountersGrpc.getChangeMethod(), request, RetryMode.DEDUPLICATED, decode);
+        return rpc.call(CountersGrpc.getChangeMethod(), request, RetryMode.DEDUPLICATED, decode);
     }
 }

@@ -98,7 +98,7 @@ public final class Registration implements AutoCloseable {
         granted.keepAlive(why -> lost(granted));
         ServiceInstance.State registered = state();
         isUnderWay = true;
-        rpc.ask(
+        rpc.call(
                         ServicesGrpc.getRegisterMethod(),
                         options.toWire(registered, granted.id()),
                         RetryMode.DEDUPLICATED,
@@ -250,7 +250,7 @@ public final class Registration implements AutoCloseable {
                 .setState(ServiceInstance.toWire(wanted))
                 .setByOwner(true)
                 .build();
-        return rpc.ask(ServicesGrpc.getSetStateMethod(), request, RetryMode.DEDUPLICATED, answer -> true);
+        return rpc.call(ServicesGrpc.getSetStateMethod(), request, RetryMode.DEDUPLICATED, answer -> true);
     }
 
     /// Reports this instance's own view of its health. Subscribers do not pick a CRITICAL instance.
@@ -272,7 +272,7 @@ public final class Registration implements AutoCloseable {
 
     private Answer<Boolean> send(ReportHealthRequest health) {
         ReportHealthRequest request = health.toBuilder().setId(registeredId()).build();
-        return rpc.ask(ServicesGrpc.getReportHealthMethod(), request, RetryMode.DEDUPLICATED, answer -> true);
+        return rpc.call(ServicesGrpc.getReportHealthMethod(), request, RetryMode.DEDUPLICATED, answer -> true);
     }
 
     /// Sets the state to DRAINING, so that subscribers stop calling the instance. Completes 500 ms
@@ -300,7 +300,7 @@ public final class Registration implements AutoCloseable {
                 .build();
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         rpc.waiting(atMost.plus(rpc.timeout()))
-                .ask(
+                .call(
                         ServicesGrpc.getDrainMethod(),
                         request,
                         RetryMode.DEDUPLICATED,

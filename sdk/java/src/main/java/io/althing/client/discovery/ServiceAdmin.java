@@ -108,7 +108,7 @@ public final class ServiceAdmin {
     ///
     /// @param datacenter the data centre's name; empty for the local one
     public Answer<List<ServiceSummary>> services(String prefix, String datacenter) {
-        return rpc.ask(
+        return rpc.call(
                 ServicesGrpc.getListMethod(),
                 ListServicesRequest.newBuilder()
                         .setPrefix(prefix)
@@ -132,7 +132,7 @@ public final class ServiceAdmin {
     ///
     /// @param datacenter the data centre's name; empty for the local one
     public Answer<ServiceReport> report(String service, String datacenter) {
-        return rpc.ask(
+        return rpc.call(
                 ServicesGrpc.getListInstancesMethod(),
                 ListInstancesRequest.newBuilder()
                         .setService(service)
@@ -177,7 +177,7 @@ public final class ServiceAdmin {
 
     /// Returns the data centres whose services can be found through this cluster.
     public Answer<Datacenters> datacenters() {
-        return rpc.ask(
+        return rpc.call(
                 DatacentersGrpc.getListMethod(),
                 ListDatacentersRequest.getDefaultInstance(),
                 RetryMode.READ,
@@ -210,7 +210,7 @@ public final class ServiceAdmin {
     /// @param label the name of a label that the nodes must have, with any value; empty for all
     ///     nodes
     public Answer<List<RegisteredNode>> nodes(String label) {
-        return rpc.ask(
+        return rpc.call(
                 ServicesGrpc.getListNodesMethod(),
                 ListNodesRequest.newBuilder().setLabel(label).build(),
                 RetryMode.READ,
@@ -230,7 +230,7 @@ public final class ServiceAdmin {
     /// Registers an instance that stays until it is removed, without heartbeats. Returns the name of
     /// its node.
     public Answer<String> register(InstanceOptions instance) {
-        return rpc.ask(
+        return rpc.call(
                 ServicesGrpc.getRegisterMethod(),
                 instance.toWire(instance.state(), 0),
                 RetryMode.DEDUPLICATED,
@@ -240,7 +240,7 @@ public final class ServiceAdmin {
     /// Removes an instance at once. If its program is still connected, it registers the instance again
     /// once its lease ends.
     public Answer<Boolean> deregister(ServiceInstance instance) {
-        return rpc.ask(
+        return rpc.call(
                 ServicesGrpc.getDeregisterMethod(),
                 DeregisterInstanceRequest.newBuilder().setId(id(instance)).build(),
                 RetryMode.DEDUPLICATED,
@@ -255,7 +255,7 @@ public final class ServiceAdmin {
                 .setId(id(instance))
                 .setState(ServiceInstance.toWire(state))
                 .build();
-        return rpc.ask(ServicesGrpc.getSetStateMethod(), request, RetryMode.DEDUPLICATED, answer -> true);
+        return rpc.call(ServicesGrpc.getSetStateMethod(), request, RetryMode.DEDUPLICATED, answer -> true);
     }
 
     /// Sets an instance's state to DRAINING, and completes when all subscribers have confirmed the
@@ -269,7 +269,7 @@ public final class ServiceAdmin {
                 .setWaitMillis(atMost.toMillis())
                 .build();
         return rpc.waiting(atMost.plus(rpc.timeout()))
-                .ask(
+                .call(
                         ServicesGrpc.getDrainMethod(),
                         request,
                         RetryMode.DEDUPLICATED,

@@ -66,7 +66,7 @@ public final class Services implements AutoCloseable {
 
     /// Returns the names of all services that this client may read.
     public Answer<List<String>> names() {
-        return rpc.ask(
+        return rpc.call(
                 ServicesGrpc.getListMethod(),
                 ListServicesRequest.getDefaultInstance(),
                 RetryMode.READ,
@@ -79,7 +79,7 @@ public final class Services implements AutoCloseable {
     public Answer<List<ServiceInstance>> instances(String service) {
         ListInstancesRequest request =
                 ListInstancesRequest.newBuilder().setService(service).build();
-        return rpc.ask(
+        return rpc.call(
                 ServicesGrpc.getListInstancesMethod(),
                 request,
                 RetryMode.READ,

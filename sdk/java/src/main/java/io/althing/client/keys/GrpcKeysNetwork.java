@@ -41,10 +41,10 @@ public final class GrpcKeysNetwork implements KeysNetwork {
             List<String> endpoints, MethodDescriptor<Q, A> method, Q request, RetryMode mode) {
         var response = new CompletableFuture<A>();
         Rpc rpc = endpoints.isEmpty() ? home : rpcOf(endpoints);
-        Rpc patient = method == KeyTransactionsGrpc.getLockMethod()
+        Rpc waitingRpc = method == KeyTransactionsGrpc.getLockMethod()
                 ? rpc.waiting(rpc.timeout().plusSeconds(1))
                 : rpc;
-        patient.ask(method, request, mode, Function.<A>identity()).directly((value, failure) -> {
+        waitingRpc.call(method, request, mode, Function.<A>identity()).directly((value, failure) -> {
             if (failure == null) {
                 response.complete(value);
             } else {

@@ -35,11 +35,11 @@ public final class Kv {
     }
 
     public Answer<Optional<KeyValue>> get(Bytes key) {
-        return rpc.ask(KVGrpc.getRangeMethod(), Get.key(key).toWire(), RetryMode.READ, ResponseDecoder::first);
+        return rpc.call(KVGrpc.getRangeMethod(), Get.key(key).toWire(), RetryMode.READ, ResponseDecoder::first);
     }
 
     public Answer<Result.Found> get(Get get) {
-        return rpc.ask(KVGrpc.getRangeMethod(), get.toWire(), RetryMode.READ, ResponseDecoder::found);
+        return rpc.call(KVGrpc.getRangeMethod(), get.toWire(), RetryMode.READ, ResponseDecoder::found);
     }
 
     /// Counts the keys in a range without transferring them.
@@ -67,7 +67,7 @@ public final class Kv {
     }
 
     public Answer<Result.Written> put(Put put) {
-        return rpc.ask(KVGrpc.getPutMethod(), put.toWire(), RetryMode.WRITE, ResponseDecoder::written);
+        return rpc.call(KVGrpc.getPutMethod(), put.toWire(), RetryMode.WRITE, ResponseDecoder::written);
     }
 
     /// Deletes a key. The request succeeds even if the key does not exist.
@@ -80,14 +80,14 @@ public final class Kv {
     }
 
     public Answer<Result.Deleted> delete(Delete delete) {
-        return rpc.ask(KVGrpc.getDeleteRangeMethod(), delete.toWire(), RetryMode.WRITE, ResponseDecoder::deleted);
+        return rpc.call(KVGrpc.getDeleteRangeMethod(), delete.toWire(), RetryMode.WRITE, ResponseDecoder::deleted);
     }
 
     /// Commits a transaction. A condition that does not hold is not an error: the `otherwise`
     /// branch runs, and [Result.Committed#isHeld()] is false.
     public Answer<Result.Committed> commit(Transaction transaction) {
         RetryMode retryMode = transaction.isReadOnly() ? RetryMode.READ : RetryMode.WRITE;
-        return rpc.ask(KVGrpc.getTxnMethod(), transaction.toWire(), retryMode, ResponseDecoder::committed);
+        return rpc.call(KVGrpc.getTxnMethod(), transaction.toWire(), retryMode, ResponseDecoder::committed);
     }
 
     /// Compacts the history: values that were replaced or deleted up to `revision` can no longer be
@@ -107,7 +107,7 @@ public final class Kv {
 
     private Answer<Long> compact(CompactionRequest request) {
         // A repeated compaction is refused, which does no harm.
-        return rpc.ask(
+        return rpc.call(
                 KVGrpc.getCompactMethod(),
                 request,
                 RetryMode.WRITE,

@@ -51,7 +51,7 @@ public final class Leases {
                 LeaseGrantRequest.newBuilder().setTTL(ttl.toSeconds()).build();
         long askedNanos = System.nanoTime();
         // A repeated request may create an unused second lease, which expires.
-        return rpc.ask(
+        return rpc.call(
                 LeaseGrpc.getLeaseGrantMethod(),
                 request,
                 RetryMode.DEDUPLICATED,
@@ -71,7 +71,7 @@ public final class Leases {
     public Answer<Long> revoke(long id) {
         LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(id).build();
         // Lease ids are not reused, so a repeated request cannot end another lease.
-        return rpc.ask(
+        return rpc.call(
                 LeaseGrpc.getLeaseRevokeMethod(),
                 request,
                 RetryMode.DEDUPLICATED,
@@ -83,7 +83,7 @@ public final class Leases {
     public Answer<Optional<Duration>> renew(long id) {
         LeaseKeepAliveRequest request =
                 LeaseKeepAliveRequest.newBuilder().setID(id).build();
-        return rpc.ask(
+        return rpc.call(
                 LeaseGrpc.getLeaseKeepAliveMethod(),
                 request,
                 RetryMode.DEDUPLICATED,
@@ -92,7 +92,7 @@ public final class Leases {
 
     /// Returns the ids of all leases.
     public Answer<List<Long>> list() {
-        return rpc.ask(LEASES, LeaseRevokeRequest.getDefaultInstance(), RetryMode.READ, Leases::ids);
+        return rpc.call(LEASES, LeaseRevokeRequest.getDefaultInstance(), RetryMode.READ, Leases::ids);
     }
 
     private static List<Long> ids(LeaseRevokeResponse answer) {
@@ -112,7 +112,7 @@ public final class Leases {
     public Answer<Optional<LeaseState>> find(long id) {
         LeaseTimeToLiveRequest request =
                 LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build();
-        return rpc.ask(LeaseGrpc.getLeaseTimeToLiveMethod(), request, RetryMode.READ, Leases::state);
+        return rpc.call(LeaseGrpc.getLeaseTimeToLiveMethod(), request, RetryMode.READ, Leases::state);
     }
 
     /// Converts the response. A negative remaining time means that the lease does not exist.

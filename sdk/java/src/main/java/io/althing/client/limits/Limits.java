@@ -53,13 +53,13 @@ public final class Limits {
 
     private Answer<Long> set(SetLimitsRequest.Builder request, Map<LimitKind, Long> limits) {
         limits.forEach((kind, value) -> request.putLimits(kind.label(), value));
-        return rpc.ask(LimitsGrpc.getSetMethod(), request.build(), RetryMode.WRITE, SetLimitsResponse::getRevision);
+        return rpc.call(LimitsGrpc.getSetMethod(), request.build(), RetryMode.WRITE, SetLimitsResponse::getRevision);
     }
 
     /// Returns all roles that have limits, followed by all users that have limits. Each group is
     /// sorted by name.
     public Answer<List<Entry>> list() {
-        return rpc.ask(
+        return rpc.call(
                 LimitsGrpc.getListMethod(),
                 ListLimitsRequest.getDefaultInstance(),
                 RetryMode.READ,

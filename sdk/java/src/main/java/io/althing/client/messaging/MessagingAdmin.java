@@ -98,7 +98,7 @@ public final class MessagingAdmin {
     public record Page<T>(List<T> all, String next) {}
 
     private <Q> Answer<Long> change(MethodDescriptor<Q, MessagingChangeResponse> method, Q request) {
-        return rpc.ask(method, request, RetryMode.DEDUPLICATED, MessagingChangeResponse::getRevision);
+        return rpc.call(method, request, RetryMode.DEDUPLICATED, MessagingChangeResponse::getRevision);
     }
 
     /// Creates a topic. Fails with [io.althing.client.error.RefusedException] if the topic already
@@ -117,7 +117,7 @@ public final class MessagingAdmin {
                 .setTopic(topic.toWire())
                 .setOnlyNew(isNew)
                 .build();
-        return rpc.ask(MessagingGrpc.getSaveTopicMethod(), request, RetryMode.DEDUPLICATED, response -> response);
+        return rpc.call(MessagingGrpc.getSaveTopicMethod(), request, RetryMode.DEDUPLICATED, response -> response);
     }
 
     /// Deletes a topic with all its messages.
@@ -132,7 +132,7 @@ public final class MessagingAdmin {
     /// @param page [Page#next()] of the previous page; empty for the first page
     public Answer<Page<TopicState>> topics(String page) {
         ListTopicsRequest request = ListTopicsRequest.newBuilder().setPage(page).build();
-        return rpc.ask(
+        return rpc.call(
                 MessagingGrpc.getListTopicsMethod(),
                 request,
                 RetryMode.READ,
@@ -143,7 +143,7 @@ public final class MessagingAdmin {
     public Answer<TopicState> topic(String name) {
         ListTopicsRequest request =
                 ListTopicsRequest.newBuilder().setTopic(name).build();
-        return rpc.ask(
+        return rpc.call(
                 MessagingGrpc.getListTopicsMethod(),
                 request,
                 RetryMode.READ,
@@ -166,7 +166,7 @@ public final class MessagingAdmin {
                 .setGroup(group.toWire())
                 .setOnlyNew(isNew)
                 .build();
-        return rpc.ask(MessagingGrpc.getSaveGroupMethod(), request, RetryMode.DEDUPLICATED, response -> response);
+        return rpc.call(MessagingGrpc.getSaveGroupMethod(), request, RetryMode.DEDUPLICATED, response -> response);
     }
 
     /// Deletes a group. Its dead letters stay.
@@ -181,7 +181,7 @@ public final class MessagingAdmin {
     /// @param page [Page#next()] of the previous page; empty for the first page
     public Answer<Page<GroupState>> groups(String page) {
         ListGroupsRequest request = ListGroupsRequest.newBuilder().setPage(page).build();
-        return rpc.ask(
+        return rpc.call(
                 MessagingGrpc.getListGroupsMethod(),
                 request,
                 RetryMode.READ,
@@ -192,7 +192,7 @@ public final class MessagingAdmin {
     public Answer<GroupState> group(String name) {
         ListGroupsRequest request =
                 ListGroupsRequest.newBuilder().setGroup(name).build();
-        return rpc.ask(
+        return rpc.call(
                 MessagingGrpc.getListGroupsMethod(),
                 request,
                 RetryMode.READ,
@@ -242,7 +242,7 @@ public final class MessagingAdmin {
                 .setFromOffset(from)
                 .build();
         Answer<ReplayDeadLettersResponse> response =
-                rpc.ask(MessagingGrpc.getReplayDeadLettersMethod(), request, RetryMode.DEDUPLICATED, found -> found);
+                rpc.call(MessagingGrpc.getReplayDeadLettersMethod(), request, RetryMode.DEDUPLICATED, found -> found);
         return response.then(found -> {
             int count = before + found.getCount();
             return found.getNextOffset() < 0

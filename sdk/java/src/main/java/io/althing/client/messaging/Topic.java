@@ -86,7 +86,7 @@ public final class Topic {
     private <T> Answer<T> send(PublishRequest.Builder builder, Function<PublishResponse, T> result) {
         PublishRequest request = builder.build();
         topics.flush(name);
-        return rpc().ask(MessagingGrpc.getPublishMethod(), request, RetryMode.DEDUPLICATED, response -> {
+        return rpc().call(MessagingGrpc.getPublishMethod(), request, RetryMode.DEDUPLICATED, response -> {
             rpc().meter().sent(name, request.getMessagesCount());
             return result.apply(response);
         });
@@ -107,7 +107,7 @@ public final class Topic {
                 .setDeliverAtMillis(message.deliverAt().toEpochMilli())
                 .setScheduled(message.number())
                 .build();
-        return rpc().ask(
+        return rpc().call(
                         MessagingGrpc.getCancelScheduledMethod(),
                         request,
                         RetryMode.DEDUPLICATED,
@@ -147,7 +147,7 @@ public final class Topic {
                 .setWaitMillis((int) wait.toMillis())
                 .build();
         return rpc().waiting(wait.plus(rpc().timeout()))
-                .ask(
+                .call(
                         MessagingGrpc.getTakeMethod(),
                         request,
                         // Messages of a lost response are delivered again later.
@@ -191,7 +191,7 @@ public final class Topic {
                 .setHandle(message.handle())
                 .setExpiresAfterMillis(Math.max(1, time.toMillis()))
                 .build();
-        return rpc().ask(MessagingGrpc.getExtendMethod(), request, RetryMode.WRITE, message::renewed);
+        return rpc().call(MessagingGrpc.getExtendMethod(), request, RetryMode.WRITE, message::renewed);
     }
 
     private Answer<Integer> settle(
@@ -206,7 +206,7 @@ public final class Topic {
                 .setGroup(group)
                 .addSettle(settlement)
                 .build();
-        return rpc().ask(
+        return rpc().call(
                         MessagingGrpc.getSettleMethod(),
                         request,
                         RetryMode.DEDUPLICATED,
@@ -231,7 +231,7 @@ public final class Topic {
                 .setWaitMillis((int) wait.toMillis())
                 .build();
         return rpc().waiting(wait.plus(rpc().timeout()))
-                .ask(
+                .call(
                         MessagingGrpc.getFetchMethod(),
                         request,
                         RetryMode.READ,

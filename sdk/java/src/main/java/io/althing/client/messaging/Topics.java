@@ -46,7 +46,7 @@ public final class Topics implements AutoCloseable {
 
     private CompletableFuture<List<Long>> send(String topic, List<TopicMessage> messages, Runnable repeated) {
         CompletableFuture<List<Long>> offsets = new CompletableFuture<>();
-        rpc.ask(
+        rpc.call(
                         MessagingGrpc.getPublishMethod(),
                         numbered(topic, messages),
                         request -> {

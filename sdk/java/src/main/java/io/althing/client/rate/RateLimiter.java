@@ -113,7 +113,7 @@ public final class RateLimiter implements AutoCloseable {
                 .setBurst(rate.burst())
                 .build();
         // Marked as a read, so that it is repeated: permits of a lost response are lost anyway.
-        PermitSource source = wanted -> rpc.ask(
+        PermitSource source = wanted -> rpc.call(
                 RateLimitsGrpc.getTakeMethod(),
                 request.toBuilder().setWanted(wanted).build(),
                 RetryMode.READ,
@@ -195,7 +195,7 @@ public final class RateLimiter implements AutoCloseable {
             pendingAcquire.end = scheduling.delayedExecutor.after(atMostNanos, () -> leave(pendingAcquire, false));
         }
         if (isToAsk) {
-            ask();
+            sendRequest();
         }
         return new Answer<>(pendingAcquire.result, scheduling.callbacks, () -> leave(pendingAcquire, true));
     }
@@ -208,7 +208,7 @@ public final class RateLimiter implements AutoCloseable {
         return new ClientClosedException("the rate limiter '" + name + "' is closed; no permit was granted", null);
     }
 
-    private void ask() {
+    private void sendRequest() {
         long wanted = 0;
         lock.lock();
         try {
@@ -324,7 +324,7 @@ public final class RateLimiter implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-        ask();
+        sendRequest();
     }
 
     private void failed(AlthingException failure) {

@@ -161,16 +161,16 @@ public final class Informer<T> implements AutoCloseable {
     /// @throws UnavailableException if this takes longer than the client's timeout
     /// @throws CallInterruptedException if this thread is interrupted
     public synchronized void awaitRevision(long wanted) {
-        long deadlineNanos = System.nanoTime() + rpc.patience().toNanos();
+        long deadlineNanos = System.nanoTime() + rpc.effectiveTimeout().toNanos();
         long askNanos = System.nanoTime();
         for (requireRunning(); revision < wanted; requireRunning()) {
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new UnavailableException(
                         "the informer is at revision " + revision + ", and did not reach " + wanted + " within "
-                                + rpc.patience().toMillis() + " ms: check that the cluster has a leader",
+                                + rpc.effectiveTimeout().toMillis() + " ms: check that the cluster has a leader",
                         null);
             } else if (watcher != null && System.nanoTime() - askNanos >= 0) {
-                watcher.askProgress();
+                watcher.requestProgress();
                 askNanos = System.nanoTime() + PROGRESS_NANOS;
             }
             try {

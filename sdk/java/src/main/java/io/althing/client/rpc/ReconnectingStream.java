@@ -163,7 +163,7 @@ public final class ReconnectingStream<Q, A> {
             int doublings = Math.min(failuresInRow++, DOUBLINGS_MAX);
             if (Rpc.isNotLeader(trailers)) {
                 receiver.interrupted(new UnavailableException("another member leads", status.asRuntimeException()));
-                rpc.turnedAway(trailers, ReconnectingStream.this::start, PAUSE_MIN_NANOS << doublings);
+                rpc.redirected(trailers, ReconnectingStream.this::start, PAUSE_MIN_NANOS << doublings);
             } else if (refusal == null) {
                 receiver.interrupted(new UnavailableException(
                         "no member sends changes: " + StatusErrors.describe(status), status.getCause()));

@@ -104,7 +104,7 @@ public final class Rpc {
 
     /// Returns the timeout that applies right now. This is the shorter `refusedTimeout` if all
     /// endpoints refuse connections and none has ever responded, and otherwise [#timeout()].
-    public Duration patience() {
+    public Duration effectiveTimeout() {
         Duration refused = shared.clientSettings.refusedTimeout();
         MemberSelector members = shared.memberSelector;
         boolean isLess =
@@ -115,16 +115,16 @@ public final class Rpc {
     /// Sends a request, and repeats it at other members where that is safe.
     ///
     /// @param decode converts the response on a network thread: it must not block
-    public <Q, A, T> Answer<T> ask(
+    public <Q, A, T> Answer<T> call(
             MethodDescriptor<Q, A> method, Q request, RetryMode retryMode, Function<? super A, ? extends T> decode) {
-        return ask(method, request, UnaryOperator.identity(), retryMode, decode);
+        return call(method, request, UnaryOperator.identity(), retryMode, decode);
     }
 
-    /// Sends a request like [#ask], but lets the caller modify it for retries that may be
+    /// Sends a request like [#call], but lets the caller modify it for retries that may be
     /// duplicates.
     ///
     /// @param again converts the original request into the request for such a retry
-    public <Q, A, T> Answer<T> ask(
+    public <Q, A, T> Answer<T> call(
             MethodDescriptor<Q, A> method,
             Q request,
             UnaryOperator<Q> again,
@@ -218,7 +218,7 @@ public final class Rpc {
 
     /// Handles a stream that a member ended because it is not the leader. Records the reported
     /// leader, and reopens the stream after a pause.
-    void turnedAway(Metadata trailers, Runnable reopen, long pauseNanos) {
+    void redirected(Metadata trailers, Runnable reopen, long pauseNanos) {
         String leader = trailers.get(MemberSelector.LEADER);
         shared.memberSelector.leaderIs(leader == null ? "" : leader);
         after(pauseNanos, reopen);

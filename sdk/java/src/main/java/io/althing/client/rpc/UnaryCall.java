@@ -65,7 +65,7 @@ final class UnaryCall<Q, A, T> {
     }
 
     private long remainingNanos() {
-        return rpc.patience().toNanos() - (System.nanoTime() - startNanos);
+        return rpc.effectiveTimeout().toNanos() - (System.nanoTime() - startNanos);
     }
 
     private void attempt() {
@@ -134,8 +134,9 @@ final class UnaryCall<Q, A, T> {
     }
 
     private void outOfTime(@Nullable Throwable cause) {
-        String text = named() + " had no answer within " + rpc.patience().toMillis() + " ms; tried: "
-                + rpc.members().failures().toList();
+        String text =
+                named() + " had no answer within " + rpc.effectiveTimeout().toMillis() + " ms; tried: "
+                        + rpc.members().failures().toList();
         String advice = rpc.members().isEveryEndpointRefusing()
                 ? "; no member listens there"
                 : "; is a majority of the members running and reachable?";

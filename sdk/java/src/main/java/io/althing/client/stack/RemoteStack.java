@@ -153,7 +153,7 @@ public final class RemoteStack {
                 .setLockId(lockId)
                 .setClearsJournal(clearsJournal);
         return (chunks > 1 ? rpc.waiting(WRITE_TIMEOUT) : rpc)
-                .ask(StacksGrpc.getWriteMethod(), write.build(), RetryMode.DEDUPLICATED, Function.identity())
+                .call(StacksGrpc.getWriteMethod(), write.build(), RetryMode.DEDUPLICATED, Function.identity())
                 .awaitUninterruptibly()
                 .getNumber();
     }
@@ -240,13 +240,13 @@ public final class RemoteStack {
     }
 
     private <Q, A> A get(MethodDescriptor<Q, A> method, Q request) {
-        return rpc.ask(method, request, RetryMode.READ, Function.<A>identity()).await();
+        return rpc.call(method, request, RetryMode.READ, Function.<A>identity()).await();
     }
 
     /// Sends a change and waits for the response. Interrupts do not end the wait, so that an apply
     /// that is asked to stop still records what it did.
     <Q, A> A change(MethodDescriptor<Q, A> method, Q request) {
-        return rpc.ask(method, request, RetryMode.DEDUPLICATED, Function.<A>identity())
+        return rpc.call(method, request, RetryMode.DEDUPLICATED, Function.<A>identity())
                 .awaitUninterruptibly();
     }
 

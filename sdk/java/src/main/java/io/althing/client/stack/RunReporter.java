@@ -103,7 +103,7 @@ public final class RunReporter {
             batch.addSteps(unsent.remove());
         }
         stack.rpc()
-                .ask(StacksGrpc.getReportRunMethod(), batch.build(), RetryMode.DEDUPLICATED, Function.identity())
+                .call(StacksGrpc.getReportRunMethod(), batch.build(), RetryMode.DEDUPLICATED, Function.identity())
                 .directly((response, failure) -> sendNext());
     }
 

@@ -47,7 +47,7 @@ public final class StackAdmin {
     }
 
     private Answer<List<StackSummary>> list(ListStacksRequest request, List<StackSummary> found) {
-        var page = rpc.ask(StacksGrpc.getListMethod(), request, RetryMode.READ, Function.identity());
+        var page = rpc.call(StacksGrpc.getListMethod(), request, RetryMode.READ, Function.identity());
         return page.then(response -> {
             response.getStacksList().forEach(each -> found.add(StackSummary.of(each)));
             return response.getNextPage().isEmpty()
@@ -64,7 +64,7 @@ public final class StackAdmin {
         var request =
                 CompareStatesRequest.newBuilder().setName(name).setFrom(from).setTo(to);
         return rpc.waiting(LONG_TIMEOUT)
-                .ask(
+                .call(
                         StacksGrpc.getCompareMethod(),
                         request.build(),
                         RetryMode.READ,
@@ -76,7 +76,7 @@ public final class StackAdmin {
     public Answer<Long> restore(String name, long version) {
         var request = StackRequest.newBuilder().setName(name).setNumber(version);
         return rpc.waiting(LONG_TIMEOUT)
-                .ask(StacksGrpc.getRestoreMethod(), request.build(), RetryMode.WRITE, StackChanged::getNumber);
+                .call(StacksGrpc.getRestoreMethod(), request.build(), RetryMode.WRITE, StackChanged::getNumber);
     }
 
     /// Deletes a stack with its history. It is refused while the state is locked or has a journal.
@@ -133,6 +133,6 @@ public final class StackAdmin {
     }
 
     private <Q> Answer<Boolean> change(MethodDescriptor<Q, StackChanged> method, Q request) {
-        return rpc.ask(method, request, RetryMode.WRITE, response -> true);
+        return rpc.call(method, request, RetryMode.WRITE, response -> true);
     }
 }

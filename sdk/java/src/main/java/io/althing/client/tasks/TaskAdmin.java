@@ -19,7 +19,8 @@ public final class TaskAdmin {
 
     /// Returns nodes, jobs, actors and placement groups. Linearizable.
     public Answer<TaskState> state() {
-        return rpc.ask(TasksGrpc.getViewMethod(), ViewTasksRequest.getDefaultInstance(), RetryMode.READ, TaskState::of);
+        return rpc.call(
+                TasksGrpc.getViewMethod(), ViewTasksRequest.getDefaultInstance(), RetryMode.READ, TaskState::of);
     }
 
     /// Returns the recent calls and existing objects that the responding member knows of.
@@ -29,7 +30,7 @@ public final class TaskAdmin {
     public Answer<TaskActivity> activity(int job, int limit) {
         var request =
                 ListTaskReportsRequest.newBuilder().setJob(job).setLimit(limit).build();
-        return rpc.ask(TasksGrpc.getListReportsMethod(), request, RetryMode.READ, TaskActivity::of);
+        return rpc.call(TasksGrpc.getListReportsMethod(), request, RetryMode.READ, TaskActivity::of);
     }
 
     /// Kills an actor permanently and frees its name. Does nothing if the actor is dead or unknown.
@@ -40,7 +41,7 @@ public final class TaskAdmin {
                 .setActor(actorId)
                 .setReason(reason)
                 .build();
-        return rpc.ask(TasksGrpc.getStopActorMethod(), request, RetryMode.DEDUPLICATED, response -> true);
+        return rpc.call(TasksGrpc.getStopActorMethod(), request, RetryMode.DEDUPLICATED, response -> true);
     }
 
     /// Returns the client's transport, which the task runtime uses for the other calls in

@@ -44,7 +44,7 @@ public final class TransactionAdmin {
         if (state != null) {
             request.setState(TransactionState.valueOf(state.name()));
         }
-        return rpc.ask(
+        return rpc.call(
                 TransactionsGrpc.getListMethod(),
                 request.build(),
                 RetryMode.READ,
@@ -62,7 +62,7 @@ public final class TransactionAdmin {
     public Answer<Long> retry(String id, String branch) {
         RetryBranchRequest request =
                 RetryBranchRequest.newBuilder().setId(id).setBranch(branch).build();
-        return rpc.ask(
+        return rpc.call(
                 TransactionsGrpc.getRetryMethod(), request, RetryMode.DEDUPLICATED, changed -> changed.getRevision());
     }
 
@@ -77,7 +77,7 @@ public final class TransactionAdmin {
                 .setBranch(branch)
                 .setReason(reason)
                 .build();
-        return rpc.ask(
+        return rpc.call(
                 TransactionsGrpc.getResolveMethod(), request, RetryMode.DEDUPLICATED, changed -> changed.getRevision());
     }
 
@@ -95,7 +95,7 @@ public final class TransactionAdmin {
                 .setReason(reason)
                 .setByHand(true)
                 .build();
-        return rpc.ask(
+        return rpc.call(
                 TransactionsGrpc.getDecideMethod(), request, RetryMode.DEDUPLICATED, changed -> changed.getRevision());
     }
 }

@@ -178,7 +178,7 @@ public final class Transactions implements AutoCloseable {
     }
 
     private Answer<String> begin(BeginTransactionRequest request) {
-        return rpc.ask(
+        return rpc.call(
                 TransactionsGrpc.getBeginMethod(), request, RetryMode.DEDUPLICATED, TransactionChangeResponse::getId);
     }
 
@@ -198,7 +198,7 @@ public final class Transactions implements AutoCloseable {
                 .setBranch(branch.toWire(List.of()))
                 .build();
         return change(
-                rpc.ask(TransactionsGrpc.getAddBranchMethod(), request, RetryMode.DEDUPLICATED, response -> response));
+                rpc.call(TransactionsGrpc.getAddBranchMethod(), request, RetryMode.DEDUPLICATED, response -> response));
     }
 
     Answer<Long> reportTry(String id, String branch, boolean isDone, String answer) {
@@ -209,7 +209,7 @@ public final class Transactions implements AutoCloseable {
                 .setAnswer(answer)
                 .build();
         return change(
-                rpc.ask(TransactionsGrpc.getReportTryMethod(), request, RetryMode.DEDUPLICATED, response -> response));
+                rpc.call(TransactionsGrpc.getReportTryMethod(), request, RetryMode.DEDUPLICATED, response -> response));
     }
 
     Answer<Long> decide(String id, boolean isCommit, String reason) {
@@ -219,7 +219,7 @@ public final class Transactions implements AutoCloseable {
                 .setReason(reason)
                 .build();
         return change(
-                rpc.ask(TransactionsGrpc.getDecideMethod(), request, RetryMode.DEDUPLICATED, response -> response));
+                rpc.call(TransactionsGrpc.getDecideMethod(), request, RetryMode.DEDUPLICATED, response -> response));
     }
 
     private static Answer<Long> change(Answer<TransactionChangeResponse> response) {
@@ -264,7 +264,7 @@ public final class Transactions implements AutoCloseable {
                 .setId(id)
                 .setWaitMillis((int) wait.toMillis())
                 .build();
-        return rpc.ask(TransactionsGrpc.getGetMethod(), request, RetryMode.READ, TransactionDescription::of);
+        return rpc.call(TransactionsGrpc.getGetMethod(), request, RetryMode.READ, TransactionDescription::of);
     }
 
     /// Starts a participant that handles up to 16 calls at a time for a worker name, until it is
@@ -314,7 +314,7 @@ public final class Transactions implements AutoCloseable {
                 .setAction(HttpCalls.word(call.direction()))
                 .setUndo(isUndo)
                 .build();
-        Answer<BarrierEntry> entry = rpc.ask(
+        Answer<BarrierEntry> entry = rpc.call(
                 TransactionsGrpc.getEnterBarrierMethod(),
                 request,
                 RetryMode.DEDUPLICATED,

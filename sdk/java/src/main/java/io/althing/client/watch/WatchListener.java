@@ -14,7 +14,7 @@ public interface WatchListener {
     default void onStarted(long revision) {}
 
     /// Reports that all events up to `revision` have been delivered. It is called periodically
-    /// while there are no events, and after [Watcher#askProgress].
+    /// while there are no events, and after [Watcher#requestProgress].
     default void onProgress(long revision) {}
 
     /// Called when the watch has failed and will deliver no more events. It is not called when the

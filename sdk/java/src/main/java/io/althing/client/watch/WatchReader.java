@@ -98,15 +98,15 @@ public final class WatchReader implements AutoCloseable {
         }
     }
 
-    /// Requests a progress report from the member. Then [#told()] advances, even if there were no
+    /// Requests a progress report from the member. Then [#deliveredRevision()] advances, even if there were no
     /// events.
-    public void askProgress() {
-        watcher.askProgress();
+    public void requestProgress() {
+        watcher.requestProgress();
     }
 
     /// Returns the revision up to which [#next] has returned all events.
-    public long told() {
-        return watcher.told();
+    public long deliveredRevision() {
+        return watcher.deliveredRevision();
     }
 
     @Override

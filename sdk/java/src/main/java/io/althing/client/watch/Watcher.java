@@ -46,7 +46,7 @@ public final class Watcher implements AutoCloseable {
     private volatile long nextRevision;
 
     /// The listener has received all events up to this revision.
-    private volatile long toldRevision;
+    private volatile long deliveredRevision;
     private volatile @Nullable OpenStream<WatchRequest> stream;
     private volatile boolean isClosed;
     private int failuresInRow;
@@ -84,13 +84,13 @@ public final class Watcher implements AutoCloseable {
     }
 
     /// Returns the revision up to which the listener has received all events.
-    long told() {
-        return toldRevision;
+    long deliveredRevision() {
+        return deliveredRevision;
     }
 
     /// Requests a call of [WatchListener#onProgress]. A member that has events to send first may not
     /// answer. One thread at a time may call this, after the watch has started.
-    public void askProgress() {
+    public void requestProgress() {
         OpenStream<WatchRequest> open = stream;
         if (open == null || isClosed || !started.isDone()) {
             return;
@@ -156,7 +156,7 @@ public final class Watcher implements AutoCloseable {
                     long next = Math.max(nextRevision, message.getHeader().getRevision() + 1);
                     nextRevision = next;
                     sequentialExecutor.execute(() -> {
-                        toldRevision = next - 1;
+                        deliveredRevision = next - 1;
                         listener.onProgress(next - 1);
                     });
                 }
@@ -169,7 +169,7 @@ public final class Watcher implements AutoCloseable {
                 try {
                     if (!isClosed) {
                         listener.onEvents(events);
-                        toldRevision = next - 1;
+                        deliveredRevision = next - 1;
                     }
                 } finally {
                     open.request(1);
@@ -187,7 +187,7 @@ public final class Watcher implements AutoCloseable {
             long first = nextRevision;
             if (started.complete(first)) {
                 sequentialExecutor.execute(() -> {
-                    toldRevision = first - 1;
+                    deliveredRevision = first - 1;
                     listener.onStarted(first);
                 });
             }

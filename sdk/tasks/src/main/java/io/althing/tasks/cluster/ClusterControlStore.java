@@ -74,7 +74,7 @@ final class ClusterControlStore implements ControlStore {
             var open = OpenTaskSessionRequest.newBuilder()
                     .setSession(lease.id())
                     .setTtlMillis(lease.ttl().toMillis());
-            this.secret = rpc.ask(
+            this.secret = rpc.call(
                             TasksGrpc.getOpenMethod(), open.build(), RetryMode.DEDUPLICATED, each -> each.getSecret())
                     .await();
         } catch (AlthingException e) {
@@ -92,9 +92,9 @@ final class ClusterControlStore implements ControlStore {
                         .toList();
     }
 
-    private <Q, A> A ask(MethodDescriptor<Q, A> method, Q request) {
+    private <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
         try {
-            return rpc.<Q, A, A>ask(method, request, RetryMode.DEDUPLICATED, response -> response)
+            return rpc.<Q, A, A>call(method, request, RetryMode.DEDUPLICATED, response -> response)
                     .await();
         } catch (RefusedException | InvalidRequestException | NotFoundException | OverloadedException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
@@ -110,7 +110,7 @@ final class ClusterControlStore implements ControlStore {
     public void registerNode(ControlView.Node node) {
         var request =
                 RegisterTaskNodeRequest.newBuilder().setSession(lease.id()).setNode(ControlMessages.of(node));
-        ask(TasksGrpc.getRegisterNodeMethod(), request.build());
+        call(TasksGrpc.getRegisterNodeMethod(), request.build());
     }
 
     @Override
@@ -120,7 +120,7 @@ final class ClusterControlStore implements ControlStore {
                 .setNamespace(namespace)
                 .addAllCodePath(codePath)
                 .putAllSettings(settings);
-        return ControlMessages.job(ask(TasksGrpc.getStartJobMethod(), request.build()));
+        return ControlMessages.job(call(TasksGrpc.getStartJobMethod(), request.build()));
     }
 
     @Override
@@ -128,13 +128,13 @@ final class ClusterControlStore implements ControlStore {
         var request = CreateActorRequest.newBuilder()
                 .setDefinition(ControlMessages.of(spec))
                 .setCreation(ByteString.copyFrom(creation));
-        ask(TasksGrpc.getCreateActorMethod(), request.build());
+        call(TasksGrpc.getCreateActorMethod(), request.build());
     }
 
     @Override
     public byte[] creation(String actor) {
         var request = GetCreationRequest.newBuilder().setActor(actor);
-        return ask(TasksGrpc.getGetCreationMethod(), request.build())
+        return call(TasksGrpc.getGetCreationMethod(), request.build())
                 .getCreation()
                 .toByteArray();
     }
@@ -145,7 +145,7 @@ final class ClusterControlStore implements ControlStore {
                 .setActor(actor)
                 .setIncarnation(incarnation)
                 .setAddress(address);
-        ask(TasksGrpc.getStartActorMethod(), request.build());
+        call(TasksGrpc.getStartActorMethod(), request.build());
     }
 
     @Override
@@ -155,18 +155,18 @@ final class ClusterControlStore implements ControlStore {
                 .setIncarnation(incarnation)
                 .setRestart(restart)
                 .setReason(ControlMessages.cut(reason, 1_000));
-        ask(TasksGrpc.getStopActorMethod(), request.build());
+        call(TasksGrpc.getStopActorMethod(), request.build());
     }
 
     @Override
     public void createGroup(ControlView.GroupSpec spec) {
         var request = CreatePlacementGroupRequest.newBuilder().setDefinition(ControlMessages.of(spec));
-        ask(TasksGrpc.getCreateGroupMethod(), request.build());
+        call(TasksGrpc.getCreateGroupMethod(), request.build());
     }
 
     @Override
     public void removeGroup(String group) {
-        ask(
+        call(
                 TasksGrpc.getRemoveGroupMethod(),
                 RemovePlacementGroupRequest.newBuilder().setGroup(group).build());
     }
@@ -178,7 +178,7 @@ final class ClusterControlStore implements ControlStore {
         var request =
                 ViewTasksRequest.newBuilder().setKnownRevision(last.revision()).setWaitMillis(millis);
         TaskView view = (millis == 0 ? rpc : rpc.waiting(BRIEF.plusMillis(millis)))
-                .<ViewTasksRequest, TaskView, TaskView>ask(
+                .<ViewTasksRequest, TaskView, TaskView>call(
                         TasksGrpc.getViewMethod(), request.build(), RetryMode.READ, response -> response)
                 .await();
         if (view.getRevision() > last.revision()) {
@@ -205,7 +205,7 @@ final class ClusterControlStore implements ControlStore {
                 .map(member -> member.taskAdmin()
                         .rpc()
                         .withTimeout(BRIEF)
-                        .ask(TasksGrpc.getReportMethod(), message, RetryMode.WRITE, response -> true)
+                        .call(TasksGrpc.getReportMethod(), message, RetryMode.WRITE, response -> true)
                         .future())
                 .toArray(CompletableFuture<?>[]::new));
     }
@@ -220,7 +220,7 @@ final class ClusterControlStore implements ControlStore {
             var request =
                     CloseTaskSessionRequest.newBuilder().setSession(lease.id()).build();
             rpc.withTimeout(BRIEF)
-                    .ask(TasksGrpc.getCloseMethod(), request, RetryMode.DEDUPLICATED, response -> true)
+                    .call(TasksGrpc.getCloseMethod(), request, RetryMode.DEDUPLICATED, response -> true)
                     .await();
             lease.revoke();
         } catch (AlthingException e) {

@@ -5,9 +5,9 @@ import io.althing.tasks.control.ControlStore;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.wire.Endpoint;
 import io.althing.tasks.wire.Log;
-import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.RecordCodec;
 import io.althing.tasks.wire.Threads;
+import io.althing.tasks.wire.WireMessage;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -41,7 +41,7 @@ final class ActorHost {
     private final Map<String, Hosted> hosted = new HashMap<>();
     /// Requests to restart an actor. A caller can learn of an incarnation before this node does, so
     /// a request is kept until the node has seen the same revision.
-    private final Set<Note.Restart> restarts = new HashSet<>();
+    private final Set<WireMessage.Restart> restarts = new HashSet<>();
 
     private long revision = -1;
 
@@ -51,13 +51,13 @@ final class ActorHost {
         this.pool = pool;
         this.store = store;
         this.background = background;
-        endpoint.on(Note.Restart.class, (from, restart) -> {
+        endpoint.on(WireMessage.Restart.class, (from, restart) -> {
             restarts.add(restart);
             applyRestarts();
-            from.reply().accept(new Note.Done());
+            from.reply().accept(new WireMessage.Done());
         });
         endpoint.on(
-                Note.ExitActor.class,
+                WireMessage.ExitActor.class,
                 (from, exit) -> stopAll(
                         one -> one.worker != null && one.worker.address.equals(from.address()),
                         "it called Ray.exitActor()"));
@@ -93,7 +93,7 @@ final class ActorHost {
     }
 
     private void applyRestarts() {
-        for (Note.Restart restart : restarts) {
+        for (WireMessage.Restart restart : restarts) {
             Hosted one = hosted.get(restart.actor());
             if (one != null && one.actor.incarnation() == restart.incarnation()) {
                 stop(one, "");
@@ -108,7 +108,7 @@ final class ActorHost {
                 return;
             }
             try {
-                Note.Creation creation = RecordCodec.decode(Note.Creation.class, bytes);
+                WireMessage.Creation creation = RecordCodec.decode(WireMessage.Creation.class, bytes);
                 one.claim = new WorkerPool.Claim(
                         job,
                         creation.jvmOptions(),
@@ -122,15 +122,15 @@ final class ActorHost {
         }
     }
 
-    private void construct(Hosted one, Note.Creation creation, WorkerPool.Worker worker) {
+    private void construct(Hosted one, WireMessage.Creation creation, WorkerPool.Worker worker) {
         one.worker = worker;
         worker.onEnd = reason -> report(one, reason);
-        Background.logFailure(endpoint.ask(worker.address, new Note.Construct(one.actor, creation))
+        Background.logFailure(endpoint.ask(worker.address, new WireMessage.Construct(one.actor, creation))
                 .thenAccept(answer -> {
-                    if (answer instanceof Note.Done) {
+                    if (answer instanceof WireMessage.Done) {
                         untilStored(() ->
                                 store.actorStarted(one.actor.spec().id(), one.actor.incarnation(), worker.address));
-                    } else if (answer instanceof Note.Refused refused && refused.badArgument()) {
+                    } else if (answer instanceof WireMessage.Refused refused && refused.badArgument()) {
                         stop(one, refused.reason());
                     }
                 }));

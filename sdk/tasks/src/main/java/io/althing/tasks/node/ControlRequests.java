@@ -1,32 +1,32 @@
 package io.althing.tasks.node;
 
 import io.althing.tasks.control.ControlStore;
-import io.althing.tasks.wire.Note;
+import io.althing.tasks.wire.WireMessage;
 
-/// Executes the requests that drivers and workers send to the control store as [Note] messages.
+/// Executes the requests that drivers and workers send to the control store as [WireMessage] messages.
 public final class ControlRequests {
     private ControlRequests() {}
 
     /// Executes a request and returns the response. This method blocks. A failure is returned as
-    /// [Note.Refused].
-    public static Note execute(ControlStore store, Note request) {
+    /// [WireMessage.Refused].
+    public static WireMessage execute(ControlStore store, WireMessage request) {
         try {
-            if (request instanceof Note.ReadView read) {
-                return new Note.Viewed(store.view(read.afterRevision(), read.waitMillis()));
-            } else if (request instanceof Note.CreateActor create) {
+            if (request instanceof WireMessage.ReadView read) {
+                return new WireMessage.Viewed(store.view(read.afterRevision(), read.waitMillis()));
+            } else if (request instanceof WireMessage.CreateActor create) {
                 store.createActor(create.spec(), create.creation());
-            } else if (request instanceof Note.StopActor stop) {
+            } else if (request instanceof WireMessage.StopActor stop) {
                 store.actorStopped(stop.actor(), 0, false, stop.reason());
-            } else if (request instanceof Note.CreateGroup create) {
+            } else if (request instanceof WireMessage.CreateGroup create) {
                 store.createGroup(create.spec());
-            } else if (request instanceof Note.RemoveGroup remove) {
+            } else if (request instanceof WireMessage.RemoveGroup remove) {
                 store.removeGroup(remove.group());
             } else {
-                store.report(((Note.Report) request).report());
+                store.report(((WireMessage.Report) request).report());
             }
-            return new Note.Done();
+            return new WireMessage.Done();
         } catch (RuntimeException e) {
-            return new Note.Refused(String.valueOf(e.getMessage()), e instanceof IllegalArgumentException);
+            return new WireMessage.Refused(String.valueOf(e.getMessage()), e instanceof IllegalArgumentException);
         }
     }
 }

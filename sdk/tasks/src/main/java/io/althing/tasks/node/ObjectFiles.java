@@ -3,8 +3,8 @@ package io.althing.tasks.node;
 import static java.util.Objects.requireNonNull;
 
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Threads;
+import io.althing.tasks.wire.WireMessage;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -53,20 +53,21 @@ public final class ObjectFiles {
         memory = Files.createTempDirectory(Files.isWritable(shared) ? shared : spillDirectory, "althing-objects-")
                 .toAbsolutePath();
         this.capacityBytes = capacityBytes > 0 ? capacityBytes : memory.toFile().getUsableSpace() / 10 * 3;
-        endpoint.on(Note.Reserve.class, (from, request) -> from.reply().accept(reserve(request)));
-        endpoint.on(Note.Delete.class, (from, request) -> delete(request.file()));
+        endpoint.on(WireMessage.Reserve.class, (from, request) -> from.reply().accept(reserve(request)));
+        endpoint.on(WireMessage.Delete.class, (from, request) -> delete(request.file()));
         endpoint.on(
-                Note.Write.class,
+                WireMessage.Write.class,
                 (from, write) -> transfer(from, write.file(), path -> {
                     write(path, write.offset(), write.bytes());
-                    return new Note.Done();
+                    return new WireMessage.Done();
                 }));
         endpoint.on(
-                Note.Read.class,
+                WireMessage.Read.class,
                 (from, read) -> transfer(
                         from,
                         read.file(),
-                        path -> new Note.Chunk(read(path, read.offset(), Math.min(read.length(), CHUNK_BYTES)))));
+                        path -> new WireMessage.Chunk(
+                                read(path, read.offset(), Math.min(read.length(), CHUNK_BYTES)))));
         endpoint.onLoss((peer, loss) -> List.copyOf(files.keySet()).forEach(file -> {
             if (requireNonNull(files.get(file)).owner().equals(peer)) {
                 delete(file);
@@ -115,24 +116,24 @@ public final class ObjectFiles {
         deleteDirectory(disk.toString());
     }
 
-    private Note reserve(Note.Reserve request) {
+    private WireMessage reserve(WireMessage.Reserve request) {
         long size = request.sizeBytes();
         boolean spilled = usedBytes + size > capacityBytes;
         collect(size);
         if (spilled && size > disk.toFile().getUsableSpace()) {
-            return new Note.Refused(
+            return new WireMessage.Refused(
                     "its " + size + " bytes fit neither into the node's shared memory nor into " + disk, false);
         }
         Path file = (spilled ? disk : memory).resolve(Long.toString(++lastFile));
         try {
             Files.createFile(file);
         } catch (IOException e) {
-            return new Note.Refused(e.toString(), false);
+            return new WireMessage.Refused(e.toString(), false);
         }
         usedBytes += spilled ? 0 : size;
         files.put(file.toString(), new Stored(request.owner(), size, spilled));
         endpoint.watch(request.owner());
-        return new Note.Reserved(file.toString());
+        return new WireMessage.Reserved(file.toString());
     }
 
     /// Asks all owners to run their garbage collector after a quarter of the capacity was
@@ -146,7 +147,7 @@ public final class ObjectFiles {
             files.values().stream()
                     .map(Stored::owner)
                     .distinct()
-                    .forEach(owner -> endpoint.send(owner, new Note.Collect()));
+                    .forEach(owner -> endpoint.send(owner, new WireMessage.Collect()));
         }
     }
 
@@ -159,19 +160,19 @@ public final class ObjectFiles {
     }
 
     private interface Transfer {
-        Note run(Path file) throws IOException;
+        WireMessage run(Path file) throws IOException;
     }
 
     private void transfer(Endpoint.Sender from, String file, Transfer transfer) {
         if (!files.containsKey(file)) {
-            from.reply().accept(new Note.Refused("the node does not have the object", false));
+            from.reply().accept(new WireMessage.Refused("the node does not have the object", false));
             return;
         }
         io.execute(() -> {
             try {
                 from.reply().accept(transfer.run(Path.of(file)));
             } catch (IOException | RuntimeException e) {
-                from.reply().accept(new Note.Refused(e.toString(), false));
+                from.reply().accept(new WireMessage.Refused(e.toString(), false));
             }
         });
     }

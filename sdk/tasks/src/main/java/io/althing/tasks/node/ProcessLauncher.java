@@ -1,9 +1,9 @@
 package io.althing.tasks.node;
 
 import io.althing.tasks.control.JobSettings;
-import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.RecordCodec;
 import io.althing.tasks.wire.Threads;
+import io.althing.tasks.wire.WireMessage;
 import java.io.DataOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -84,7 +84,7 @@ public final class ProcessLauncher implements WorkerLauncher {
     }
 
     @Override
-    public Launched launch(Note.Setup setup, List<String> jvmOptions) throws IOException {
+    public Launched launch(WireMessage.Setup setup, List<String> jvmOptions) throws IOException {
         Set<String> classPath = new LinkedHashSet<>(withJars(setup.job().codePath()));
         classPath.addAll(runtimePath);
         List<String> options = new ArrayList<>(new JobSettings(setup.job().settings()).list("ray.job.jvm-options"));

@@ -1,6 +1,6 @@
 package io.althing.tasks.node;
 
-import io.althing.tasks.wire.Note;
+import io.althing.tasks.wire.WireMessage;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -13,5 +13,5 @@ public interface WorkerLauncher {
     ///     ended
     record Launched(Runnable kill, CompletableFuture<String> ended) {}
 
-    Launched launch(Note.Setup setup, List<String> jvmOptions) throws IOException;
+    Launched launch(WireMessage.Setup setup, List<String> jvmOptions) throws IOException;
 }

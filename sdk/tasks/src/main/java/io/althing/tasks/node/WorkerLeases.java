@@ -3,7 +3,7 @@ package io.althing.tasks.node;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.control.Resources;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Note;
+import io.althing.tasks.wire.WireMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class WorkerLeases {
     private static final class Lease {
         final String holder;
-        final Note.WantLease request;
+        final WireMessage.WantLease request;
         int bundle;
         boolean toldBusy;
         boolean toldWanted;
@@ -26,7 +26,7 @@ final class WorkerLeases {
         WorkerPool.@Nullable Claim claim;
         WorkerPool.@Nullable Worker worker;
 
-        Lease(String holder, Note.WantLease request) {
+        Lease(String holder, WireMessage.WantLease request) {
             this.holder = holder;
             this.request = request;
         }
@@ -42,16 +42,16 @@ final class WorkerLeases {
         this.endpoint = endpoint;
         this.node = node;
         this.pool = pool;
-        endpoint.on(Note.WantLease.class, (from, request) -> {
+        endpoint.on(WireMessage.WantLease.class, (from, request) -> {
             leases.add(new Lease(from.address(), request));
             schedule();
         });
         endpoint.on(
-                Note.EndLease.class,
+                WireMessage.EndLease.class,
                 (from, end) -> end(
                         lease -> lease.holder.equals(from.address()) && lease.request.id() == end.lease(),
                         end.reusable()));
-        endpoint.on(Note.Blocked.class, (from, message) -> {
+        endpoint.on(WireMessage.Blocked.class, (from, message) -> {
             for (Lease lease : leases) {
                 if (lease.worker != null && lease.worker.address.equals(from.address())) {
                     lease.blocked = message.blocked();
@@ -102,7 +102,7 @@ final class WorkerLeases {
                 lease.bundle = bundle.get();
                 lease.claim =
                         new WorkerPool.Claim(job.get(), List.of(), false, worker -> grant(lease, worker), reason -> {
-                            endpoint.send(lease.holder, new Note.Denied(lease.request.id(), reason));
+                            endpoint.send(lease.holder, new WireMessage.Denied(lease.request.id(), reason));
                             end(lease::equals, false);
                         });
                 pool.claim(lease.claim);
@@ -115,20 +115,20 @@ final class WorkerLeases {
     private void grant(Lease lease, WorkerPool.Worker worker) {
         lease.worker = worker;
         worker.onEnd = reason -> end(lease::equals, false);
-        endpoint.send(lease.holder, new Note.Granted(lease.request.id(), worker.address));
+        endpoint.send(lease.holder, new WireMessage.Granted(lease.request.id(), worker.address));
     }
 
     private void waitFor(Lease lease) {
         if (!lease.toldBusy) {
             lease.toldBusy = true;
-            endpoint.send(lease.holder, new Note.Busy(lease.request.id()));
+            endpoint.send(lease.holder, new WireMessage.Busy(lease.request.id()));
         }
         for (Lease other : leases) {
             boolean sameQueue =
                     other.holder.equals(lease.holder) && other.request.queue().equals(lease.request.queue());
             if (other.claim != null && !other.toldWanted && !sameQueue) {
                 other.toldWanted = true;
-                endpoint.send(other.holder, new Note.Wanted(other.request.id()));
+                endpoint.send(other.holder, new WireMessage.Wanted(other.request.id()));
             }
         }
     }

@@ -4,8 +4,8 @@ import io.althing.tasks.control.ControlStore;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.wire.Endpoint;
 import io.althing.tasks.wire.Log;
-import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Threads;
+import io.althing.tasks.wire.WireMessage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -65,13 +65,13 @@ public final class WorkerNode implements AutoCloseable {
         pool = new WorkerPool(
                 endpoint,
                 launcher,
-                (token, job) -> new Note.Setup(token, node, disk, secret, job, options.standalone()));
+                (token, job) -> new WireMessage.Setup(token, node, disk, secret, job, options.standalone()));
         leases = new WorkerLeases(endpoint, entry, pool);
         actors = new ActorHost(endpoint, entry.id(), pool, store, background);
         endpoint.on(
-                Note.AskSession.class,
-                (from, ask) -> from.reply().accept(new Note.SessionLeft(store.sessionLeftMillis())));
-        endpoint.on(Note.Control.class, (from, control) -> control(from, control.request()));
+                WireMessage.AskSession.class,
+                (from, ask) -> from.reply().accept(new WireMessage.SessionLeft(store.sessionLeftMillis())));
+        endpoint.on(WireMessage.Control.class, (from, control) -> control(from, control.request()));
         endpoint.start();
         try {
             store.registerNode(entry);
@@ -114,11 +114,11 @@ public final class WorkerNode implements AutoCloseable {
         files.close();
     }
 
-    private void control(Endpoint.Sender from, Note request) {
-        if (!(request instanceof Note.ReadView read) || read.waitMillis() == 0) {
+    private void control(Endpoint.Sender from, WireMessage request) {
+        if (!(request instanceof WireMessage.ReadView read) || read.waitMillis() == 0) {
             background.execute(() -> from.reply().accept(ControlRequests.execute(store, request)));
         } else if (view.revision() > read.afterRevision()) {
-            from.reply().accept(new Note.Viewed(view));
+            from.reply().accept(new WireMessage.Viewed(view));
         } else {
             watchers.add(from);
         }
@@ -145,7 +145,7 @@ public final class WorkerNode implements AutoCloseable {
                 pool.update(next);
                 actors.update(next);
                 leases.update(next);
-                watchers.forEach(watcher -> watcher.reply().accept(new Note.Viewed(next)));
+                watchers.forEach(watcher -> watcher.reply().accept(new WireMessage.Viewed(next)));
                 watchers.clear();
             }
         }

@@ -3,8 +3,8 @@ package io.althing.tasks.node;
 import io.althing.client.concurrent.Background;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Threads;
+import io.althing.tasks.wire.WireMessage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -80,16 +80,17 @@ final class WorkerPool {
 
     private final Endpoint endpoint;
     private final WorkerLauncher launcher;
-    private final BiFunction<Long, ControlView.Job, Note.Setup> setups;
+    private final BiFunction<Long, ControlView.Job, WireMessage.Setup> setups;
     private final Map<Long, Worker> workers = new LinkedHashMap<>();
     private final List<Claim> claims = new ArrayList<>();
     private long lastToken;
 
-    WorkerPool(Endpoint endpoint, WorkerLauncher launcher, BiFunction<Long, ControlView.Job, Note.Setup> setups) {
+    WorkerPool(
+            Endpoint endpoint, WorkerLauncher launcher, BiFunction<Long, ControlView.Job, WireMessage.Setup> setups) {
         this.endpoint = endpoint;
         this.launcher = launcher;
         this.setups = setups;
-        endpoint.on(Note.Ready.class, (from, ready) -> {
+        endpoint.on(WireMessage.Ready.class, (from, ready) -> {
             Worker worker = workers.get(ready.token());
             if (worker != null) {
                 worker.address = from.address();
@@ -221,10 +222,10 @@ final class WorkerPool {
                     && now - worker.sinceNanos > IDLE_NANOS) {
                 worker.taken = true;
                 Background.logFailure(
-                        endpoint.ask(worker.address, new Note.Retire()).thenAccept(answer -> {
-                            if (answer instanceof Note.Done) {
+                        endpoint.ask(worker.address, new WireMessage.Retire()).thenAccept(answer -> {
+                            if (answer instanceof WireMessage.Done) {
                                 worker.kill();
-                            } else if (((Note.Refused) answer).badArgument()) {
+                            } else if (((WireMessage.Refused) answer).badArgument()) {
                                 giveBack(worker);
                             }
                         }));

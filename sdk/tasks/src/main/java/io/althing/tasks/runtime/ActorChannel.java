@@ -2,8 +2,8 @@ package io.althing.tasks.runtime;
 
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Packed;
+import io.althing.tasks.wire.WireMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -162,7 +162,7 @@ final class ActorChannel implements Route {
                         "has been unreachable at " + address + " for 30 s. Check the network between the machines.");
                 broken = !queue.isEmpty();
             } else {
-                Note.Call message = queue.remove().sendTo(address, actor.incarnation());
+                WireMessage.Call message = queue.remove().sendTo(address, actor.incarnation());
                 if (sent.isEmpty()) {
                     core.endpoint.send(address, message);
                 } else {

@@ -3,9 +3,9 @@ package io.althing.tasks.runtime;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.serial.Functions;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Packed;
 import io.althing.tasks.wire.RecordCodec;
+import io.althing.tasks.wire.WireMessage;
 import io.ray.api.ActorHandle;
 import io.ray.api.ObjectRef;
 import io.ray.api.concurrencygroup.ConcurrencyGroup;
@@ -35,7 +35,7 @@ final class Actors implements ParallelActorContext {
     private static final int ARGUMENT_BYTES_MAX = 8 << 10;
 
     /// A concurrency group that the user's program has created through Ray's API.
-    record BuiltGroup(Note.Lane lane) implements ConcurrencyGroup {}
+    record BuiltGroup(WireMessage.Lane lane) implements ConcurrencyGroup {}
 
     private record Parallel<A>(ActorRef<A> handle, int parallelism) implements ParallelActorHandle<A>, Serializable {
         @Override
@@ -64,11 +64,12 @@ final class Actors implements ParallelActorContext {
         Functions.Named function = Functions.name(factory);
         ControlView.ActorSpec spec = spec(core, function, options);
         List<Ref<?>> held = new ArrayList<>();
-        List<Note.Argument> encoded = new ArrayList<>();
+        List<WireMessage.Argument> encoded = new ArrayList<>();
         for (PendingCall.Parameter parameter : core.calls.parameters(function, arguments, ARGUMENT_BYTES_MAX, held)) {
-            encoded.add(new Note.Argument(parameter.slot() == null ? null : parameter.slot().key, parameter.value()));
+            encoded.add(new WireMessage.Argument(
+                    parameter.slot() == null ? null : parameter.slot().key, parameter.value()));
         }
-        List<Note.Lane> lanes = new ArrayList<>();
+        List<WireMessage.Lane> lanes = new ArrayList<>();
         for (ConcurrencyGroup group :
                 Objects.requireNonNullElse(options.concurrencyGroups, List.<ConcurrencyGroup>of())) {
             lanes.add(((BuiltGroup) group).lane());
@@ -79,20 +80,20 @@ final class Actors implements ParallelActorContext {
                 new byte[0],
                 held.stream().map(ref -> ref.slot.key).toList());
         Ref<?> anchor = core.data.own(new ObjectData.Encoded(value, held), function.callSite());
-        Note.Creation creation = new Note.Creation(
-                new Note.Call(anchor.slot.key.number(), function.id(), encoded, 0, ""),
+        WireMessage.Creation creation = new WireMessage.Creation(
+                new WireMessage.Call(anchor.slot.key.number(), function.id(), encoded, 0, ""),
                 function.callSite(),
                 Math.max(1, options.maxConcurrency),
                 instances,
                 lanes,
                 Objects.requireNonNullElse(options.jvmOptions, List.of()));
-        core.directory.request(new Note.CreateActor(spec, RecordCodec.encode(creation)));
+        core.directory.request(new WireMessage.CreateActor(spec, RecordCodec.encode(creation)));
         core.directory.follow();
         boolean counted = spec.name().isEmpty() && !spec.detached();
         synchronized (core.endpoint) {
             if (counted) {
-                anchor.slot.onFree = () ->
-                        core.directory.requestLater(new Note.StopActor(spec.id(), "no handle refers to it any more"));
+                anchor.slot.onFree = () -> core.directory.requestLater(
+                        new WireMessage.StopActor(spec.id(), "no handle refers to it any more"));
             } else if (!held.isEmpty()) {
                 core.objects.counter.acquire(anchor.slot.key);
             }
@@ -146,7 +147,7 @@ final class Actors implements ParallelActorContext {
     static void kill(ActorRef<?> handle, boolean noRestart) {
         Core core = Core.current();
         if (noRestart) {
-            core.directory.request(new Note.StopActor(handle.id, "it was killed at " + Functions.callSite()));
+            core.directory.request(new WireMessage.StopActor(handle.id, "it was killed at " + Functions.callSite()));
         }
         ControlView view = core.directory.refresh();
         ControlView.Actor actor = view.actor(handle.id).orElse(null);
@@ -156,8 +157,8 @@ final class Actors implements ParallelActorContext {
                 synchronized (core.endpoint) {
                     core.calls.channel(handle.id).killed(actor.incarnation());
                 }
-                if (core.ask(node.address(), new Note.Restart(handle.id, actor.incarnation(), view.revision()))
-                        instanceof Note.Refused refused) {
+                if (core.ask(node.address(), new WireMessage.Restart(handle.id, actor.incarnation(), view.revision()))
+                        instanceof WireMessage.Refused refused) {
                     synchronized (core.endpoint) {
                         core.calls.channel(handle.id).survived();
                     }
@@ -171,7 +172,7 @@ final class Actors implements ParallelActorContext {
     public <A> ParallelActorHandle<A> createParallelActorExecutor(int parallelism, RayFuncR<A> factory) {
         List<ConcurrencyGroup> groups = new ArrayList<>();
         for (int i = 0; i < parallelism; i++) {
-            groups.add(new BuiltGroup(new Note.Lane(Integer.toString(i), 1, List.of())));
+            groups.add(new BuiltGroup(new WireMessage.Lane(Integer.toString(i), 1, List.of())));
         }
         ActorCreationOptions options =
                 new ActorCreationOptions.Builder().setConcurrencyGroups(groups).build();

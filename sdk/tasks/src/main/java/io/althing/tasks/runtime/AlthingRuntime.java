@@ -3,7 +3,7 @@ package io.althing.tasks.runtime;
 import static java.util.Objects.requireNonNull;
 
 import io.althing.tasks.serial.Functions;
-import io.althing.tasks.wire.Note;
+import io.althing.tasks.wire.WireMessage;
 import io.ray.api.ActorHandle;
 import io.ray.api.BaseActorHandle;
 import io.ray.api.CppActorHandle;
@@ -283,7 +283,7 @@ public final class AlthingRuntime implements RayRuntime {
 
     @Override
     public void removePlacementGroup(PlacementGroupId id) {
-        Core.current().directory.request(new Note.RemoveGroup(Group.hex(id)));
+        Core.current().directory.request(new WireMessage.RemoveGroup(Group.hex(id)));
         Core.current().directory.refresh();
     }
 
@@ -294,7 +294,7 @@ public final class AlthingRuntime implements RayRuntime {
 
     @Override
     public ConcurrencyGroup createConcurrencyGroup(String name, int threads, List<RayFunc> methods) {
-        return new Actors.BuiltGroup(new Note.Lane(
+        return new Actors.BuiltGroup(new WireMessage.Lane(
                 name,
                 threads,
                 methods.stream().map(method -> Functions.name(method).id()).toList()));

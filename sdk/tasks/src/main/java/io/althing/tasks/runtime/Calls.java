@@ -6,8 +6,8 @@ import io.althing.tasks.control.ControlView;
 import io.althing.tasks.ownership.OwnedKey;
 import io.althing.tasks.serial.Functions;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Packed;
+import io.althing.tasks.wire.WireMessage;
 import io.ray.api.ObjectRef;
 import io.ray.api.exception.PendingCallsLimitExceededException;
 import io.ray.api.exception.RayException;
@@ -48,13 +48,14 @@ final class Calls {
         endpoint = core.endpoint;
         pendingMax = core.settings.number("althing.tasks.max-pending");
         taskRetries = (int) core.settings.number("althing.tasks.max-retries");
-        endpoint.on(Note.Result.class, this::received);
-        endpoint.on(Note.Granted.class, (from, granted) -> eachQueue(queue -> queue.granted(granted)));
-        endpoint.on(Note.Busy.class, (from, busy) -> eachQueue(queue -> queue.busy(busy.lease())));
-        endpoint.on(Note.Denied.class, (from, denied) -> eachQueue(queue -> queue.denied(denied)));
-        endpoint.on(Note.Wanted.class, (from, wanted) -> eachQueue(queue -> queue.wanted(wanted.lease())));
+        endpoint.on(WireMessage.Result.class, this::received);
+        endpoint.on(WireMessage.Granted.class, (from, granted) -> eachQueue(queue -> queue.granted(granted)));
+        endpoint.on(WireMessage.Busy.class, (from, busy) -> eachQueue(queue -> queue.busy(busy.lease())));
+        endpoint.on(WireMessage.Denied.class, (from, denied) -> eachQueue(queue -> queue.denied(denied)));
+        endpoint.on(WireMessage.Wanted.class, (from, wanted) -> eachQueue(queue -> queue.wanted(wanted.lease())));
         endpoint.on(
-                Note.Stolen.class, (from, stolen) -> eachQueue(queue -> queue.stolen(from.address(), stolen.calls())));
+                WireMessage.Stolen.class,
+                (from, stolen) -> eachQueue(queue -> queue.stolen(from.address(), stolen.calls())));
         endpoint.onLoss((peer, loss) -> routes().forEach(route -> route.lost(peer, loss)));
         endpoint.onTick(() -> {
             List.copyOf(queues.keySet()).forEach(key -> tick(queues, key));
@@ -279,7 +280,7 @@ final class Calls {
         return queue;
     }
 
-    private void received(Endpoint.Sender from, Note.Result result) {
+    private void received(Endpoint.Sender from, WireMessage.Result result) {
         PendingCall call = pending.get(result.id());
         if (call != null && call.route != null && call.worker.equals(from.address())) {
             Route route = call.route;
@@ -294,7 +295,7 @@ final class Calls {
             route.pump();
         }
         if (!result.value().nested().isEmpty()) {
-            core.objects.counter.whenRegistered(() -> from.reply().accept(new Note.Done()));
+            core.objects.counter.whenRegistered(() -> from.reply().accept(new WireMessage.Done()));
         }
     }
 

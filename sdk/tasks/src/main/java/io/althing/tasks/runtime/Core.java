@@ -8,8 +8,8 @@ import io.althing.tasks.serial.AllowList;
 import io.althing.tasks.serial.Functions;
 import io.althing.tasks.serial.Marshaller;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Threads;
+import io.althing.tasks.wire.WireMessage;
 import io.ray.api.exception.RayException;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -115,7 +115,7 @@ public final class Core {
 
     /// Sends a request to another process and waits for the response. The caller must not hold the
     /// endpoint's lock.
-    Note ask(String peer, Note question) {
+    WireMessage ask(String peer, WireMessage question) {
         try {
             return endpoint.ask(peer, question).get();
         } catch (InterruptedException e) {

@@ -4,8 +4,8 @@ import io.althing.tasks.control.ControlStore;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.node.ControlRequests;
 import io.althing.tasks.wire.Log;
-import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Threads;
+import io.althing.tasks.wire.WireMessage;
 import io.ray.api.exception.RayException;
 import java.util.HashMap;
 import java.util.List;
@@ -45,11 +45,11 @@ final class Directory {
 
     /// Sends a request to the control store and waits for the response. The caller must not hold
     /// the endpoint's lock.
-    Note request(Note request) {
-        Note answer = store != null
+    WireMessage request(WireMessage request) {
+        WireMessage answer = store != null
                 ? ControlRequests.execute(store, request)
-                : core.ask(core.nodeAddress(), new Note.Control(request));
-        if (answer instanceof Note.Refused refused) {
+                : core.ask(core.nodeAddress(), new WireMessage.Control(request));
+        if (answer instanceof WireMessage.Refused refused) {
             throw refused.badArgument()
                     ? new IllegalArgumentException(refused.reason())
                     : new RayException("The control store did not answer: " + refused.reason());
@@ -59,12 +59,12 @@ final class Directory {
 
     /// Sends a request in the background, without retries. This is only for requests that may be
     /// lost, such as stopping an unused actor, which the end of the job does anyway.
-    void requestLater(Note request) {
+    void requestLater(WireMessage request) {
         core.background.execute(() -> {
             try {
                 request(request);
             } catch (RuntimeException e) {
-                if (!core.endpoint.isClosed() && !(request instanceof Note.Report)) {
+                if (!core.endpoint.isClosed() && !(request instanceof WireMessage.Report)) {
                     Log.warn(String.valueOf(e.getMessage()));
                 }
             }
@@ -112,7 +112,7 @@ final class Directory {
     }
 
     private ControlView read(long afterRevision, long waitMillis) {
-        ControlView next = ((Note.Viewed) request(new Note.ReadView(afterRevision, waitMillis))).view();
+        ControlView next = ((WireMessage.Viewed) request(new WireMessage.ReadView(afterRevision, waitMillis))).view();
         synchronized (core.endpoint) {
             if (next.revision() > view.revision()) {
                 Map<String, ControlView.Actor> byId = new HashMap<>();

@@ -11,7 +11,7 @@ import io.althing.tasks.node.ProcessLauncher;
 import io.althing.tasks.node.WorkerNode;
 import io.althing.tasks.wire.Endpoint;
 import io.althing.tasks.wire.Log;
-import io.althing.tasks.wire.Note;
+import io.althing.tasks.wire.WireMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
@@ -176,7 +176,7 @@ final class Driver {
     }
 
     void stop() {
-        Optional<Note> report;
+        Optional<WireMessage> report;
         synchronized (core.endpoint) {
             report = core.monitor.report();
         }

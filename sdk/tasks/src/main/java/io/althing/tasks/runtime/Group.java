@@ -3,7 +3,7 @@ package io.althing.tasks.runtime;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.control.Resources;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Note;
+import io.althing.tasks.wire.WireMessage;
 import io.ray.api.exception.RayException;
 import io.ray.api.id.PlacementGroupId;
 import io.ray.api.options.PlacementGroupCreationOptions;
@@ -57,7 +57,7 @@ record Group(
                 Objects.requireNonNullElse(options.name, ""),
                 options.strategy.name(),
                 options.bundles.stream().map(Map::copyOf).toList());
-        core.directory.request(new Note.CreateGroup(spec));
+        core.directory.request(new WireMessage.CreateGroup(spec));
         return of(core.directory.refresh().group(spec.id()).orElseThrow());
     }
 

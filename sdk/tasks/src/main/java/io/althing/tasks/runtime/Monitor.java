@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.control.ProcessReport;
 import io.althing.tasks.wire.Log;
-import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Packed;
 import io.althing.tasks.wire.Threads;
+import io.althing.tasks.wire.WireMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -94,7 +94,7 @@ final class Monitor {
 
     /// Builds the next report for the cluster. The result is empty if there is nothing to report or
     /// no cluster.
-    Optional<Note> report() {
+    Optional<WireMessage> report() {
         boolean hasContent = !events.isEmpty() || !core.calls.pending.isEmpty() || !core.objects.owned.isEmpty();
         if (core.mode != Core.Mode.CLUSTER || !(hasContent || hadContent)) {
             return Optional.empty();
@@ -124,7 +124,7 @@ final class Monitor {
                             slot.callSite,
                             core.objects.counter.holders(slot.key)));
                 });
-        return Optional.of(new Note.Report(new ProcessReport(
+        return Optional.of(new WireMessage.Report(new ProcessReport(
                 core.job.id(),
                 core.endpoint.address(),
                 finished,

@@ -6,8 +6,8 @@ import io.althing.tasks.control.ControlView;
 import io.althing.tasks.node.ObjectFiles;
 import io.althing.tasks.ownership.OwnedKey;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Packed;
+import io.althing.tasks.wire.WireMessage;
 import io.ray.api.ObjectRef;
 import io.ray.api.exception.RayException;
 import io.ray.api.exception.RayTimeoutException;
@@ -257,7 +257,7 @@ final class ObjectData {
     }
 
     private String store(String node, byte[] bytes, String owner) throws IOException {
-        String file = ((Note.Reserved) askNode(node, new Note.Reserve(owner, bytes.length))).file();
+        String file = ((WireMessage.Reserved) askNode(node, new WireMessage.Reserve(owner, bytes.length))).file();
         try {
             if (node.equals(core.nodeAddress())) {
                 ObjectFiles.write(Path.of(file), 0, bytes);
@@ -265,11 +265,11 @@ final class ObjectData {
             }
             for (long offset = 0; offset < bytes.length; offset += ObjectFiles.CHUNK_BYTES) {
                 int end = (int) Math.min(bytes.length, offset + ObjectFiles.CHUNK_BYTES);
-                askNode(node, new Note.Write(file, offset, Arrays.copyOfRange(bytes, (int) offset, end)));
+                askNode(node, new WireMessage.Write(file, offset, Arrays.copyOfRange(bytes, (int) offset, end)));
             }
             return file;
         } catch (IOException e) {
-            endpoint.send(node, new Note.Delete(file));
+            endpoint.send(node, new WireMessage.Delete(file));
             throw e;
         }
     }
@@ -281,15 +281,15 @@ final class ObjectData {
         }
         ByteBuffer bytes = ByteBuffer.allocate(size);
         while (bytes.hasRemaining()) {
-            Note.Read read = new Note.Read(value.file(), bytes.position(), bytes.remaining());
-            bytes.put(((Note.Chunk) askNode(value.node(), read)).bytes());
+            WireMessage.Read read = new WireMessage.Read(value.file(), bytes.position(), bytes.remaining());
+            bytes.put(((WireMessage.Chunk) askNode(value.node(), read)).bytes());
         }
         return bytes.array();
     }
 
-    private Note askNode(String node, Note question) throws IOException {
-        Note answer = core.ask(node, question);
-        if (answer instanceof Note.Refused refused) {
+    private WireMessage askNode(String node, WireMessage question) throws IOException {
+        WireMessage answer = core.ask(node, question);
+        if (answer instanceof WireMessage.Refused refused) {
             throw new IOException(refused.reason());
         }
         return answer;

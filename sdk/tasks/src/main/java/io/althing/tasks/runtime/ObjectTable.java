@@ -6,8 +6,8 @@ import io.althing.client.concurrent.Background;
 import io.althing.tasks.ownership.OwnedKey;
 import io.althing.tasks.ownership.ReferenceCounter;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Packed;
+import io.althing.tasks.wire.WireMessage;
 import io.ray.api.ObjectRef;
 import io.ray.api.exception.RayException;
 import java.lang.ref.Cleaner;
@@ -32,10 +32,11 @@ final class ObjectTable implements ReferenceCounter.Effects {
         this.core = core;
         endpoint = core.endpoint;
         counter = new ReferenceCounter(endpoint.address(), this);
-        endpoint.on(Note.Count.class, (from, count) -> counter.receive(from.address(), count.notice(), count.key()));
-        endpoint.on(Note.Locate.class, this::locate);
-        endpoint.on(Note.Discard.class, (from, discard) -> discard(discard.key()));
-        endpoint.on(Note.Collect.class, (from, collect) -> core.background.execute(System::gc));
+        endpoint.on(
+                WireMessage.Count.class, (from, count) -> counter.receive(from.address(), count.notice(), count.key()));
+        endpoint.on(WireMessage.Locate.class, this::locate);
+        endpoint.on(WireMessage.Discard.class, (from, discard) -> discard(discard.key()));
+        endpoint.on(WireMessage.Collect.class, (from, collect) -> core.background.execute(System::gc));
         endpoint.onLoss((peer, loss) -> counter.processDied(peer));
     }
 
@@ -128,13 +129,13 @@ final class ObjectTable implements ReferenceCounter.Effects {
             clear(slot);
             set(slot, Failure.of(Failure.Kind.LOST, "The object " + key + " was deleted by a call of free."));
         } else if (!key.owner().equals(endpoint.address())) {
-            endpoint.send(key.owner(), new Note.Discard(key));
+            endpoint.send(key.owner(), new WireMessage.Discard(key));
         }
     }
 
     @Override
     public void send(String process, ReferenceCounter.Notice notice, OwnedKey key) {
-        endpoint.sendLater(process, new Note.Count(notice, key));
+        endpoint.sendLater(process, new WireMessage.Count(notice, key));
     }
 
     @Override
@@ -187,7 +188,7 @@ final class ObjectTable implements ReferenceCounter.Effects {
     private void drop(Packed value) {
         ownedBytes -= value.sizeBytes();
         if (value.isStored()) {
-            endpoint.sendLater(value.node(), new Note.Delete(value.file()));
+            endpoint.sendLater(value.node(), new WireMessage.Delete(value.file()));
         }
         for (OwnedKey key : value.nested()) {
             counter.release(key);
@@ -208,12 +209,12 @@ final class ObjectTable implements ReferenceCounter.Effects {
             return;
         }
         slot.asked = true;
-        Background.logFailure(endpoint.ask(slot.key.owner(), new Note.Locate(slot.key, lostFile))
+        Background.logFailure(endpoint.ask(slot.key.owner(), new WireMessage.Locate(slot.key, lostFile))
                 .thenAccept(answer -> {
                     slot.asked = false;
                     fill(
                             slot,
-                            answer instanceof Note.Located located
+                            answer instanceof WireMessage.Located located
                                     ? located.value()
                                     : Failure.of(
                                             Failure.Kind.OWNER,
@@ -224,14 +225,14 @@ final class ObjectTable implements ReferenceCounter.Effects {
                 }));
     }
 
-    private void locate(Endpoint.Sender from, Note.Locate request) {
+    private void locate(Endpoint.Sender from, WireMessage.Locate request) {
         Slot slot = owned.get(request.key());
         if (slot == null) {
-            from.reply().accept(new Note.Located(freed(request.key())));
+            from.reply().accept(new WireMessage.Located(freed(request.key())));
             return;
         }
         lost(slot, request.lostFile());
-        Runnable answer = () -> from.reply().accept(new Note.Located(requireNonNull(slot.value)));
+        Runnable answer = () -> from.reply().accept(new WireMessage.Located(requireNonNull(slot.value)));
         if (slot.value == null) {
             await(slot, answer);
         } else {

@@ -3,8 +3,8 @@ package io.althing.tasks.runtime;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.ownership.OwnedKey;
 import io.althing.tasks.serial.Functions;
-import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Packed;
+import io.althing.tasks.wire.WireMessage;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -88,18 +88,18 @@ final class PendingCall {
         return true;
     }
 
-    Note.Call sendTo(String address, long incarnation) {
+    WireMessage.Call sendTo(String address, long incarnation) {
         worker = address;
         sentMillis = System.currentTimeMillis();
-        List<Note.Argument> arguments = new ArrayList<>(parameters.size());
+        List<WireMessage.Argument> arguments = new ArrayList<>(parameters.size());
         for (Parameter parameter : parameters) {
             Slot slot = parameter.slot();
             arguments.add(
                     slot == null
-                            ? new Note.Argument(null, parameter.value())
-                            : new Note.Argument(slot.key, slot.value));
+                            ? new WireMessage.Argument(null, parameter.value())
+                            : new WireMessage.Argument(slot.key, slot.value));
         }
-        return new Note.Call(id(), function.id(), arguments, incarnation, lane);
+        return new WireMessage.Call(id(), function.id(), arguments, incarnation, lane);
     }
 
     String describe() {

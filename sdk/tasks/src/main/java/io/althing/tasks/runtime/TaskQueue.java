@@ -3,7 +3,7 @@ package io.althing.tasks.runtime;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.control.Resources;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Note;
+import io.althing.tasks.wire.WireMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -124,7 +124,7 @@ final class TaskQueue implements Route {
         }
     }
 
-    void granted(Note.Granted granted) {
+    void granted(WireMessage.Granted granted) {
         find(requests, granted.lease()).ifPresent(lease -> {
             requests.remove(lease);
             leases.add(lease);
@@ -149,7 +149,7 @@ final class TaskQueue implements Route {
         });
     }
 
-    void denied(Note.Denied denied) {
+    void denied(WireMessage.Denied denied) {
         find(requests, denied.lease()).ifPresent(lease -> {
             requests.remove(lease);
             avoidedUntilMillis.put(lease.node, nowMillis() + AVOID_MILLIS);
@@ -255,7 +255,7 @@ final class TaskQueue implements Route {
     }
 
     private void send(Lease lease, PendingCall call) {
-        Note.Call message = call.sendTo(lease.worker, 0);
+        WireMessage.Call message = call.sendTo(lease.worker, 0);
         if (lease.sent.isEmpty()) {
             core.endpoint.send(lease.worker, message);
         } else {
@@ -273,7 +273,7 @@ final class TaskQueue implements Route {
         }
         if (victim != null) {
             victim.stealing = true;
-            core.endpoint.sendLater(victim.worker, new Note.Steal());
+            core.endpoint.sendLater(victim.worker, new WireMessage.Steal());
         }
         return victim != null;
     }
@@ -293,7 +293,7 @@ final class TaskQueue implements Route {
                 for (; open < Math.min(backlog, REQUESTS_MAX); open++) {
                     Lease lease = new Lease(++core.calls.lastLease, node);
                     requests.add(lease);
-                    core.endpoint.send(node, new Note.WantLease(lease.id, core.job.id(), key, demand));
+                    core.endpoint.send(node, new WireMessage.WantLease(lease.id, core.job.id(), key, demand));
                 }
                 return;
             }
@@ -335,7 +335,7 @@ final class TaskQueue implements Route {
     private void end(Lease lease, boolean reusable) {
         leases.remove(lease);
         requests.remove(lease);
-        core.endpoint.send(lease.node, new Note.EndLease(lease.id, reusable));
+        core.endpoint.send(lease.node, new WireMessage.EndLease(lease.id, reusable));
     }
 
     private void requeue(List<PendingCall> calls) {

@@ -7,8 +7,8 @@ import io.althing.tasks.control.ControlView;
 import io.althing.tasks.ownership.OwnedKey;
 import io.althing.tasks.wire.Endpoint;
 import io.althing.tasks.wire.Log;
-import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Threads;
+import io.althing.tasks.wire.WireMessage;
 import io.ray.api.concurrencygroup.annotations.DefConcurrencyGroup;
 import io.ray.api.concurrencygroup.annotations.UseConcurrencyGroup;
 import io.ray.api.exception.RayIntentionalSystemExitException;
@@ -62,9 +62,9 @@ final class Worker {
 
     private final class Run implements Runnable {
         final String caller;
-        final Note.Call call;
+        final WireMessage.Call call;
 
-        Run(String caller, Note.Call call) {
+        Run(String caller, WireMessage.Call call) {
             this.caller = caller;
             this.call = call;
         }
@@ -77,23 +77,23 @@ final class Worker {
 
     /// Starts the worker and reports it as ready to its node. `onNodeLoss` runs when the connection
     /// to the node is lost, and must stop the worker.
-    Worker(Core core, Note.Setup setup, ClassLoader loader, Runnable onNodeLoss) {
+    Worker(Core core, WireMessage.Setup setup, ClassLoader loader, Runnable onNodeLoss) {
         this.core = core;
         this.loader = loader;
         endpoint = core.endpoint;
         main = lane(1, waiting);
-        endpoint.on(Note.Call.class, (from, call) -> accept(from.address(), call));
-        endpoint.on(Note.Steal.class, (from, steal) -> yieldTasks(from.address()));
+        endpoint.on(WireMessage.Call.class, (from, call) -> accept(from.address(), call));
+        endpoint.on(WireMessage.Steal.class, (from, steal) -> yieldTasks(from.address()));
         endpoint.on(
-                Note.Construct.class,
+                WireMessage.Construct.class,
                 (from, construct) -> main.execute(() -> from.reply().accept(construct(construct))));
         endpoint.on(
-                Note.Retire.class,
+                WireMessage.Retire.class,
                 (from, retire) -> from.reply()
                         .accept(
                                 core.objects.owned.isEmpty() && core.calls.pending.isEmpty() && !ownsActors()
-                                        ? new Note.Done()
-                                        : new Note.Refused("it is an owner", true)));
+                                        ? new WireMessage.Done()
+                                        : new WireMessage.Refused("it is an owner", true)));
         endpoint.onLoss((peer, loss) -> {
             if (peer.equals(core.nodeAddress())) {
                 onNodeLoss.run();
@@ -102,7 +102,7 @@ final class Worker {
         endpoint.onTick(this::collect);
         core.worker = this;
         endpoint.start();
-        endpoint.send(core.nodeAddress(), new Note.Ready(setup.token()));
+        endpoint.send(core.nodeAddress(), new WireMessage.Ready(setup.token()));
     }
 
     /// Adds `change` (1 or -1) to the number of threads that wait for objects. While a task waits,
@@ -111,7 +111,7 @@ final class Worker {
         synchronized (endpoint) {
             blockedThreads += change;
             if (actor == null && blockedThreads == Math.max(0, change)) {
-                endpoint.send(core.nodeAddress(), new Note.Blocked(change > 0));
+                endpoint.send(core.nodeAddress(), new WireMessage.Blocked(change > 0));
             }
         }
     }
@@ -119,7 +119,7 @@ final class Worker {
     void exitActor() {
         core.requireActor();
         exiting = true;
-        endpoint.sendLater(core.nodeAddress(), new Note.ExitActor());
+        endpoint.sendLater(core.nodeAddress(), new WireMessage.ExitActor());
         throw new RayIntentionalSystemExitException("The actor has called Ray.exitActor().");
     }
 
@@ -152,7 +152,7 @@ final class Worker {
                 new ThreadPoolExecutor.DiscardPolicy());
     }
 
-    private void accept(String caller, Note.Call call) {
+    private void accept(String caller, WireMessage.Call call) {
         unanswered++;
         ranSinceCollection = true;
         String lane = call.lane().isEmpty() && !lanes.isEmpty()
@@ -173,10 +173,10 @@ final class Worker {
             stolen.add(run.call.id());
             unanswered--;
         }
-        endpoint.send(caller, new Note.Stolen(stolen));
+        endpoint.send(caller, new WireMessage.Stolen(stolen));
     }
 
-    private void execute(String caller, Note.Call call) {
+    private void execute(String caller, WireMessage.Call call) {
         if (!mayAnswer()) {
             return;
         }
@@ -193,7 +193,7 @@ final class Worker {
         Thread.interrupted();
         answer(
                 caller,
-                new Note.Result(
+                new WireMessage.Result(
                         call.id(),
                         result.value(),
                         start.getEpochSecond() * 1_000_000 + start.getNano() / 1000,
@@ -201,7 +201,7 @@ final class Worker {
                 result.refs());
     }
 
-    private @Nullable Object invoke(Note.Call call) throws ReflectiveOperationException {
+    private @Nullable Object invoke(WireMessage.Call call) throws ReflectiveOperationException {
         ControlView.Actor current = actor;
         if (call.incarnation() != (current == null ? 0 : current.incarnation())) {
             throw new IllegalStateException(
@@ -215,7 +215,7 @@ final class Worker {
         if (!instances.isEmpty()) {
             arguments.add(instances.get(instances.size() == 1 ? 0 : Integer.parseInt(call.lane())));
         }
-        for (Note.Argument argument : call.arguments()) {
+        for (WireMessage.Argument argument : call.arguments()) {
             arguments.add(read(argument));
         }
         return apply(function, arguments);
@@ -230,7 +230,7 @@ final class Worker {
         return ((Method) function).invoke(target, arguments.toArray());
     }
 
-    private @Nullable Object read(Note.Argument argument) {
+    private @Nullable Object read(WireMessage.Argument argument) {
         if (argument.value() != null) {
             try {
                 return core.data.decode(argument.value());
@@ -245,7 +245,7 @@ final class Worker {
     /// this method first waits until the owners have registered this worker's references.
     /// References inside the result stay counted here until the caller has registered them.
     @SuppressWarnings("ReachabilityFenceUsage") // After an exception the references are not needed.
-    private void answer(String caller, Note.Result result, List<Ref<?>> refs) {
+    private void answer(String caller, WireMessage.Result result, List<Ref<?>> refs) {
         CountDownLatch registered = new CountDownLatch(1);
         List<OwnedKey> lent = new ArrayList<>(0);
         synchronized (endpoint) {
@@ -266,7 +266,7 @@ final class Worker {
         }
     }
 
-    private void send(String caller, Note.Result result, List<OwnedKey> lent) {
+    private void send(String caller, WireMessage.Result result, List<OwnedKey> lent) {
         unanswered--;
         ranSinceCollection = true;
         if (!lent.isEmpty()) {
@@ -288,7 +288,7 @@ final class Worker {
                 && !exiting
                 && System.nanoTime() - sessionUntilNanos >= 0) {
             long askedNanos = System.nanoTime();
-            if (core.ask(core.nodeAddress(), new Note.AskSession()) instanceof Note.SessionLeft left
+            if (core.ask(core.nodeAddress(), new WireMessage.AskSession()) instanceof WireMessage.SessionLeft left
                     && left.millis() > 0) {
                 sessionUntilNanos = askedNanos + TimeUnit.MILLISECONDS.toNanos(Math.min(left.millis(), 60_000));
             } else {
@@ -298,31 +298,31 @@ final class Worker {
         return !exiting;
     }
 
-    private Note construct(Note.Construct order) {
-        Note.Creation creation = order.creation();
+    private WireMessage construct(WireMessage.Construct order) {
+        WireMessage.Creation creation = order.creation();
         actor = order.actor();
         RUNNING.set(new OwnedKey(order.actor().spec().owner(), creation.call().id()));
         try {
             Executable function = core.functions.find(creation.call().function());
             for (int i = 0; i < creation.instances() && mayAnswer(); i++) {
                 List<@Nullable Object> arguments = new ArrayList<>();
-                for (Note.Argument argument : creation.call().arguments()) {
+                for (WireMessage.Argument argument : creation.call().arguments()) {
                     arguments.add(read(argument));
                 }
                 instances.add(requireNonNull(apply(function, arguments), "the factory of the actor returned null"));
             }
-            for (Note.Lane lane : creation.lanes()) {
+            for (WireMessage.Lane lane : creation.lanes()) {
                 lanes.put(lane.name(), lane(lane.threads(), new LinkedBlockingQueue<>()));
                 lane.functions().forEach(each -> laneByFunction.put(method(each), lane.name()));
             }
             addAnnotatedLanes(instances.get(0).getClass());
             main.setMaximumPoolSize(creation.threads());
             main.setCorePoolSize(creation.threads());
-            return new Note.Done();
+            return new WireMessage.Done();
         } catch (Throwable e) {
             Throwable thrown = e instanceof InvocationTargetException && e.getCause() != null ? e.getCause() : e;
             String trace = Failure.trace(thrown);
-            return new Note.Refused(
+            return new WireMessage.Refused(
                     "its constructor, called at " + creation.callSite() + ", threw "
                             + trace.substring(0, Math.min(trace.length(), 1500)),
                     true);

@@ -4,9 +4,9 @@ import io.althing.tasks.node.NodeMain;
 import io.althing.tasks.node.ObjectFiles;
 import io.althing.tasks.node.WorkerLauncher;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.RecordCodec;
 import io.althing.tasks.wire.Threads;
+import io.althing.tasks.wire.WireMessage;
 import io.ray.api.Ray;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -19,7 +19,7 @@ public final class WorkerMain {
 
     public static void main(String[] arguments) throws IOException {
         DataInputStream input = new DataInputStream(System.in);
-        Note.Setup setup = RecordCodec.decode(Note.Setup.class, input.readNBytes(input.readInt()));
+        WireMessage.Setup setup = RecordCodec.decode(WireMessage.Setup.class, input.readNBytes(input.readInt()));
         System.setIn(InputStream.nullInputStream());
         ClassLoader loader = ClassLoader.getSystemClassLoader();
         Core core = new Core(

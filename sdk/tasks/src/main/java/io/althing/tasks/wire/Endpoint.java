@@ -47,9 +47,9 @@ public final class Endpoint implements AutoCloseable {
 
     /// The sender of a received message. `reply` sends the response if the message came from
     /// [Endpoint#ask], and otherwise does nothing.
-    public record Sender(String address, Consumer<Note> reply) {}
+    public record Sender(String address, Consumer<WireMessage> reply) {}
 
-    private record Question(String peer, CompletableFuture<Note> answer) {}
+    private record Question(String peer, CompletableFuture<WireMessage> answer) {}
 
     private final String secret;
     private final String address;
@@ -57,7 +57,7 @@ public final class Endpoint implements AutoCloseable {
     private final Selector selector;
     private final ServerSocketChannel server;
     private final Thread thread = Threads.daemon("network", this::run);
-    private final Map<Class<?>, BiConsumer<Sender, Note>> handlers = new HashMap<>();
+    private final Map<Class<?>, BiConsumer<Sender, WireMessage>> handlers = new HashMap<>();
     private final List<BiConsumer<String, Loss>> lossHandlers = new ArrayList<>();
     private final List<Runnable> tickHandlers = new ArrayList<>();
     private final Set<Link> links = new LinkedHashSet<>();
@@ -107,7 +107,7 @@ public final class Endpoint implements AutoCloseable {
         thread.start();
     }
 
-    public <M extends Note> void on(Class<M> type, BiConsumer<Sender, M> handler) {
+    public <M extends WireMessage> void on(Class<M> type, BiConsumer<Sender, M> handler) {
         handlers.put(type, (sender, message) -> handler.accept(sender, type.cast(message)));
     }
 
@@ -122,7 +122,7 @@ public final class Endpoint implements AutoCloseable {
 
     /// Sends a message immediately. If a handler calls this method, the message is written at the
     /// end of the current iteration of the event loop.
-    public synchronized void send(String peer, Note message) {
+    public synchronized void send(String peer, WireMessage message) {
         if (Thread.currentThread().equals(thread)) {
             sendLater(peer, message);
         } else if (!closed) {
@@ -136,7 +136,7 @@ public final class Endpoint implements AutoCloseable {
 
     /// Queues a message for the network thread, which writes it together with other queued
     /// messages.
-    public synchronized void sendLater(String peer, Note message) {
+    public synchronized void sendLater(String peer, WireMessage message) {
         if (closed) {
             return;
         }
@@ -150,14 +150,14 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /// Sends a request and returns a future for the response. If the peer is lost, the future
-    /// completes with [Note.Refused].
-    public synchronized CompletableFuture<Note> ask(String peer, Note message) {
+    /// completes with [WireMessage.Refused].
+    public synchronized CompletableFuture<WireMessage> ask(String peer, WireMessage message) {
         if (closed) {
-            return CompletableFuture.completedFuture(new Note.Refused("the runtime has been shut down", false));
+            return CompletableFuture.completedFuture(new WireMessage.Refused("the runtime has been shut down", false));
         }
-        CompletableFuture<Note> answer = new CompletableFuture<>();
+        CompletableFuture<WireMessage> answer = new CompletableFuture<>();
         questions.put(++lastQuestion, new Question(peer, answer));
-        send(peer, new Note.Ask(lastQuestion, message));
+        send(peer, new WireMessage.Ask(lastQuestion, message));
         return answer;
     }
 
@@ -193,7 +193,8 @@ public final class Endpoint implements AutoCloseable {
             Log.error("A port could not be closed.", e);
         }
         List.copyOf(questions.values())
-                .forEach(open -> open.answer().complete(new Note.Refused("the runtime has been shut down", false)));
+                .forEach(open ->
+                        open.answer().complete(new WireMessage.Refused("the runtime has been shut down", false)));
     }
 
     private Link link(String peer) {
@@ -273,7 +274,7 @@ public final class Endpoint implements AutoCloseable {
     }
 
     private void serve(Link link, SelectionKey key) {
-        List<Note> messages = new ArrayList<>();
+        List<WireMessage> messages = new ArrayList<>();
         try {
             if (key.isConnectable()) {
                 link.connected();
@@ -289,27 +290,27 @@ public final class Endpoint implements AutoCloseable {
             String peer = link.handshake.peer();
             linkByPeer.putIfAbsent(peer, link);
             Sender sender = new Sender(peer, unasked -> {});
-            for (Note message : messages) {
+            for (WireMessage message : messages) {
                 dispatch(sender, message);
             }
         }
     }
 
-    private void dispatch(Sender sender, Note message) {
-        if (message instanceof Note.Ask ask) {
+    private void dispatch(Sender sender, WireMessage message) {
+        if (message instanceof WireMessage.Ask ask) {
             String peer = sender.address();
-            dispatch(new Sender(peer, body -> send(peer, new Note.Answer(ask.id(), body))), ask.body());
-        } else if (message instanceof Note.Answer answer) {
+            dispatch(new Sender(peer, body -> send(peer, new WireMessage.Answer(ask.id(), body))), ask.body());
+        } else if (message instanceof WireMessage.Answer answer) {
             Question question = questions.remove(answer.id());
             if (question != null) {
                 question.answer().complete(answer.body());
             }
-        } else if (!(message instanceof Note.Ping) && !closed) {
+        } else if (!(message instanceof WireMessage.Ping) && !closed) {
             try {
                 requireNonNull(handlers.get(message.getClass()), "no handler").accept(sender, message);
             } catch (RuntimeException e) {
                 Log.error("A message of the type " + message.getClass().getSimpleName() + " failed.", e);
-                sender.reply().accept(new Note.Refused(e.toString(), false));
+                sender.reply().accept(new WireMessage.Refused(e.toString(), false));
             }
         }
     }
@@ -326,7 +327,7 @@ public final class Endpoint implements AutoCloseable {
                 lose(link, Loss.SILENT);
             } else if (open && silenceNanos > 0 && now - link.pingedNanos > PING_NANOS) {
                 link.pingedNanos = now;
-                link.append(new Note.Ping());
+                link.append(new WireMessage.Ping());
                 link.flush();
             }
         }
@@ -355,7 +356,7 @@ public final class Endpoint implements AutoCloseable {
         questions.values().removeIf(question -> question.peer().equals(peer));
         Loss loss = used != null && !used.handshake.isDone() ? Loss.UNREACHED : how;
         lossHandlers.forEach(handler -> handler.accept(peer, loss));
-        open.forEach(question ->
-                question.answer().complete(new Note.Refused("the process " + peer + " is gone or unreachable", false)));
+        open.forEach(question -> question.answer()
+                .complete(new WireMessage.Refused("the process " + peer + " is gone or unreachable", false)));
     }
 }

@@ -57,7 +57,7 @@ final class Link {
         }
     }
 
-    void append(Note message) {
+    void append(WireMessage message) {
         out.frame(message);
     }
 
@@ -96,7 +96,7 @@ final class Link {
     }
 
     /// Reads once, and adds the complete messages to `messages`.
-    void read(List<Note> messages) throws IOException {
+    void read(List<WireMessage> messages) throws IOException {
         if (channel().read(in) < 0) {
             throw new IOException("it closed the connection");
         }
@@ -115,7 +115,7 @@ final class Link {
             }
             in.getInt();
             if (handshake.isDone()) {
-                messages.add(RecordCodec.decode(Note.class, in));
+                messages.add(RecordCodec.decode(WireMessage.class, in));
             } else {
                 byte[] frame = new byte[length];
                 in.get(frame);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// messages contain no class names. Both sides must run the same version, which the handshake
 /// checks.
 public final class RecordCodec {
-    private static final Class<?>[] MESSAGES = Note.class.getPermittedSubclasses();
+    private static final Class<?>[] MESSAGES = WireMessage.class.getPermittedSubclasses();
     private static final ClassValue<Shape> SHAPES = new ClassValue<>() {
         @Override
         protected Shape computeValue(Class<?> type) {
@@ -80,11 +80,11 @@ public final class RecordCodec {
     }
 
     /// Appends a message to the buffer, prefixed with its length.
-    void frame(Note message) {
+    void frame(WireMessage message) {
         int start = space(4).position();
         out.putInt(0);
         try {
-            write(Note.class, message);
+            write(WireMessage.class, message);
         } catch (RuntimeException | OutOfMemoryError e) {
             out.position(start);
             throw e;
@@ -136,7 +136,7 @@ public final class RecordCodec {
 
     private void writeRecord(Type type, Object value) {
         Shape shape = SHAPES.get(value.getClass());
-        if (type == Note.class) {
+        if (type == WireMessage.class) {
             out.put((byte) shape.number());
         }
         try {
@@ -170,7 +170,7 @@ public final class RecordCodec {
         } else if (type instanceof Class<?> plain) {
             return plain.isEnum()
                     ? plain.getEnumConstants()[in.get()]
-                    : readRecord(plain == Note.class ? MESSAGES[in.get()] : plain, in);
+                    : readRecord(plain == WireMessage.class ? MESSAGES[in.get()] : plain, in);
         }
         int size = in.getInt();
         if (((ParameterizedType) type).getRawType() == List.class) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.control.MemoryControlStore;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Note;
+import io.althing.tasks.wire.WireMessage;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
@@ -81,9 +81,9 @@ class ActorHostTest {
     }
 
     private void kill(ControlView seen) throws Exception {
-        var restart =
-                new Note.Restart("actor", seen.actor("actor").orElseThrow().incarnation(), seen.revision());
-        assertThat(caller.ask(node.address(), restart).get()).isInstanceOf(Note.Done.class);
+        var restart = new WireMessage.Restart(
+                "actor", seen.actor("actor").orElseThrow().incarnation(), seen.revision());
+        assertThat(caller.ask(node.address(), restart).get()).isInstanceOf(WireMessage.Done.class);
     }
 
     private void update(ControlView view) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 class EndpointTest {
     private static Endpoint endpoint(String secret, AtomicInteger served) {
         Endpoint endpoint = new Endpoint("127.0.0.1", secret, 0);
-        endpoint.on(Note.Chunk.class, (from, chunk) -> {
+        endpoint.on(WireMessage.Chunk.class, (from, chunk) -> {
             served.incrementAndGet();
             from.reply().accept(chunk);
         });
@@ -34,11 +34,12 @@ class EndpointTest {
         try (Endpoint server = endpoint("right", served);
                 Endpoint friend = endpoint("right", served);
                 Endpoint stranger = endpoint("wrong", served)) {
-            assertThat(stranger.ask(server.address(), new Note.Chunk(bytes)).join())
-                    .isInstanceOf(Note.Refused.class);
+            assertThat(stranger.ask(server.address(), new WireMessage.Chunk(bytes))
+                            .join())
+                    .isInstanceOf(WireMessage.Refused.class);
             assertThat(served).hasValue(0);
             assertThat(Arrays.equals(
-                            ((Note.Chunk) friend.ask(server.address(), new Note.Chunk(bytes))
+                            ((WireMessage.Chunk) friend.ask(server.address(), new WireMessage.Chunk(bytes))
                                             .join())
                                     .bytes(),
                             bytes))
@@ -71,8 +72,9 @@ class EndpointTest {
             while (strangers.size() < Endpoint.HANDSHAKES_MAX) {
                 strangers.add(new Socket(InetAddress.getByName("127.0.0.1"), port));
             }
-            assertThat(friend.ask(server.address(), new Note.Chunk(new byte[1])).join())
-                    .isInstanceOf(Note.Chunk.class);
+            assertThat(friend.ask(server.address(), new WireMessage.Chunk(new byte[1]))
+                            .join())
+                    .isInstanceOf(WireMessage.Chunk.class);
         } finally {
             for (Socket stranger : strangers) {
                 stranger.close();

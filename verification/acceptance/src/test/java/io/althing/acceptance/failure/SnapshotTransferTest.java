@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Snapshots between real members over links that break.
 class SnapshotTransferTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int SNAPSHOT_ENTRIES = 50;
     private static final int VALUES = 300;
     private static final int VALUE_BYTES = 80 << 10;
@@ -78,7 +78,7 @@ class SnapshotTransferTest {
                 turn(chaosCluster, follower, behind, NetworkConditions.NORMAL);
                 chaosCluster.awaitServing(behind);
             }
-            chaosCluster.awaitEqualStates(PATIENCE);
+            chaosCluster.awaitEqualStates(TIMEOUT);
             String log = Files.readString(root.resolve(behind.name() + ".log"));
             assertThat(log.split("event=snapshot_receiving", -1)).as(log).hasSize(2);
             assertThat(log).contains("event=snapshot_installed");
@@ -113,7 +113,7 @@ class SnapshotTransferTest {
         /// Waits for more writes than the log keeps without a snapshot in progress.
         void awaitMore() {
             long enough = acknowledged.get() + 2 * SNAPSHOT_ENTRIES;
-            Polling.await("acknowledged writes", PATIENCE, () -> acknowledged.get() >= enough);
+            Polling.await("acknowledged writes", TIMEOUT, () -> acknowledged.get() >= enough);
         }
 
         @Override
@@ -127,7 +127,7 @@ class SnapshotTransferTest {
         from.client.transferLeadership(memberId(to));
         Polling.await(
                 to.name() + " leads",
-                PATIENCE,
+                TIMEOUT,
                 () -> to.client
                         .raftView()
                         .filter(MemberClient.RaftView::isLeader)
@@ -136,7 +136,7 @@ class SnapshotTransferTest {
 
     private static long memberId(MemberProcess memberProcess) {
         long[] id = {0};
-        Polling.await("the status of " + memberProcess.name(), PATIENCE, () -> {
+        Polling.await("the status of " + memberProcess.name(), TIMEOUT, () -> {
             memberProcess.client.raftView().ifPresent(raftView -> id[0] = raftView.memberId());
             return id[0] != 0;
         });
@@ -144,7 +144,7 @@ class SnapshotTransferTest {
     }
 
     private static void awaitReceived(MemberProcess memberProcess, long bytes) {
-        assertThat(Polling.isTrueWithin(PATIENCE, () -> memberProcess.client.metric(RECEIVED) >= bytes))
+        assertThat(Polling.isTrueWithin(TIMEOUT, () -> memberProcess.client.metric(RECEIVED) >= bytes))
                 .as(() -> "received " + bytes + " bytes of a snapshot; " + memberProcess.logTail(20))
                 .isTrue();
     }

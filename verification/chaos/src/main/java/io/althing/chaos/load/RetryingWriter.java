@@ -12,7 +12,7 @@ final class RetryingWriter {
     private static final int CLIENT = 2000;
     private static final long AGAIN_NANOS = 5_000_000L;
     private static final long REST_NANOS = 20_000_000L;
-    private static final long PATIENCE_NANOS = 15_000_000_000L;
+    private static final long TIMEOUT_NANOS = 15_000_000_000L;
     private static final Bytes KEY = Bytes.utf8("retried");
 
     private final GrpcRequestRecorder recorder;
@@ -55,7 +55,7 @@ final class RetryingWriter {
                 return;
             }
             member = (member + 1) % recorder.size();
-            if (System.nanoTime() - begunNanos > PATIENCE_NANOS) {
+            if (System.nanoTime() - begunNanos > TIMEOUT_NANOS) {
                 failed.incrementAndGet();
                 recorder.after(REST_NANOS, this::next);
             } else {

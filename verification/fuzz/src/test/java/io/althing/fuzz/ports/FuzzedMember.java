@@ -38,7 +38,7 @@ import javax.crypto.spec.SecretKeySpec;
 
 /// A member with all protocols in a process of its own, which ends if its small heap does not suffice.
 final class FuzzedMember implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     /// Has all rights on the names that begin with `a` or `hidden`, and no others.
     static final String USER = "fuzzer";
@@ -194,7 +194,7 @@ final class FuzzedMember implements AutoCloseable {
     private HttpResponse<String> send(String path, String json) throws IOException, InterruptedException {
         var request = HttpRequest.newBuilder(URI.create(
                         "http://127.0.0.1:" + ports.getFirst().address().getPort() + path))
-                .timeout(PATIENCE);
+                .timeout(TIMEOUT);
         if (!token.isEmpty()) {
             request.header("Authorization", token);
         }
@@ -252,7 +252,7 @@ final class FuzzedMember implements AutoCloseable {
     }
 
     void await(String what, Callable<Boolean> condition) throws Exception {
-        long endNanos = System.nanoTime() + PATIENCE.toNanos();
+        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (cluster.isRunning(0) && System.nanoTime() - endNanos < 0) {
             try {
                 if (condition.call()) {

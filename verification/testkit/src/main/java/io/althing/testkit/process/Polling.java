@@ -13,7 +13,7 @@ public final class Polling {
 
     /// The default timeout. It is long enough for a busy machine, so exceeding it counts as a
     /// failure.
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private Polling() {}
 
@@ -21,7 +21,7 @@ public final class Polling {
     ///
     /// @throws AssertionError if the condition stays false for 60 s
     public static void await(String what, BooleanSupplier condition) {
-        await(what, PATIENCE, condition);
+        await(what, TIMEOUT, condition);
     }
 
     /// Waits until the condition is true. `what` describes the condition in the failure message.

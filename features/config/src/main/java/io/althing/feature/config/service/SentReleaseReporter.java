@@ -66,7 +66,7 @@ public final class SentReleaseReporter implements Controller {
         var periods = context.provided(ConfigPeriods.class);
         long id = context.member().randomId();
         var grant = new Command.GrantLease(id, periods.reportLeaseTtl()).onBehalfOf(ControllerContext.MEMBER);
-        return context.<CommandResult>ask(reply -> context.member().write(grant, reply))
+        return context.<CommandResult>call(reply -> context.member().write(grant, reply))
                 .thenApply(result -> {
                     if (result instanceof CommandResult.Failed failed) {
                         throw RequestErrors.of(failed.failure());

@@ -25,7 +25,7 @@ final class CelFunctions {
     }
 
     /// The evaluated arguments of a call. Their types match the parameters of the chosen overload.
-    record Given(List<Object> values, Steps steps) {
+    record Operands(List<Object> values, Steps steps) {
         Object any(int index) {
             return values.get(index);
         }
@@ -43,7 +43,7 @@ final class CelFunctions {
         }
     }
 
-    private record Overload(Class<?> result, List<Class<?>> parameters, Function<Given, Object> body) {
+    private record Overload(Class<?> result, List<Class<?>> parameters, Function<Operands, Object> body) {
         boolean accepts(List<? extends Class<?>> kinds, boolean isStatic) {
             boolean isAccepted = kinds.size() == parameters.size();
             for (int i = 0; isAccepted && i < kinds.size(); i++) {
@@ -59,7 +59,7 @@ final class CelFunctions {
     /// Adds an overload.
     ///
     /// @param names one or more function names, separated by spaces
-    void add(String names, Class<?> result, Function<Given, Object> body, Class<?>... parameters) {
+    void add(String names, Class<?> result, Function<Operands, Object> body, Class<?>... parameters) {
         for (String name : names.split(" ", -1)) {
             overloads
                     .computeIfAbsent(name, _ -> new ArrayList<>())
@@ -113,14 +113,14 @@ final class CelFunctions {
             }
             for (Overload each : possible) {
                 if (each.accepts(actual, false)) {
-                    return invoke(name, each, new Given(values, steps));
+                    return invoke(name, each, new Operands(values, steps));
                 }
             }
             throw new CelException("no such overload: " + signature(name, actual));
         });
     }
 
-    private static Object invoke(String name, Overload overload, Given given) {
+    private static Object invoke(String name, Overload overload, Operands given) {
         try {
             Object result = overload.body().apply(given);
             given.steps().charge((long) CelValues.CHARACTER_STEPS * CelValues.length(result));

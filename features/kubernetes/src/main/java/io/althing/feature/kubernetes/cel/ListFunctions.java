@@ -1,6 +1,6 @@
 package io.althing.feature.kubernetes.cel;
 
-import io.althing.feature.kubernetes.cel.CelFunctions.Given;
+import io.althing.feature.kubernetes.cel.CelFunctions.Operands;
 import io.althing.platform.program.Steps;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -130,11 +130,11 @@ final class ListFunctions {
         };
     }
 
-    private static boolean contains(Given given, int whole, int part) {
+    private static boolean contains(Operands given, int whole, int part) {
         return CelValues.containsAll(given.list(whole), given.list(part), given.steps());
     }
 
-    private static Stream<Object> items(Given given) {
+    private static Stream<Object> items(Operands given) {
         return counted(given.list(0), given.steps());
     }
 
@@ -143,13 +143,13 @@ final class ListFunctions {
         return list.stream().map(Object.class::cast);
     }
 
-    private static List<Long> range(Given given) {
+    private static List<Long> range(Operands given) {
         int size = Math.toIntExact(Math.max(0, given.number(0)));
         given.steps().charge((long) CelValues.ELEMENT_STEPS * size);
         return IntStream.range(0, size).asLongStream().boxed().toList();
     }
 
-    private static long lastIndexOf(Given given) {
+    private static long lastIndexOf(Operands given) {
         int fromEnd = CelValues.indexOf(given.list(0).reversed(), given.any(1), given.steps());
         return fromEnd < 0 ? -1 : given.list(0).size() - 1 - fromEnd;
     }
@@ -162,7 +162,7 @@ final class ListFunctions {
         };
     }
 
-    private static List<Object> distinct(Given given) {
+    private static List<Object> distinct(Operands given) {
         List<Object> kept = new ArrayList<>();
         items(given)
                 .filter(each -> CelValues.indexOf(kept, each, given.steps()) < 0)
@@ -172,7 +172,7 @@ final class ListFunctions {
 
     /// Concatenates two lists. If the first is a set or a list with keys, an element of the second
     /// list replaces the element of the first that has the same identity.
-    private static List<Object> concat(Given given) {
+    private static List<Object> concat(Operands given) {
         List<?> first = given.list(0);
         if (!JsonValues.isUnordered(first)) {
             return Stream.concat(items(given), counted(given.list(1), given.steps()))

@@ -1,7 +1,7 @@
 package io.althing.feature.kubernetes.cel;
 
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.althing.feature.kubernetes.cel.CelFunctions.Given;
+import io.althing.feature.kubernetes.cel.CelFunctions.Operands;
 import io.althing.platform.program.Regex;
 import io.althing.platform.program.Steps;
 import io.althing.store.data.Bytes;
@@ -167,7 +167,7 @@ final class TextFunctions {
             String name,
             Class<?> result,
             long standard,
-            BiFunction<Given, Long, Object> body,
+            BiFunction<Operands, Long, Object> body,
             Class<?>... first) {
         Class<?>[] longer = Arrays.copyOf(first, first.length + 1);
         longer[first.length] = Long.class;
@@ -176,7 +176,7 @@ final class TextFunctions {
     }
 
     /// Returns the first argument, and charges the worst case of a search for the second one.
-    private static String searched(Given given) {
+    private static String searched(Operands given) {
         given.steps().charge((long) given.text(0).length() * given.text(1).length() / 8);
         return given.text(0);
     }
@@ -200,11 +200,11 @@ final class TextFunctions {
         return new String(letters);
     }
 
-    private static List<String> findAll(Given given, long limit) {
+    private static List<String> findAll(Operands given, long limit) {
         return ((Regex) given.any(1)).matchesIn(given.text(0), limit < 0 ? Long.MAX_VALUE : limit, given.steps());
     }
 
-    private static List<String> split(Given given, long limit) {
+    private static List<String> split(Operands given, long limit) {
         String text = searched(given);
         String separator = given.text(1);
         List<String> parts = new ArrayList<>();
@@ -225,7 +225,7 @@ final class TextFunctions {
         return parts;
     }
 
-    private static String replace(Given given, long limit) {
+    private static String replace(Operands given, long limit) {
         long parts = limit < 0 || limit == Long.MAX_VALUE ? -1 : limit + 1;
         if (!given.text(1).isEmpty()) {
             return join(split(given, parts), given.text(2), given.steps());
@@ -248,7 +248,7 @@ final class TextFunctions {
         return String.join(separator, texts);
     }
 
-    private static String format(Given given) {
+    private static String format(Operands given) {
         Iterator<?> values = given.list(1).iterator();
         return CLAUSE.matcher(given.text(0)).replaceAll(clause -> {
             if (clause.group(2).equals("%")) {

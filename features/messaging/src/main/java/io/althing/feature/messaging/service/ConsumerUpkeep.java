@@ -42,7 +42,7 @@ public final class ConsumerUpkeep implements Controller {
     }
 
     private void renew(List<Long> ids) {
-        Background.logFailure(context.<List<Long>>ask(reply -> context.member().keepAlive(ids, reply))
+        Background.logFailure(context.<List<Long>>call(reply -> context.member().keepAlive(ids, reply))
                 .thenAccept(ttlSeconds -> {
                     for (int i = 0; i < ids.size(); i++) {
                         if (ttlSeconds.get(i) == 0 && consumers.leases.get(ids.get(i)) instanceof ConsumerLease lease) {

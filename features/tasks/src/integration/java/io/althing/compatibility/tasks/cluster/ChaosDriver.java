@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 public final class ChaosDriver {
     static final String WRITES = "chaos/";
 
-    private static final long PATIENCE_MILLIS = 120_000;
+    private static final long TIMEOUT_MILLIS = 120_000;
     private static final int LARGE_BYTES = 300_000;
     private static final int CALLS = 4;
 
@@ -113,11 +113,11 @@ public final class ChaosDriver {
                     .remote();
             var borrowed = Ray.task(ChaosDriver::own, i).remote();
             var stamp = witness.task(Witness::stamp).remote();
-            outcomes.add(() -> chained.get(PATIENCE_MILLIS) == expected ? "result" : "BAD wrong sum");
-            outcomes.add(() -> sum(borrowed.get(PATIENCE_MILLIS).getFirst().get(PATIENCE_MILLIS)) == expected
+            outcomes.add(() -> chained.get(TIMEOUT_MILLIS) == expected ? "result" : "BAD wrong sum");
+            outcomes.add(() -> sum(borrowed.get(TIMEOUT_MILLIS).getFirst().get(TIMEOUT_MILLIS)) == expected
                     ? "result"
                     : "BAD wrong object");
-            outcomes.add(() -> "acknowledged " + stamp.get(PATIENCE_MILLIS));
+            outcomes.add(() -> "acknowledged " + stamp.get(TIMEOUT_MILLIS));
         }
         int results = 0;
         for (Supplier<String> outcome : outcomes) {

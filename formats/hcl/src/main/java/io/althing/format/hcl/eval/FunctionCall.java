@@ -4,7 +4,7 @@ import io.althing.format.hcl.Diagnostic;
 import io.althing.format.hcl.Diagnostics;
 import io.althing.format.hcl.function.Builtin;
 import io.althing.format.hcl.function.Builtins;
-import io.althing.format.hcl.function.Given;
+import io.althing.format.hcl.function.CallArguments;
 import io.althing.format.hcl.syntax.Expr;
 import io.althing.format.hcl.syntax.HclParser;
 import io.althing.format.hcl.syntax.Reference;
@@ -95,7 +95,7 @@ final class FunctionCall {
         throw new ValueException("no argument of try succeeded: " + String.join("; ", causes));
     }
 
-    private Value template(String name, Given arguments) {
+    private Value template(String name, CallArguments arguments) {
         Surroundings surroundings = evaluator.surroundings();
         if (surroundings.templateDepth() >= MAX_TEMPLATE_DEPTH) {
             throw new ValueException("more than " + MAX_TEMPLATE_DEPTH + " nested templates are not supported");

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 ///     `L` list, `S` set, `.` anything. A final `*` repeats the last parameter zero or more times,
 ///     and a final `?` makes it optional
 /// @param result the type of the unknown value that is returned if an argument is unknown
-public record Builtin(String parameters, Type result, Function<Given, Value> body, Set<Accepts> accepts) {
+public record Builtin(String parameters, Type result, Function<CallArguments, Value> body, Set<Accepts> accepts) {
     /// The special kinds of argument that are passed to the body, rather than handled by
     /// [Builtin#call].
     public enum Accepts {
@@ -38,19 +38,19 @@ public record Builtin(String parameters, Type result, Function<Given, Value> bod
     }
 
     /// Creates a function with the default treatment of arguments.
-    public static Builtin of(String parameters, Type result, Function<Given, Value> body) {
+    public static Builtin of(String parameters, Type result, Function<CallArguments, Value> body) {
         return new Builtin(parameters, result, body, Set.of());
     }
 
-    static Builtin text(String parameters, Function<Given, String> body) {
+    static Builtin text(String parameters, Function<CallArguments, String> body) {
         return of(parameters, Type.STRING, given -> Value.of(body.apply(given)));
     }
 
-    static Builtin test(String parameters, Predicate<Given> body) {
+    static Builtin test(String parameters, Predicate<CallArguments> body) {
         return of(parameters, Type.BOOL, given -> Value.of(body.test(given)));
     }
 
-    static Builtin any(String parameters, Function<Given, Value> body) {
+    static Builtin any(String parameters, Function<CallArguments, Value> body) {
         return of(parameters, Type.DYNAMIC, body);
     }
 
@@ -85,7 +85,7 @@ public record Builtin(String parameters, Type result, Function<Given, Value> bod
         boolean partial = accepts.contains(Accepts.PARTIAL);
         try {
             if (accepts.contains(Accepts.EVERYTHING)) {
-                return body.apply(new Given(converted, directory));
+                return body.apply(new CallArguments(converted, directory));
             }
             boolean known = converted.stream().allMatch(partial ? Value::isKnown : Value::isWhollyKnown);
             boolean sensitive =
@@ -93,7 +93,8 @@ public record Builtin(String parameters, Type result, Function<Given, Value> bod
             List<Value> plain = converted.stream()
                     .map(partial ? Value::withoutOwnMark : Value::unmarked)
                     .toList();
-            return (known ? body.apply(new Given(plain, directory)) : Value.unknown(result)).sensitiveIf(sensitive);
+            return (known ? body.apply(new CallArguments(plain, directory)) : Value.unknown(result))
+                    .sensitiveIf(sensitive);
         } catch (ValueException | IllegalArgumentException | ArithmeticException | DateTimeException e) {
             String cause = String.valueOf(e.getMessage());
             if (arguments.stream().anyMatch(Value::containsSensitive)) {

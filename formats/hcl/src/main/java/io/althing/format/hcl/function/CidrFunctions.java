@@ -14,14 +14,14 @@ import java.util.stream.IntStream;
 final class CidrFunctions {
     private record Prefix(BigInteger start, int length, int bits) {
         static Prefix parse(String text) {
-            Given.require(
+            CallArguments.require(
                     text.matches("(\\d+(\\.\\d+){3}|[\\p{XDigit}:]*:[\\p{XDigit}:]*)/\\d{1,3}"),
                     "expected a range such as 10.0.0.0/16");
             int slash = text.indexOf('/');
             byte[] address = InetAddress.ofLiteral(text.substring(0, slash)).getAddress();
             int length = Integer.parseInt(text.substring(slash + 1));
             int bits = address.length * 8;
-            Given.require(length <= bits, "the prefix is longer than the address");
+            CallArguments.require(length <= bits, "the prefix is longer than the address");
             return new Prefix(
                     new BigInteger(1, address).shiftRight(bits - length).shiftLeft(bits - length), length, bits);
         }
@@ -31,8 +31,8 @@ final class CidrFunctions {
         }
 
         Prefix subnet(int more, BigInteger index) {
-            Given.require(more >= 0 && more <= bits - length, "the address has too few bits for this subnet");
-            Given.require(index.signum() >= 0 && index.bitLength() <= more, "the number is outside the range");
+            CallArguments.require(more >= 0 && more <= bits - length, "the address has too few bits for this subnet");
+            CallArguments.require(index.signum() >= 0 && index.bitLength() <= more, "the number is outside the range");
             return new Prefix(start.add(index.shiftLeft(bits - length - more)), length + more, bits);
         }
 
@@ -67,7 +67,7 @@ final class CidrFunctions {
         }));
         table.put("cidrnetmask", Builtin.text("s", given -> {
             Prefix range = Prefix.parse(given.text(0));
-            Given.require(range.bits() == 32, "only IPv4 has netmasks");
+            CallArguments.require(range.bits() == 32, "only IPv4 has netmasks");
             return range.address(range.size().negate());
         }));
         table.put(
@@ -80,12 +80,12 @@ final class CidrFunctions {
         table.put("cidrsubnets", Builtin.of("sn*", new Type.ListOf(Type.STRING), CidrFunctions::subnets));
     }
 
-    private static Value subnets(Given given) {
+    private static Value subnets(CallArguments given) {
         Prefix range = Prefix.parse(given.text(0));
         List<String> subnets = new ArrayList<>();
         BigInteger used = BigInteger.ZERO;
         for (Value more : given.from(1)) {
-            Given.require(more.asInt() >= 1, "a subnet needs at least one more bit");
+            CallArguments.require(more.asInt() >= 1, "a subnet needs at least one more bit");
             BigInteger size = range.subnet(more.asInt(), BigInteger.ZERO).size();
             BigInteger index = used.add(size).subtract(BigInteger.ONE).divide(size);
             subnets.add(range.subnet(more.asInt(), index).toString());

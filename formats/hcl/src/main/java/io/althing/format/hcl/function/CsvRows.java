@@ -29,17 +29,17 @@ final class CsvRows {
                 }
             }
         }
-        Given.require(end == text.length(), "row " + (rows.size() + 1) + " has a misplaced quote");
-        Given.require(!rows.isEmpty(), "the header row is missing");
+        CallArguments.require(end == text.length(), "row " + (rows.size() + 1) + " has a misplaced quote");
+        CallArguments.require(!rows.isEmpty(), "the header row is missing");
         List<String> header = rows.getFirst();
-        Given.require(Set.copyOf(header).size() == header.size(), "two columns have one name");
+        CallArguments.require(Set.copyOf(header).size() == header.size(), "two columns have one name");
         return Value.list(
                 object(header, header).type(),
                 rows.stream().skip(1).map(fields -> object(header, fields)).toList());
     }
 
     private static Value object(List<String> header, List<String> fields) {
-        Given.require(fields.size() == header.size(), "each row must have as many fields as the header");
+        CallArguments.require(fields.size() == header.size(), "each row must have as many fields as the header");
         return Value.object(IntStream.range(0, header.size())
                 .boxed()
                 .collect(Collectors.toMap(header::get, i -> Value.of(fields.get(i)))));

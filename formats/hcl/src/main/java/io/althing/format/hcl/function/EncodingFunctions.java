@@ -36,8 +36,8 @@ final class EncodingFunctions {
         table.put("filebase64", Builtin.text("s", given -> base64(given.fileBytes(0))));
         table.put("base64decode", Builtin.text("s", given -> {
             String text = given.text(0).replaceAll("[\r\n]", "");
-            Given.require(text.length() % 4 == 0, "the text is not padded Base64");
-            return Given.utf8(Base64.getDecoder().decode(text));
+            CallArguments.require(text.length() % 4 == 0, "the text is not padded Base64");
+            return CallArguments.utf8(Base64.getDecoder().decode(text));
         }));
         table.put(
                 "urlencode",
@@ -50,9 +50,10 @@ final class EncodingFunctions {
         table.put("uuid", Builtin.text("", _ -> UUID.randomUUID().toString()));
         table.put("uuidv5", Builtin.text("ss", EncodingFunctions::namedUuid));
         HASHES.forEach((name, algorithm) -> {
-            Function<Given, byte[]> ofText =
+            Function<CallArguments, byte[]> ofText =
                     given -> hash(algorithm, given.text(0).getBytes(UTF_8));
-            Map.<String, Function<Given, byte[]>>of("", ofText, "file", given -> hash(algorithm, given.fileBytes(0)))
+            Map.<String, Function<CallArguments, byte[]>>of(
+                            "", ofText, "file", given -> hash(algorithm, given.fileBytes(0)))
                     .forEach((prefix, hash) -> {
                         table.put(prefix + name, Builtin.text("s", hash.andThen(HexFormat.of()::formatHex)));
                         if (name.equals("sha256") || name.equals("sha512")) {
@@ -85,7 +86,7 @@ final class EncodingFunctions {
         }
     }
 
-    private static String namedUuid(Given given) {
+    private static String namedUuid(CallArguments given) {
         String digit = NAMESPACES.get(given.text(0));
         UUID space =
                 UUID.fromString(digit == null ? given.text(0) : "6ba7b81" + digit + "-9dad-11d1-80b4-00c04fd430c8");

@@ -22,7 +22,7 @@ final class FileFunctions {
     static void addTo(Map<String, Builtin> table) {
         table.put("file", Builtin.text("s", given -> given.fileText(0)));
         table.put("fileexists", Builtin.test("s", given -> {
-            Given.require(!Files.isDirectory(given.path(0)), given.text(0) + " is a directory");
+            CallArguments.require(!Files.isDirectory(given.path(0)), given.text(0) + " is a directory");
             return Files.exists(given.path(0));
         }));
         table.put("fileset", Builtin.of("ss", new Type.SetOf(Type.STRING), FileFunctions::matching));
@@ -35,7 +35,7 @@ final class FileFunctions {
                                 .toAbsolutePath()
                                 .normalize()
                                 .toString()));
-        table.put("pathexpand", Builtin.text("s", given -> Given.expandHome(given.text(0))));
+        table.put("pathexpand", Builtin.text("s", given -> CallArguments.expandHome(given.text(0))));
         table.put("dirname", Builtin.text("s", given -> {
             String parent = Path.of(given.text(0).substring(0, given.text(0).lastIndexOf('/') + 1))
                     .normalize()
@@ -51,10 +51,11 @@ final class FileFunctions {
                                 : Objects.toString(Path.of(given.text(0)).getFileName(), "/")));
     }
 
-    private static Value matching(Given given) {
+    private static Value matching(CallArguments given) {
         Path root = given.path(0).toAbsolutePath().normalize();
         String pattern = given.text(1).replaceFirst("^\\.?/", "");
-        Given.require(!pattern.contains(".."), "patterns with .. are not supported; put it into the first argument");
+        CallArguments.require(
+                !pattern.contains(".."), "patterns with .. are not supported; put it into the first argument");
         // For Terraform, **/ also matches no directory at all.
         PathMatcher matcher = FileSystems.getDefault().getPathMatcher("glob:" + pattern.replace("**/", "{**/,}"));
         if (!Files.isDirectory(root)) {

@@ -50,7 +50,7 @@ final class MappingFunctions {
         }));
     }
 
-    private static Value lookup(Given given) {
+    private static Value lookup(CallArguments given) {
         Value map = given.get(0);
         boolean sensitive = map.isSensitive() || given.get(1).isSensitive();
         if (!map.isWhollyKnown() || !given.get(1).isKnown()) {
@@ -65,19 +65,20 @@ final class MappingFunctions {
                 .sensitiveIf(sensitive);
     }
 
-    private static Value merge(Given given) {
+    private static Value merge(CallArguments given) {
         Map<String, Value> entries = new HashMap<>();
         given.all().stream().filter(map -> !map.isNull()).forEach(map -> entries.putAll(map.entries()));
         boolean oneType = given.all().stream().map(Value::type).distinct().count() == 1;
         return oneType ? given.get(0).withEntries(entries) : Value.object(entries);
     }
 
-    private static Value zip(Given given) {
+    private static Value zip(CallArguments given) {
         if (!given.get(0).isWhollyKnown()) {
             return Value.UNKNOWN.sensitiveIf(given.all().stream().anyMatch(Value::containsSensitive));
         }
-        Given.require(!(given.get(1).type() instanceof Type.SetOf), "the values must be a list or tuple");
-        Given.require(given.elements(0).size() == given.elements(1).size(), "there must be as many keys as values");
+        CallArguments.require(!(given.get(1).type() instanceof Type.SetOf), "the values must be a list or tuple");
+        CallArguments.require(
+                given.elements(0).size() == given.elements(1).size(), "there must be as many keys as values");
         Map<String, Value> entries = new HashMap<>();
         Iterator<Value> values = given.elements(1).iterator();
         given.elements(0).forEach(key -> entries.put(key.asString(), values.next()));

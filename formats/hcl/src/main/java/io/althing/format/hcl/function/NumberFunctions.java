@@ -62,23 +62,23 @@ final class NumberFunctions {
         table.put("parseint", number(".n", given -> new BigDecimal(parse(given.text(0), given.integer(1)))));
     }
 
-    private static Builtin number(String parameters, Function<Given, BigDecimal> body) {
+    private static Builtin number(String parameters, Function<CallArguments, BigDecimal> body) {
         return Builtin.of(parameters, Type.NUMBER, given -> Value.of(body.apply(given)));
     }
 
     private static BigDecimal finite(double number) {
-        Given.require(Double.isFinite(number), "results that are not finite are not supported");
+        CallArguments.require(Double.isFinite(number), "results that are not finite are not supported");
         return BigDecimal.valueOf(number);
     }
 
     private static BigInteger parse(String text, int base) {
-        Given.require(base >= 2 && base <= DIGITS.length(), "the base must be between 2 and 62");
+        CallArguments.require(base >= 2 && base <= DIGITS.length(), "the base must be between 2 and 62");
         String digits = (base <= 36 ? text.toLowerCase(Locale.ROOT) : text).replaceFirst("^[-+]", "");
-        Given.require(!digits.isEmpty(), "the string has no digits");
+        CallArguments.require(!digits.isEmpty(), "the string has no digits");
         BigInteger number = BigInteger.ZERO;
         for (int i = 0; i < digits.length(); i++) {
             int digit = DIGITS.indexOf(digits.charAt(i));
-            Given.require(digit >= 0 && digit < base, "the string is not a whole number in base " + base);
+            CallArguments.require(digit >= 0 && digit < base, "the string is not a whole number in base " + base);
             number = number.multiply(BigInteger.valueOf(base)).add(BigInteger.valueOf(digit));
         }
         return text.startsWith("-") ? number.negate() : number;

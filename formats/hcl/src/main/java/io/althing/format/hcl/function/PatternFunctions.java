@@ -26,7 +26,7 @@ final class PatternFunctions {
     static void addTo(Map<String, Builtin> table) {
         table.put("regex", Builtin.any("ss", given -> {
             Matcher match = compile(given.text(0)).matcher(given.text(1));
-            Given.require(match.find(), "the pattern does not match");
+            CallArguments.require(match.find(), "the pattern does not match");
             return captures(match.pattern(), match::group);
         }));
         table.put("regexall", Builtin.any("ss", given -> {
@@ -104,7 +104,8 @@ final class PatternFunctions {
                             .map(group)
                             .toList());
         }
-        Given.require(pattern.namedGroups().size() == pattern.groupCount(), "either all groups have names, or none");
+        CallArguments.require(
+                pattern.namedGroups().size() == pattern.groupCount(), "either all groups have names, or none");
         Map<String, Value> named = new HashMap<>();
         pattern.namedGroups().forEach((name, index) -> named.put(name, group.apply(index)));
         return Value.object(named);

@@ -35,13 +35,13 @@ final class SequenceFunctions {
                 "element",
                 Builtin.any(".n", given -> {
                             List<Value> elements = ordered(given.get(0));
-                            Given.require(!elements.isEmpty(), "the list is empty");
+                            CallArguments.require(!elements.isEmpty(), "the list is empty");
                             return elements.get(Math.floorMod(given.get(1).asLong(), elements.size()));
                         })
                         .partial());
         table.put("index", Builtin.of("..", Type.NUMBER, given -> {
             int index = ordered(given.get(0)).indexOf(given.get(1));
-            Given.require(index >= 0, "the list does not contain the value");
+            CallArguments.require(index >= 0, "the list does not contain the value");
             return Value.of(index);
         }));
         table.put(
@@ -59,7 +59,7 @@ final class SequenceFunctions {
                 "slice",
                 Builtin.any(".nn", given -> {
                             List<Value> elements = ordered(given.get(0));
-                            Given.require(
+                            CallArguments.require(
                                     0 <= given.integer(1)
                                             && given.integer(1) <= given.integer(2)
                                             && given.integer(2) <= elements.size(),
@@ -158,7 +158,7 @@ final class SequenceFunctions {
     }
 
     private static List<Value> ordered(Value list) {
-        Given.require(!(list.type() instanceof Type.SetOf), "a set has no order; convert it with tolist()");
+        CallArguments.require(!(list.type() instanceof Type.SetOf), "a set has no order; convert it with tolist()");
         return list.elements();
     }
 
@@ -166,7 +166,7 @@ final class SequenceFunctions {
         return !value.isNull() && !value.withoutOwnMark().equals(Value.of(""));
     }
 
-    private static Stream<Value> bools(Given given) {
+    private static Stream<Value> bools(CallArguments given) {
         return Coercion.convert(given.get(0), new Type.ListOf(Type.BOOL)).elements().stream();
     }
 
@@ -176,7 +176,7 @@ final class SequenceFunctions {
         return values.stream().map(value -> Coercion.convert(value, common)).toList();
     }
 
-    private static Value concat(Given given) {
+    private static Value concat(CallArguments given) {
         List<Type> types = given.all().stream().map(Value::type).toList();
         boolean lists = types.stream().allMatch(Type.ListOf.class::isInstance)
                 && Coercion.unify(types).isPresent();
@@ -205,9 +205,9 @@ final class SequenceFunctions {
         return (uncertainSet(list) ? Value.UNKNOWN : Value.tuple(flat)).sensitiveIf(sensitive);
     }
 
-    private static Value chunks(Given given) {
+    private static Value chunks(CallArguments given) {
         List<Value> elements = given.elements(0);
-        Given.require(given.integer(1) >= 0, "the size cannot be negative");
+        CallArguments.require(given.integer(1) >= 0, "the size cannot be negative");
         int size = given.integer(1) == 0 ? elements.size() : Math.min(given.integer(1), elements.size());
         List<Value> chunks = new ArrayList<>();
         for (int i = 0; i < elements.size(); i += size) {
@@ -216,26 +216,27 @@ final class SequenceFunctions {
         return Value.list(given.get(0).type(), chunks);
     }
 
-    private static Value range(Given given) {
+    private static Value range(CallArguments given) {
         int count = given.all().size();
-        Given.require(count <= 3, "it takes 1 to 3 arguments");
+        CallArguments.require(count <= 3, "it takes 1 to 3 arguments");
         BigDecimal start = count == 1 ? BigDecimal.ZERO : given.number(0);
         BigDecimal end = given.number(count == 1 ? 0 : 1);
         BigDecimal step = count == 3 ? given.number(2) : BigDecimal.valueOf(end.compareTo(start) < 0 ? -1 : 1);
-        Given.require(step.signum() != 0 && end.compareTo(start) != -step.signum(), "the step must lead to the end");
+        CallArguments.require(
+                step.signum() != 0 && end.compareTo(start) != -step.signum(), "the step must lead to the end");
         List<Value> numbers = new ArrayList<>();
         for (BigDecimal number = start; end.compareTo(number) == step.signum(); number = Decimals.add(number, step)) {
-            Given.require(numbers.size() < MAX_RANGE, "a range has at most " + MAX_RANGE + " numbers");
+            CallArguments.require(numbers.size() < MAX_RANGE, "a range has at most " + MAX_RANGE + " numbers");
             numbers.add(Value.of(number));
         }
         return Value.list(Type.NUMBER, numbers);
     }
 
-    private static Value one(Given given) {
+    private static Value one(CallArguments given) {
         if (uncertainSet(given.get(0))) {
             return Value.UNKNOWN;
         }
-        Given.require(given.elements(0).size() <= 1, "the collection has more than one element");
+        CallArguments.require(given.elements(0).size() <= 1, "the collection has more than one element");
         return !given.elements(0).isEmpty()
                 ? given.elements(0).getFirst()
                 : given.get(0).type() instanceof Type.CollectionOf collection
@@ -243,7 +244,7 @@ final class SequenceFunctions {
                         : Value.NULL;
     }
 
-    private static Value coalesce(Given given) {
+    private static Value coalesce(CallArguments given) {
         return toCommonType(given.all()).stream()
                 .filter(SequenceFunctions::isNotEmpty)
                 .findFirst()
@@ -251,10 +252,10 @@ final class SequenceFunctions {
                 .sensitiveIf(given.all().stream().anyMatch(Value::containsSensitive));
     }
 
-    private static Value matchKeys(Given given) {
+    private static Value matchKeys(CallArguments given) {
         List<Value> lists = toCommonType(given.from(1));
         List<Value> keys = lists.getFirst().elements();
-        Given.require(keys.size() == given.elements(0).size(), "there must be as many keys as values");
+        CallArguments.require(keys.size() == given.elements(0).size(), "there must be as many keys as values");
         return given.get(0)
                 .withElements(IntStream.range(0, keys.size())
                         .filter(i -> lists.getLast().elements().contains(keys.get(i)))
@@ -262,14 +263,14 @@ final class SequenceFunctions {
                         .toList());
     }
 
-    private static Value combine(Given given, BiConsumer<Set<Value>, Set<Value>> operation) {
+    private static Value combine(CallArguments given, BiConsumer<Set<Value>, Set<Value>> operation) {
         List<Value> sets = toCommonType(given.all());
         Set<Value> result = new HashSet<>(sets.getFirst().elements());
         sets.stream().skip(1).forEach(set -> operation.accept(result, new HashSet<>(set.elements())));
         return sets.getFirst().withElements(List.copyOf(result));
     }
 
-    private static Value product(Given given) {
+    private static Value product(CallArguments given) {
         List<List<Value>> rows = List.of(List.of());
         List<Type> types = new ArrayList<>();
         for (Value argument : given.all()) {
@@ -277,7 +278,7 @@ final class SequenceFunctions {
             if (!factor.isKnown()) {
                 return Value.UNKNOWN.sensitiveIf(given.all().stream().anyMatch(Value::containsSensitive));
             }
-            Given.require(
+            CallArguments.require(
                     (long) rows.size() * factor.elements().size() <= MAX_PRODUCT,
                     "products above a million are not supported");
             types.add(factor.type().parts().getFirst());

@@ -129,7 +129,7 @@ final class StringFunctions {
         return new String(points, 0, end);
     }
 
-    private static String substring(Given given) {
+    private static String substring(CallArguments given) {
         List<String> characters = characters(given.text(0));
         int offset = given.integer(1) < 0 ? Math.max(0, characters.size() + given.integer(1)) : given.integer(1);
         int length = given.integer(2);
@@ -141,14 +141,14 @@ final class StringFunctions {
                 .collect(Collectors.joining());
     }
 
-    private static Value formatList(Given given) {
+    private static Value formatList(CallArguments given) {
         Predicate<Value> iterated = value -> value.type().isSequence() && !value.isNull();
         List<Integer> sizes = given.from(1).stream()
                 .filter(iterated)
                 .map(list -> list.elements().size())
                 .distinct()
                 .toList();
-        Given.require(sizes.size() <= 1, "all lists must have one length");
+        CallArguments.require(sizes.size() <= 1, "all lists must have one length");
         return Value.strings(IntStream.range(0, sizes.isEmpty() ? 1 : sizes.getFirst())
                 .mapToObj(i -> TextFormat.format(
                         given.text(0),

@@ -30,13 +30,14 @@ final class TextFormat {
             String text = "%";
             if (!verb.group().equals("%%")) {
                 next = verb.group(4) == null ? next + 1 : Integer.parseInt(verb.group(4));
-                Given.require(next >= 1 && next <= arguments.size(), "there is no argument for " + verb.group());
+                CallArguments.require(
+                        next >= 1 && next <= arguments.size(), "there is no argument for " + verb.group());
                 used = Math.max(used, next);
                 text = pad(verb, render(verb, arguments.get(next - 1)));
             }
             verb.appendReplacement(result, Matcher.quoteReplacement(text));
         }
-        Given.require(used == arguments.size(), "there are more arguments than verbs");
+        CallArguments.require(used == arguments.size(), "there are more arguments than verbs");
         return verb.appendTail(result).toString();
     }
 
@@ -63,7 +64,7 @@ final class TextFormat {
                 yield verb.group(5).equals("q") ? EncodingFunctions.json(Value.of(text)) : text;
             }
             case "d", "b", "o", "x", "X", "f", "e", "E" -> {
-                Given.require(!flags.contains("#"), "the flag # is not supported for numbers");
+                CallArguments.require(!flags.contains("#"), "the flag # is not supported for numbers");
                 BigDecimal number = Coercion.convert(value, Type.NUMBER).asNumber();
                 String sign = number.signum() < 0 ? "-" : flags.contains("+") ? "+" : flags.contains(" ") ? " " : "";
                 yield sign + digits(verb.group(5).charAt(0), number.abs(), precision);
@@ -82,7 +83,7 @@ final class TextFormat {
             BigDecimal rounded = Decimals.binary(number).round(new MathContext(places + 1, RoundingMode.HALF_EVEN));
             return String.format(Locale.ROOT, "%." + places + verb, rounded);
         }
-        Given.require(number.scale() == 0, "%" + verb + " requires a whole number");
+        CallArguments.require(number.scale() == 0, "%" + verb + " requires a whole number");
         String digits = number.toBigInteger().toString(verb == 'd' ? 10 : verb == 'b' ? 2 : verb == 'o' ? 8 : 16);
         return "0".repeat(Math.max(0, precision - digits.length()))
                 + (verb == 'X' ? digits.toUpperCase(Locale.ROOT) : digits);

@@ -58,7 +58,7 @@ final class TimeFunctions {
     }
 
     private static OffsetDateTime time(String text) {
-        Given.require(
+        CallArguments.require(
                 text.matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d.+"),
                 "expected a time such as 2030-01-31T12:00:00Z");
         return OffsetDateTime.parse(text);
@@ -72,7 +72,8 @@ final class TimeFunctions {
             sum = sum.add(
                     new BigDecimal(span.group(1)).multiply(BigDecimal.valueOf(NANOS.getOrDefault(span.group(2), 0L))));
         }
-        Given.require(text.equals("0") || (end > 0 && end == text.length()), "expected a duration such as 1h30m");
+        CallArguments.require(
+                text.equals("0") || (end > 0 && end == text.length()), "expected a duration such as 1h30m");
         return (duration.startsWith("-") ? sum.negate() : sum).toBigInteger().longValueExact();
     }
 

@@ -56,7 +56,7 @@ final class YamlValues {
         } else {
             int start = out.length();
             value.entries().forEach((key, entry) -> {
-                Given.require(
+                CallArguments.require(
                         key.getBytes(UTF_8).length <= 128 && !key.contains("\n"),
                         "keys above 128 bytes or one line are not supported");
                 lineUnless(out.length() == start, out, indent)
@@ -77,7 +77,7 @@ final class YamlValues {
     }
 
     private static String quote(String text) {
-        Given.require(
+        CallArguments.require(
                 text.chars()
                         .allMatch(c -> c == '\n'
                                 || c == '\t'
@@ -123,7 +123,7 @@ final class YamlValues {
                         (event instanceof ScalarEvent scalar && scalar.getTag().isPresent())
                                 || (event instanceof CollectionStartEvent start
                                         && start.getTag().isPresent());
-                Given.require(!tagged, "tags are not supported");
+                CallArguments.require(!tagged, "tags are not supported");
             }
             return new Compose(LoadSettings.builder().build())
                     .composeString(text)
@@ -137,7 +137,7 @@ final class YamlValues {
     }
 
     private static Value read(Node node, int depth) {
-        Given.require(depth < MAX_DEPTH, "the document is nested too deeply, or refers to itself");
+        CallArguments.require(depth < MAX_DEPTH, "the document is nested too deeply, or refers to itself");
         if (node instanceof SequenceNode sequence) {
             return Value.tuple(sequence.getValue().stream()
                     .map(element -> read(element, depth + 1))
@@ -164,7 +164,7 @@ final class YamlValues {
     }
 
     private static Value plain(String text) {
-        Given.require(
+        CallArguments.require(
                 !text.matches(
                         "\\d{4}-\\d\\d?-\\d\\d?([Tt ]\\d.*)?|[-+]?(0[xob]\\w+|0\\d+|\\d+_[\\d_.]*|\\.(?i:inf|nan))"),
                 "dates and numbers that are not decimal are not supported; put them in quotes");

@@ -69,7 +69,7 @@ public final class CallsForLeader implements Controller {
     }
 
     private <T> CompletableFuture<T> readLatest(Function<TransactionReader, T> read) {
-        return context.<StoreView>ask(context.member()::awaitLinearizable).thenApply(_ -> read(read));
+        return context.<StoreView>call(context.member()::awaitLinearizable).thenApply(_ -> read(read));
     }
 
     private List<DueCall> calls(TransactionReader reader) {

@@ -79,7 +79,7 @@ public final class CoordinatorRegistration implements Controller {
         if (isRegistered && isComplete(address)) {
             var leases = session.equals(SessionAttachment.NONE) ? List.of(lease) : List.of(lease, session.session());
             // Do not wait for the result: a lost renewal must not delay the next one.
-            Background.logFailure(context.<List<Long>>ask(reply -> member.keepAlive(leases, reply))
+            Background.logFailure(context.<List<Long>>call(reply -> member.keepAlive(leases, reply))
                     .thenAccept(ttls -> {
                         isRegistered &= !ttls.contains(0L) || lease != leases.getFirst();
                     }));
@@ -216,7 +216,7 @@ public final class CoordinatorRegistration implements Controller {
     }
 
     private CompletableFuture<Void> write(Command command) {
-        return context.<CommandResult>ask(reply -> member.write(command.onBehalfOf(ControllerContext.MEMBER), reply))
+        return context.<CommandResult>call(reply -> member.write(command.onBehalfOf(ControllerContext.MEMBER), reply))
                 .thenAccept(result -> require(!(result instanceof CommandResult.Failed), result));
     }
 

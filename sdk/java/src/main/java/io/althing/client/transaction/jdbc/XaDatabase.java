@@ -15,7 +15,7 @@ import javax.transaction.xa.Xid;
 final class XaDatabase {
     /// How long to keep trying to finish a branch. MySQL does not let another session finish a
     /// branch until the session that prepared it has ended.
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final System.Logger LOG = System.getLogger(XaDatabase.class.getName());
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -57,7 +57,7 @@ final class XaDatabase {
         XAConnection connection = connect();
         try {
             XAResource resource = connection.getXAResource();
-            long end = System.nanoTime() + PATIENCE_NANOS;
+            long end = System.nanoTime() + TIMEOUT_NANOS;
             while (true) {
                 tryFinish(resource, branch, isCommit);
                 if (!prepared(resource, branch.owner()).contains(branch)) {

@@ -47,6 +47,6 @@ public final class AlthingAutoConfiguration {
     @Scope(ConfigurableBeanFactory.SCOPE_PROTOTYPE)
     @ConditionalOnMissingBean
     Session althingSession(Althing althing) {
-        return althing.sessions().own().await();
+        return althing.sessions().defaultSession().await();
     }
 }

@@ -46,7 +46,7 @@ class ActuatorTest {
 
     @Test
     void healthIsUpWhenTheClusterResponds() {
-        althing.sessions().own().await();
+        althing.sessions().defaultSession().await();
         Health health = new AlthingHealthIndicator(althing, Duration.ofSeconds(30), Duration.ZERO).health();
         assertThat(health.getStatus()).isEqualTo(Status.UP);
         assertThat(health.getDetails().get("members").toString())

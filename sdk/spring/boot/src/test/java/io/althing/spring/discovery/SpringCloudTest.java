@@ -28,7 +28,7 @@ import org.springframework.context.SmartLifecycle;
 
 @AlthingTest
 class SpringCloudTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int PORT = 8080;
 
     /// Stops in the phase in which a web server begins to reject requests.
@@ -69,7 +69,7 @@ class SpringCloudTest {
             var webServer = new WebServerShutdown(() -> events.add("web server stops, available: "
                     + althing.services().instances("shop").await().stream().anyMatch(each -> each.isAvailable())));
             ApplicationContextRunner shop = application(cluster, "shop")
-                    .withPropertyValues("althing.registration.drain-timeout=" + PATIENCE, "local.server.port=" + PORT)
+                    .withPropertyValues("althing.registration.drain-timeout=" + TIMEOUT, "local.server.port=" + PORT)
                     .withBean(WebServerShutdown.class, () -> webServer);
             shop.run(context -> {
                 assertThat(context).hasNotFailed();
@@ -79,7 +79,7 @@ class SpringCloudTest {
                         registered.complete(null);
                     }
                 });
-                registered.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                registered.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 assertThat(view.pick().address()).isEqualTo("10.0.0.7:" + PORT);
                 assertThat(view.pick().zone()).isEqualTo("a");
                 AlthingServiceRegistry registry = context.getBean(AlthingServiceRegistry.class);
@@ -110,15 +110,15 @@ class SpringCloudTest {
                 assertThat(context.getBean(ReactiveDiscoveryClient.class)
                                 .getInstances("stock")
                                 .collectList()
-                                .block(PATIENCE))
+                                .block(TIMEOUT))
                         .hasSize(1);
                 ServiceViews views = context.getBean(ServiceViews.class);
-                assertThat(new AlthingInstanceListSupplier("stock", views).get().blockFirst(PATIENCE))
+                assertThat(new AlthingInstanceListSupplier("stock", views).get().blockFirst(TIMEOUT))
                         .extracting(ServiceInstance::getHost)
                         .containsExactly("10.0.0.8");
                 assertThat(new AlthingLoadBalancer("stock", views)
                                 .choose(new DefaultRequest<>())
-                                .block(PATIENCE)
+                                .block(TIMEOUT)
                                 .getServer()
                                 .getPort())
                         .isEqualTo(80);

@@ -99,7 +99,7 @@ class AlthingLockRegistryTest {
     void unlockReportsALostSession(TestCluster cluster) {
         DistributedLock lock = registry.obtain("d");
         lock.lock();
-        cluster.expire(here.sessions().own().await().id());
+        cluster.expire(here.sessions().defaultSession().await().id());
         assertThat(others.obtain("d").tryLock()).isTrue();
         assertThatThrownBy(lock::unlock)
                 .isInstanceOf(ConcurrentModificationException.class)
@@ -114,7 +114,7 @@ class AlthingLockRegistryTest {
         lock.lock();
         CompletableFuture<Void> lost = new CompletableFuture<>();
         here.locks().held().get(0).onLoss(() -> lost.complete(null));
-        cluster.expire(here.sessions().own().await().id());
+        cluster.expire(here.sessions().defaultSession().await().id());
         lost.join();
         assertThatThrownBy(lock::tryLock).isInstanceOf(ConcurrentModificationException.class);
     }

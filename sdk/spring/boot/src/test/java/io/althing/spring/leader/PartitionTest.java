@@ -34,7 +34,7 @@ class PartitionTest {
                 assertThat(cutOff.awaitLost()).isEqualTo(new LeadershipLost("work", token, Reason.LOST));
                 others.getBean(Application.class).work();
                 assertThat(others.getBean(Application.class).runs()).hasValue(1);
-                cluster.mend(away);
+                cluster.heal(away);
             });
         });
     }

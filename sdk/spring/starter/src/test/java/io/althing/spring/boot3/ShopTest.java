@@ -40,7 +40,7 @@ import org.springframework.web.client.RestClient;
 @Timeout(120)
 @Tag("extended")
 class ShopTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static TestCluster member;
     private static Althing althing;
@@ -54,7 +54,7 @@ class ShopTest {
         member.restart(0);
         String endpoint = "127.0.0.1:" + member.clientPort(0);
         althing = Althing.connect(
-                List.of(endpoint), AlthingOptions.defaults().timeout(PATIENCE).lazily());
+                List.of(endpoint), AlthingOptions.defaults().timeout(TIMEOUT).lazily());
         althing.kv().get("ready").await();
         althing.messagingAdmin().create(TopicSettings.of("orders")).await();
         release("greeting: hello\nlimits:\n  per-second: 1\n");
@@ -68,7 +68,7 @@ class ShopTest {
                 "--management.endpoint.health.show-details=always",
                 "--management.endpoints.web.exposure.include=health,metrics,althinglocks",
                 "--althing.endpoints=" + endpoint,
-                "--althing.health.timeout=" + PATIENCE,
+                "--althing.health.timeout=" + TIMEOUT,
                 "--althing.registration.host=127.0.0.1");
         port = shop.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
     }
@@ -100,7 +100,7 @@ class ShopTest {
     }
 
     private static Object nextEvent() throws InterruptedException {
-        return shop.getBean(Shop.class).events.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return shop.getBean(Shop.class).events.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
@@ -122,7 +122,7 @@ class ShopTest {
         DiscoveryClient discovery = shop.getBean(DiscoveryClient.class);
         Polling.await(
                 "the shop is registered",
-                PATIENCE,
+                TIMEOUT,
                 () -> !discovery.getInstances("shop").isEmpty());
         assertThat(discovery.getInstances("shop").getFirst().getUri()).hasToString("http://127.0.0.1:" + port);
         assertThat(shop.getBeansOfType(DatabaseBarrier.class)).hasSize(1);
@@ -160,7 +160,7 @@ class ShopTest {
 
     @Test
     void theOnlyInstanceBecomesTheLeader() {
-        Polling.await("the method of the leader runs", PATIENCE, () -> {
+        Polling.await("the method of the leader runs", TIMEOUT, () -> {
             shop.getBean(Shop.Orders.class).report();
             return shop.getBean(Shop.class).events.remove("report");
         });

@@ -100,7 +100,7 @@ public final class RemoteClusters implements RemoteRegistries, AutoCloseable {
     @Override
     public CompletionStage<ReadRegistryResponse> read(String datacenter, ReadRegistryRequest request) {
         return Objects.requireNonNull(connections.get(datacenter))
-                .ask(DatacentersGrpc.getReadRegistryMethod(), request, RetryMode.READ, Function.identity())
+                .call(DatacentersGrpc.getReadRegistryMethod(), request, RetryMode.READ, Function.identity())
                 .future();
     }
 

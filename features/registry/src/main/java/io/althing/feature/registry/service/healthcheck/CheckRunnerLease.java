@@ -65,11 +65,11 @@ public final class CheckRunnerLease implements Controller {
     private void renew(long id) {
         long self = member.status().memberId();
         var runChecks = new RegistryOperation.RunChecks(self, id);
-        Background.logFailure(context.<Long>ask(reply -> member.keepAlive(id, reply))
+        Background.logFailure(context.<Long>call(reply -> member.keepAlive(id, reply))
                 .thenAccept(ttlSeconds -> {
                     if (ttlSeconds == 0) {
                         Command grant = new Command.GrantLease(id, TTL).onBehalfOf(ControllerContext.MEMBER);
-                        Background.logFailure(context.<CommandResult>ask(reply -> member.write(grant, reply))
+                        Background.logFailure(context.<CommandResult>call(reply -> member.write(grant, reply))
                                 .thenRun(() -> Background.logFailure(registry.write(runChecks))));
                     } else if (!registry.read(RegistryView::checkRunners).contains(self)) {
                         // The lease exists, but this member's registration was lost, for example because the leader

@@ -33,7 +33,7 @@ import java.util.concurrent.CompletionStage;
 public final class MemberNode implements Controller {
     public static final ControllerSpec SPEC = ControllerSpec.atEveryMember("member-node", MemberNode::new);
 
-    private static final long PATIENCE_MILLIS = 10_000;
+    private static final long TIMEOUT_MILLIS = 10_000;
     private static final long RETRY_MILLIS = 200;
 
     /// The polling interval. Polling is needed because no watch reports a change of the member's
@@ -61,7 +61,7 @@ public final class MemberNode implements Controller {
         }
         if (!isStarted && (registration.isRequested || registry.read(MemberNode::hasMembers))) {
             isStarted = true;
-            context.schedule(PATIENCE_MILLIS, this::endWaiting);
+            context.schedule(TIMEOUT_MILLIS, this::endWaiting);
         }
         return isStarted ? 0 : REPEAT_MILLIS;
     }

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// The arguments of a function call, and the directory against which relative paths are resolved.
-public record Given(List<Value> all, Path directory) {
+public record CallArguments(List<Value> all, Path directory) {
     private static final int MAX_FILE_BYTES = 64 << 20;
 
     /// Returns the argument at `index`, counted from 0.

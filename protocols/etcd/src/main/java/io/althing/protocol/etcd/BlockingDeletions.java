@@ -8,10 +8,10 @@ import io.grpc.ServerServiceDefinition;
 /// Marks `DeleteRange` calls as blocking, so that they wait longer for the user's rate limit
 /// instead of being rejected. `etcdctl lock` and Go's `concurrency.Mutex` unlock by deleting their
 /// key, and do not retry.
-final class PatientDeletions {
+final class BlockingDeletions {
     private static final String DELETE = KVGrpc.getDeleteRangeMethod().getFullMethodName();
 
-    private PatientDeletions() {}
+    private BlockingDeletions() {}
 
     /// Returns a copy of the service in which `DeleteRange` is marked as blocking. Other methods
     /// are unchanged.
