@@ -84,7 +84,8 @@ final class FullBackupScheduler {
             return null;
         }
         CommittedLog.StoreCopy storeCopy = copyStore();
-        // Read the time after the checkpoint, so that all its entries were applied by this time.
+        // Read the time after the copy of the store was made, so that all entries in the copy were applied by this
+        // time.
         FullBackupName name = new FullBackupName(
                 storeCopy.applied().index(), ledTerm, storeCopy.applied().revision(), clock.instant());
         running = CompletableFuture.supplyAsync(() -> write(name, storeCopy), writer);

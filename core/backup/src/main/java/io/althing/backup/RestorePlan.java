@@ -50,8 +50,8 @@ public record RestorePlan(FullBackupName fullBackup, List<LogSegmentName> segmen
         Route route = new Route(backupCatalog.withSegments(each -> !each.time().isAfter(time)), full);
         route.walk(any -> true);
         RestorePlan plan = new RestorePlan(full, route.segments, restorePoint);
-        // Refuse if a gap follows, because the missing entries may have been applied before the requested time.
-        // That is impossible only if the plan ends exactly at that time.
+        // Refuse if the archived log has a gap after this plan, because the missing entries may have been applied
+        // before the requested time. A plan that ends exactly at that time cannot miss any.
         if (!plan.time().equals(time)) {
             Route on = new Route(backupCatalog, full, plan.endIndex());
             if (on.segmentIterator.next() == null) {

@@ -103,7 +103,8 @@ final class AgentMembership {
             return;
         }
         if (reported.incarnation() < self.incarnation()) {
-            // The sender has missed that this agent refuted the suspicion, so broadcast the current state again.
+            // The sender has missed that this agent has already announced that it is alive, so broadcast the
+            // current status again.
             if (reported.status() != AgentStatus.ALIVE && !state.broadcasts.contains(self.name())) {
                 state.broadcasts.add(new GossipMessage.Update(self, self.name()));
             }

@@ -20,7 +20,8 @@ import java.util.TreeSet;
 final class FailureVotes {
     private static final int WITNESSES = 5;
 
-    /// How many probe intervals a witness has to record a failure before the next witness tries.
+    /// How many probe intervals one of the agents that confirmed a failure has to record it in the
+    /// registry, before the next of them tries.
     private static final int RECORD_INTERVALS = 5;
 
     private final GossipState state;
@@ -80,7 +81,8 @@ final class FailureVotes {
             }
         }
         if (2 * votes > witnesses.size()) {
-            // The first live witness records the failure. If that takes too long, the other witnesses take turns.
+            // The first live agent among those that vote on this failure records it. If that takes too long, the
+            // others take turns.
             if (ballot.intervalsWithMajority / RECORD_INTERVALS % live.size() == live.indexOf(state.self.name())
                     && ballot.intervalsWithMajority % RECORD_INTERVALS == 0) {
                 state.add(new GossipEffect.RecordFailure(failed));

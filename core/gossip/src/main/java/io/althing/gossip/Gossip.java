@@ -35,7 +35,8 @@ public final class Gossip {
             AgentTable known,
             long nowNanos) {
         Agent earlier = known.get(name);
-        // This incarnation may be outdated. It is raised later if other agents report a higher one.
+        // The incarnation number (the version of this agent's status) may be outdated. It is raised later if other
+        // agents report a higher one.
         Agent self = new Agent(name, address, earlier == null ? 0 : earlier.incarnation(), AgentStatus.ALIVE);
         this.state = new GossipState(self, options, random, known, nowNanos);
         this.votes = new FailureVotes(state);

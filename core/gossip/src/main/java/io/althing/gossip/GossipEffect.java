@@ -16,9 +16,9 @@ public sealed interface GossipEffect {
     /// An agent joined, is suspected, failed, left or came back.
     record Changed(Agent agent) implements GossipEffect {}
 
-    /// A majority of witnesses have found that the agent failed. The caller must record this in the
-    /// registry, unless another witness already has, and then report [GossipInput.FailureRecorded].
-    /// This effect is repeated until then.
+    /// A majority of the agents that monitor this agent (its *witnesses*) have found that it
+    /// failed. The caller must record this in the service registry, unless another witness already
+    /// has, and then report [GossipInput.FailureRecorded]. This effect is repeated until then.
     record RecordFailure(Agent agent) implements GossipEffect {}
 
     /// Other agents had declared this agent failed or gone, and it is now announcing that it is

@@ -8,8 +8,9 @@ import java.util.TreeMap;
 /// Performs indirect probes: pings an agent at the request of another agent, and reports the result
 /// (SWIM §3.1).
 final class ProbeRelays {
-    /// The fraction of the probe timeout after which a `Nack` is sent. It is below 1, so that the
-    /// `Nack` arrives before the requester's probe ends (Lifeguard, section IV-A).
+    /// The fraction of the probe timeout after which the requester is told that the target has not
+    /// answered (a `Nack`). It is below 1, so that the `Nack` arrives before the requester's probe
+    /// ends (Lifeguard, section IV-A).
     private static final double NACK_PART_OF_TIMEOUT = 0.8;
 
     /// The maximum number of indirect probes in progress. Further requests are ignored.

@@ -308,8 +308,8 @@ public final class Journal implements AutoCloseable {
     @Override
     public void close() {
         write("close", () -> {
-            // Append an empty batch that marks everything before it as synced. The next start then need not rewrite
-            // the last batches.
+            // Append an empty batch whose header records that everything before it is synced. At the next start,
+            // recovery then need not rewrite the last batches to make sure that they are durable.
             writer.sync();
             writer.append(List.of());
             writer.sync();

@@ -130,8 +130,8 @@ final class JournalRecovery {
         }
     }
 
-    /// Reads a segment that is not the newest. The header of the following segment records where
-    /// this one ends. Everything up to there was synced, so it must be intact.
+    /// Reads a segment file that is not the newest. The header of the following segment records
+    /// where this one ends. Everything up to there was synced, so it must be intact.
     private void readClosed(
             JournalSegment journalSegment, SegmentHeader header, ByteBuffer bytes, SegmentHeader following)
             throws JournalException {

@@ -2,7 +2,7 @@ package io.althing.journal;
 
 import org.jspecify.annotations.Nullable;
 
-/// The type of a record. The codes are on disk: never renumber.
+/// The type of a record in the journal. The codes are stored on disk, so never renumber them.
 enum RecordKind {
     /// The first record of each append; see [BatchHeader].
     BATCH(1),

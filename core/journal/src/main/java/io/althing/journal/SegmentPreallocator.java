@@ -69,7 +69,8 @@ final class SegmentPreallocator {
             }
             fill(disk.open(path, Disk.Open.CREATE), 0);
         } catch (IOException e) {
-            // The disk may be full. The writer reports that if it happens to it.
+            // Ignore the failure, because preallocation is optional. If the disk is full, the journal's own write
+            // fails too and reports it.
             isBusy.set(false);
         }
     }

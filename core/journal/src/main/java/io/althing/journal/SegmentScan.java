@@ -117,8 +117,8 @@ record SegmentScan(List<Batch> batches, int end, int syncedEnd, int damage, long
         private SegmentScan damaged() {
             int damage = at;
             long syncedEndAfterDamage = -1;
-            // Search only after the start of the damaged batch. Its own header may be intact, but cannot say that
-            // this batch was synced.
+            // Search for a later batch that records the damaged place as synced. Skip the damaged batch's own
+            // header, because a header describes only the data before it.
             for (BatchHeader.Found later = BatchHeader.find(bytes, end + 1, header.segment());
                     later != null && syncedEndAfterDamage <= end;
                     later = BatchHeader.find(bytes, later.offset() + 1, header.segment())) {

@@ -17,8 +17,9 @@ final class SegmentWriter {
     /// A buffer larger than this is not kept for the next batch.
     private static final int BUFFER_KEPT_MAX = 8 << 20;
 
-    /// While the average batch of a segment is at least this large, no zeros are written ahead.
-    /// Writing them would take longer than the metadata updates that they save.
+    /// If the average batch of a segment is at least this large, the file is not filled with zeros
+    /// in advance. For large batches, writing the zeros would take longer than the updates of file
+    /// metadata that they save.
     private static final int LARGE_BATCH_BYTES = 256 << 10;
 
     private final Disk disk;

@@ -3,8 +3,9 @@ package io.althing.node;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Identifies a step of applying the log: either a whole command, or one module's handling of a
-/// lease that the command ends. The text form is the value of the flag `--skip-command`.
+/// Identifies a step of applying the log that an operator can skip. A step is either a whole
+/// command or, if the command ends a lease, the cleanup that one state machine module runs for that
+/// lease. The text form is the value of the flag `--skip-command`.
 ///
 /// @param index the index of the log entry
 /// @param position the position of the command in that entry, counted from 0

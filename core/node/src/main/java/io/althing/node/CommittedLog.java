@@ -23,8 +23,9 @@ public interface CommittedLog {
 
     LogStatus status();
 
-    /// Returns whether the members' clocks have jumped ahead and the cluster has not yet followed.
-    /// The clocks may be wrong, so nothing may be deleted because of its age during this time.
+    /// Returns whether the members' wall clocks have jumped ahead while the cluster's own time has
+    /// not yet followed them. The clocks may be wrong, so nothing may be deleted because of its age
+    /// during this time.
     default boolean isClockJumpHeld() {
         return false;
     }

@@ -154,7 +154,8 @@ public interface Member {
     /// on other members.
     InstantSource clusterClock();
 
-    /// How the cluster's time relates to the wall clocks of the members.
+    /// Returns how far the cluster time, which the leader writes into log entries, differs from the
+    /// members' wall clocks.
     default ClockStatus clockStatus() {
         return new ClockStatus(clusterClock().millis(), 0, 0, 0);
     }

@@ -32,7 +32,8 @@ final class Elections {
             if (!(raftState.role() instanceof RoleState.Candidate)) {
                 campaign(false, "the only voter");
             }
-            // If it is already a candidate, it only waits for its own vote to become durable.
+            // A member that is already a candidate starts no new election here. It only waits for its own vote to
+            // become durable.
             return;
         }
         TreeMap<MemberId, Boolean> votes = new TreeMap<>();

@@ -47,8 +47,8 @@ public final class FollowerProgress {
         return nextIndex;
     }
 
-    /// Returns the highest round of read confirmation that the peer has acknowledged; see
-    /// [PendingReads].
+    /// Returns the number of the latest round of heartbeats that the peer has acknowledged. The
+    /// leader uses these rounds to confirm reads; see [PendingReads].
     public long ackedRound() {
         return ackedRound;
     }

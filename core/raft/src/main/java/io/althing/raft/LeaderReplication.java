@@ -53,7 +53,7 @@ final class LeaderReplication {
             long next = peer.nextIndex();
             if (next <= raftState.log.startIndex()) {
                 if (!peer.canReceiveSnapshot()) {
-                    // An unreachable peer gets its snapshot once it is back.
+                    // Send no snapshot to an unreachable peer. It gets one once it is back.
                     return;
                 }
                 peer.snapshotStarted();
@@ -254,7 +254,8 @@ final class LeaderReplication {
     /// reveal that loss.
     private void probeUnacknowledged(LeaderState leaderState, MemberId to, FollowerProgress peer) {
         if (peer.nextIndex() <= raftState.log.startIndex()) {
-            // The entries before it were compacted meanwhile.
+            // The entries before the peer's next index were compacted meanwhile, so treat the messages in flight as
+            // lost.
             peer.lost();
             send(leaderState, to, peer);
         } else {

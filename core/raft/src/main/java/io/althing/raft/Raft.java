@@ -191,8 +191,8 @@ public final class Raft {
             return;
         }
         if (elections.hasActiveLeader(from, request)) {
-            // The sender of a pre-vote learns the current term from the rejection. A real vote
-            // request of a higher term must not change this member's term.
+            // Reject a pre-vote openly, so that its sender learns the current term. Ignore a real vote request of a
+            // higher term, because it must not change this member's term.
             if (request.isPreVote() || request.term() == raftState.term()) {
                 elections.reject(from, request, activeLeaderReason());
             } else {
@@ -317,7 +317,8 @@ public final class Raft {
             stepDown(null, "a snapshot of a higher term");
         }
         if (raftState.role() instanceof LeaderState) {
-            // It was sent before this member was elected: a leader's log holds all of it.
+            // Ignore the snapshot. It was sent before this member was elected, and a leader's log already contains
+            // everything in it.
             return;
         }
         if (!(raftState.role() instanceof RoleState.Follower)) {

@@ -15,8 +15,8 @@ public final class HotKeys {
     /// Longer keys are truncated.
     public static final int KEY_BYTES_MAX = 128;
 
-    /// The number of keys that are tracked. A key is certain to be tracked if it gets more than one
-    /// in this many sampled requests.
+    /// The number of keys that are tracked. A key is certain to be tracked if its share of the
+    /// sampled requests is above `1 / CAPACITY`.
     static final int CAPACITY = 128;
 
     /// One in this many requests is sampled. It must be a power of two.

@@ -57,7 +57,8 @@ public final class AccessInterceptor implements ServerInterceptor {
         if (member.status().leaderId() == 0) {
             decide.run();
         } else {
-            // Catch up before refusing: another member may just have confirmed a new role, or that auth is off.
+            // Read the latest state before refusing. Through another member, the caller may just have been granted
+            // a role, or authentication may just have been turned off.
             member.awaitLinearizable(_ -> decide.run());
         }
         return deferred;

@@ -28,10 +28,11 @@ public record JwtOptions(Method method, @Nullable Key signing, Key verifying, Du
         ES512("SHA512withECDSAinP1363Format", "EC"),
         EdDSA("EdDSA", "EdDSA");
 
-        /// Java's name of the signature algorithm; for PSS that of its hash.
+        /// Java's name of the signature algorithm. For the PSS methods, this is the name of the
+        /// hash function instead.
         final String algorithm;
 
-        /// Java's name of the key algorithm, or HMAC for a secret.
+        /// Java's name of the key algorithm, or `HMAC` if the method uses a shared secret.
         public final String keys;
 
         Method(String algorithm, String keys) {

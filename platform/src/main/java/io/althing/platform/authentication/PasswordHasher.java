@@ -48,7 +48,8 @@ public final class PasswordHasher implements AutoCloseable {
     public PasswordHasher(int cost, ThreadFactory threads) {
         this.cost = cost;
         this.delays = new LoginDelays(System::nanoTime);
-        // An arbitrary salt and hash.
+        // The salt and the hash are arbitrary. Only the cost matters, because it determines how long a comparison
+        // takes.
         this.placeholderHash = "$2a$" + (cost < 10 ? "0" : "") + cost + "$abcdefghijklmnopqrstuu" + "0".repeat(31);
         this.hashExecutor = Executors.newSingleThreadExecutor(threads);
     }

@@ -80,8 +80,9 @@ public final class Background {
         }
     }
 
-    /// An `IllegalArgumentException` reports an invalid request. If the callback of a failed stage
-    /// throws, its exception is attached to the stage's failure as a suppressed one.
+    /// Returns whether a failure indicates a bug. An `IllegalArgumentException` does not, because
+    /// it reports an invalid request. Suppressed exceptions count too: if the callback of a failed
+    /// stage throws, its exception is attached to the stage's failure as a suppressed one.
     static boolean isBug(Throwable failure) {
         if (Arrays.stream(failure.getSuppressed()).anyMatch(Background::isBug)) {
             return true;

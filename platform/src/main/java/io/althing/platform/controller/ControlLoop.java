@@ -24,8 +24,9 @@ final class ControlLoop {
     /// a change of leader.
     private static final int SILENT_FAILURES = 4;
 
-    /// The longest wait before the controller is asked again when it has work. The cluster's time
-    /// can drift from the scheduler's clock, so long waits must be recomputed.
+    /// The longest wait before [Controller#waitMillis] is called again while work is scheduled for
+    /// later. The cluster's time can drift from the scheduler's clock, so long waits must be
+    /// recomputed.
     private static final long WAIT_MILLIS_MAX = 60_000;
 
     /// The longest wait while the cluster's time lags behind after a jump of the clocks. The
@@ -42,7 +43,7 @@ final class ControlLoop {
     private @Nullable Cancellable timer;
     private long timerNanos;
 
-    /// Whether a pass or a back-off is under way.
+    /// Whether the controller is running, or is waiting to retry after a failure.
     private boolean isBusy;
 
     private boolean isWokenMeanwhile;

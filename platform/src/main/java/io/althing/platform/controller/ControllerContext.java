@@ -145,7 +145,8 @@ public final class ControllerContext implements Executor {
                 attempt(() -> listener.changed(events));
             }
 
-            // After a failure the feed asks for compacted revisions again, which causes another restart.
+            // If the listener fails, this returns revision 0. The feed then finds that revision compacted, and
+            // calls restart() again.
             @Override
             public long restart() {
                 long[] revision = {0};
@@ -162,7 +163,7 @@ public final class ControllerContext implements Executor {
         return member().store().revision();
     }
 
-    /// Requests a pass soon. May be called from any thread.
+    /// Requests a call of [Controller#reconcile] soon. May be called from any thread.
     public void wake() {
         wake.run();
     }

@@ -16,10 +16,12 @@ import java.util.function.ToLongFunction;
 /// @param create creates the controller; for a controller at the leader, it is called again in each
 ///     term
 public record ControllerSpec(String name, Placement placement, Function<ControllerContext, Controller> create) {
+    /// The members at which a controller runs, and how often it confirms its leadership.
     public enum Placement {
-        /// Runs at the leader. Before each pass, a majority confirms that this member is still the
-        /// leader, and the member applies everything that was committed. So a pass starts from
-        /// up-to-date state. Use this for controllers that act on the outside world.
+        /// Runs at the leader. Before each call of [Controller#reconcile], a majority confirms that
+        /// this member is still the leader, and the member applies everything that was committed.
+        /// So each call starts from up-to-date state. Use this for controllers that act on the
+        /// outside world.
         LEADER,
 
         /// Runs at the leader, but confirms leadership only once per term. Use this for a

@@ -28,8 +28,9 @@ public final class HistoryLimit implements Controller, ChangeFeed.Listener {
     private final ToLongFunction<ControllerContext> bytesMax;
     private long bytes;
 
-    /// This field and `laterMark` are the last two revisions at which another half of the limit had
-    /// been written. The store is compacted up to the earlier one.
+    /// A mark is set each time another half of the size limit has been written. This field and
+    /// `laterMark` hold the revisions of the last two marks. The store is compacted up to the
+    /// earlier mark.
     private long earlierMark;
 
     private long laterMark;

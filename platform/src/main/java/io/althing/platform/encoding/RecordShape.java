@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordShape implements Shape {
     /// One field of the record.
     ///
-    /// @param since the feature level that added the field
+    /// @param since the feature level (version of the stored format) that added the field
     /// @param absent the default value, for which the field is left out; null for a nullable field,
     ///     and for a field that is always written
     record Component(

@@ -90,7 +90,8 @@ public final class Schema {
         return violations;
     }
 
-    /// Returns the lines of a schema that belong to `featureLevel` or an earlier level.
+    /// Returns the lines of a schema that belong to `featureLevel`, which is a version of the
+    /// stored format, or to an earlier level.
     public static List<String> upTo(List<String> lines, int featureLevel) {
         return lines.stream().filter(line -> level(line) <= featureLevel).toList();
     }

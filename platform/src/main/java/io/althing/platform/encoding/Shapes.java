@@ -24,7 +24,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Derives the [Shape] of a Java type by reflection, once for each class.
+/// Derives the [Shape] of a Java type, which is its encoder and decoder, by reflection. This
+/// happens once for each class.
 final class Shapes {
     // The class's lock guards this field and the next.
     private static final Map<Class<?>, Shape> KNOWN = new LinkedHashMap<>();

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class ValueCodec<T> {
     private final Class<T> type;
 
-    /// The shape is derived on first use, so that unused features do not slow down the start.
+    /// The encoder and decoder of the class. It is derived on first use, so that unused features do
+    /// not slow down the start.
     private volatile @Nullable Shape shape;
 
     public ValueCodec(Class<T> type) {
@@ -87,7 +88,8 @@ public final class ValueCodec<T> {
         return out.bytes.size();
     }
 
-    /// Returns the feature level that a request from [#encodeRequest] needs.
+    /// Returns the lowest feature level (version of the stored format) that can decode a request
+    /// from [#encodeRequest].
     public static int levelOf(Bytes request) {
         return new ByteReader(request.array()).readByte();
     }

@@ -31,7 +31,7 @@ public final class RequestErrors {
 
     private static final System.Logger LOG = System.getLogger(RequestErrors.class.getName());
 
-    /// Guarded by itself.
+    /// Limits how often unexpected exceptions are logged. Synchronize on this object to use it.
     private static final LogThrottle DEFECTS = new LogThrottle();
 
     private static final String TOO_MANY_REQUESTS = "etcdserver: too many requests";
@@ -268,7 +268,7 @@ public final class RequestErrors {
             case OVERLOADED -> new RequestException(ErrorKind.RESOURCE_EXHAUSTED, TOO_MANY_REQUESTS);
             case TOO_LARGE -> requestTooLarge();
             case STOPPED -> serverStopped();
-            // etcd returns this error without a code.
+            // etcd returns this error without a specific gRPC status code.
             case NOT_ENOUGH_STARTED ->
                 new RequestException(
                         ErrorKind.UNKNOWN, "etcdserver: re-configuration failed due to not enough started members");

@@ -147,7 +147,8 @@ public final class JsonGateway implements AutoCloseable {
     }
 
     /// Returns the JSON error for an unknown path, with a suggestion of the most similar path.
-    /// Returns empty unless the path's first segment is that of a strict route.
+    /// Returns empty unless the path's first segment is that of a strict route, which is a route
+    /// that refuses unknown fields.
     public Optional<String> unknownPathError(String path) {
         List<String> served = routes.values().stream()
                 .filter(route -> route.isStrict() && root(route.path()).equals(root(path)))
@@ -304,7 +305,7 @@ public final class JsonGateway implements AutoCloseable {
             hasResponse = true;
             if (!route.isStream()) {
                 respond(message);
-                // Without this request, gRPC does not report the end of the call.
+                // Request one more message, because gRPC reports the end of the call only if more are requested.
                 call.request(1);
                 return;
             }
@@ -356,8 +357,9 @@ public final class JsonGateway implements AutoCloseable {
             }
         }
 
-        /// Appends instructions for logging in to an authentication error of a strict route. The
-        /// message still begins with etcd's text, which clients look for.
+        /// Appends instructions for logging in to an authentication error, if the route is strict
+        /// ([JsonRoute#isStrict]). The message still begins with etcd's text, which clients look
+        /// for.
         private Status withLoginHint(Status status) {
             String text = String.valueOf(status.getDescription());
             boolean needsLogin = text.equals(RequestErrors.USER_EMPTY) || text.equals(RequestErrors.INVALID_TOKEN);

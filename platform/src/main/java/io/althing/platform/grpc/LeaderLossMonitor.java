@@ -24,7 +24,8 @@ public final class LeaderLossMonitor {
     public static LeaderLossMonitor start(Member member, ScheduledExecutorService timers) {
         LeaderLossMonitor leaderLossMonitor = new LeaderLossMonitor(member);
         long periodMillis = member.status().electionTimeoutMillis();
-        // Use a fixed delay: at a fixed rate, all checks that a pause has delayed would run at once.
+        // Use a fixed delay between checks. At a fixed rate, all checks that were missed during a pause of the
+        // process would run at once.
         Background.scheduleWithFixedDelay(
                 timers, leaderLossMonitor::check, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
         return leaderLossMonitor;

@@ -13,8 +13,9 @@ import io.althing.store.command.ModuleResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// Proposes commands to state machine modules, and turns their outcomes into futures. Features
-/// normally use `StateAccess`, which is built on this class.
+/// Proposes commands to state machine modules, which hold the replicated state of features, and
+/// turns their outcomes into futures. Features normally use `StateAccess`, which is built on this
+/// class.
 public final class ModuleRequests {
     private ModuleRequests() {}
 

@@ -30,7 +30,8 @@ public final class ResponseBudget {
     public ResponseBudget(long bytesMax, long answerBytesMax, NodeMetrics nodeMetrics) {
         this.bytesMax = bytesMax;
         this.largeBytesMax = bytesMax - bytesMax / FOR_SMALL_ONES_PART;
-        // A larger response could never fit, so report it as too large rather than as a reason to retry.
+        // Cap the size of one response. A larger response could never fit into the budget, so it must fail as too
+        // large, not as a temporary overload.
         this.answerBytesMax = Math.min(answerBytesMax, largeBytesMax);
         this.nodeMetrics = nodeMetrics;
         nodeMetrics.budget("answers", nodeMetrics.answerBytes::get, bytesMax);

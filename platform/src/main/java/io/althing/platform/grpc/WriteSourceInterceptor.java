@@ -18,7 +18,8 @@ public final class WriteSourceInterceptor implements ServerInterceptor {
         // All calls of a connection share this object, so it identifies the connection.
         Attributes connection = call.getAttributes();
         if (connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InProcessSocketAddress) {
-            // The gateway has one connection for all of its clients, so that connection identifies none of them.
+            // Do not tag calls from the in-process HTTP gateway. It has one connection for all of its clients, so
+            // that connection identifies none of them.
             return next.startCall(call, headers);
         }
         return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {

@@ -126,7 +126,8 @@ public final class Regex {
         steps.charge(worst);
         long startNanos = System.nanoTime();
         boolean isFound = pattern.matcher(text).find();
-        // Refund by the measured time, because most searches cost far less than the worst case.
+        // The worst case was charged in advance. Refund the unused steps, estimated from the measured time, because
+        // most searches cost far less.
         steps.refund(Math.max(0, worst - text.length() - (System.nanoTime() - startNanos) / NANOS_PER_STEP));
         return isFound;
     }
@@ -151,7 +152,7 @@ public final class Regex {
         List<String> matches = new ArrayList<>();
         Matcher matcher = pattern.matcher(text);
         for (int end = 0; matches.size() < countMax; end = matcher.end()) {
-            // Each search can read to the end of the text.
+            // Charge for the whole remaining text, because each search can read to its end.
             steps.charge(pattern.programSize() * (text.length() - end + 10L));
             if (!matcher.find()) {
                 break;

@@ -55,9 +55,9 @@ public final class StateAccess<O> {
         this.isLong = isLong;
     }
 
-    /// Returns an access for reading a whole range without paging. If the range now has more than
-    /// 2,000 keys, the reads of that access run on a separate thread for long reads. So a few
-    /// clients that read everything do not delay the others.
+    /// Returns a [StateAccess] for reading a whole range without paging. If the range now has more
+    /// than 2,000 keys, the reads of the returned object run on a separate thread for long reads.
+    /// So a few clients that read everything do not delay the others.
     public StateAccess<O> sizedFor(Function<KeyspaceView, KeyRange> range) {
         return new StateAccess<>(
                 stateMachine, readers, readNow(keys -> keys.count(range.apply(keys))) > LONG_READ_KEYS);

@@ -49,7 +49,7 @@ public final class Subscription implements AutoCloseable {
         resume = action;
     }
 
-    /// Replaces the feeds that this subscription owns, and closes the old ones.
+    /// Replaces the watches ([ChangeFeed]s) that this subscription owns, and closes the old ones.
     void hold(List<ChangeFeed> next) {
         feeds.forEach(ChangeFeed::close);
         feeds = next;

@@ -14,6 +14,7 @@ import java.util.Set;
 public record ListenUrl(Transport transport, InetSocketAddress address) {
     public static final int PORT_MAX = 65_535;
 
+    /// The network protocol of a port, which the scheme of the URL names.
     public enum Transport {
         TCP,
         /// TCP with TLS.

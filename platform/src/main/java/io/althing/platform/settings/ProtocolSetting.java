@@ -104,7 +104,7 @@ public record ProtocolSetting<T>(String name, String defaultValue, String descri
                 return number;
             }
         } catch (NumberFormatException _) {
-            // Reported below.
+            // The exception below reports the invalid value.
         }
         throw new IllegalArgumentException("must be a number from " + min + " to " + max + ", not \"" + value + "\"");
     }

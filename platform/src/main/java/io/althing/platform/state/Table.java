@@ -41,8 +41,8 @@ public final class Table<K, V> {
     private final ValueCodec<V> valueCodec;
     private final List<Index<K, V, ?>> indexes;
 
-    /// Whether a state machine has been created with this table. [#put] refuses to write to other
-    /// tables.
+    /// Whether this table was passed to the constructor of a [TypedStateMachine]. [#put] refuses to
+    /// write to a table that was not.
     volatile boolean isListed;
 
     private Table(
@@ -73,14 +73,15 @@ public final class Table<K, V> {
         return of(number, name, key, Empty.class);
     }
 
-    /// Declares a table that has a [Subspace] for each key. The generic checks of invariants skip
-    /// its rows, so the state machine must check them itself.
+    /// Declares a table that holds a [Subspace], which is a nested keyspace with its own tables,
+    /// for each key. The generic checks of invariants skip its rows, so the state machine must
+    /// check them itself.
     public static <K> Table<K, Subspace.Rows> ofSubspaces(int number, String name, Class<K> key) {
         return of(number, name, key, Subspace.Rows.class);
     }
 
-    /// Returns a copy of this table that is marked as added in a later feature level. It can be
-    /// written only once the cluster has that level.
+    /// Returns a copy of this table that is marked as added in a later feature level (version of
+    /// the stored format). It can be written only once all members support that level.
     public Table<K, V> since(int level) {
         return new Table<>(number, name, level, keyCodec, valueCodec, indexes);
     }

@@ -68,9 +68,10 @@ public abstract class TypedStateMachine<O> implements StateMachineModule {
     /// @param keys the state before the operation
     protected abstract List<RangePermission> permissionsOf(O operation, KeyspaceView keys);
 
-    /// Returns whether controllers send this operation, in which case it must not be refused for
-    /// exceeding its work budget; see [StateMachineModule#isOfController]. By default this is true
-    /// for the operations that need [#ONLY_CONTROLLERS].
+    /// Returns whether a controller (a background task of the feature) sends this operation. Such
+    /// an operation must not be refused for exceeding the limit on the work of one operation; see
+    /// [StateMachineModule#isOfController]. By default this is true for the operations that need
+    /// [#ONLY_CONTROLLERS].
     protected boolean isOfController(O operation, KeyspaceView keys) {
         return permissionsOf(operation, keys).containsAll(ONLY_CONTROLLERS);
     }
@@ -88,7 +89,8 @@ public abstract class TypedStateMachine<O> implements StateMachineModule {
     }
 
     /// Returns the audit log's record for an operation, or null to record nothing. It is called
-    /// only if the caller has an origin, which it gets in a method that is declared as audited.
+    /// only for requests to a method that is declared as audited, because only they carry the time,
+    /// member and client address that the record needs.
     protected @Nullable AuditAction auditOf(O operation) {
         return null;
     }

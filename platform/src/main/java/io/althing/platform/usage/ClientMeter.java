@@ -58,8 +58,8 @@ public final class ClientMeter implements AutoCloseable {
     private volatile boolean isRenewal;
     private volatile long delayNanosMax = DELAY_NANOS_MAX;
 
-    /// The bytes that were transferred before the user was known. They are charged at the next
-    /// admission.
+    /// The bytes that were transferred before the user was known. The next call of [#admit] charges
+    /// them to the user.
     @GuardedBy("this")
     private long unchargedBytes;
 
@@ -174,8 +174,9 @@ public final class ClientMeter implements AutoCloseable {
         }
     }
 
-    /// Starts or extends a pause for the user's current debt. The client does not wait for later
-    /// debt, because the user's other clients could keep adding to that for ever.
+    /// Starts or extends a pause that lasts until the user is within the rate limit again, judged
+    /// by the usage so far (the *debt*). Later usage does not prolong the pause, because the user's
+    /// other clients could keep adding to it for ever.
     @GuardedBy("this")
     private void pause(UserMeter of, UserLimit limit, long debtNanos, long nowNanos) {
         if (debtNanos > 0 && (!isPaused || nowNanos + debtNanos - pausedUntilNanos > 0)) {

@@ -61,8 +61,9 @@ final class UserMeter {
         return auth.isEnabled() ? auth.permissions(name).limits() : UserLimits.NONE;
     }
 
-    /// Charges requests to the user's rate limit, and returns the resulting debt in nanoseconds.
-    /// Renewals have a separate bucket, so that other requests cannot starve them.
+    /// Charges requests to the user's rate limit. Returns how many nanoseconds the user must wait
+    /// to be within the limit again. Renewals of leases and sessions have a separate token bucket,
+    /// so that other requests cannot starve them.
     long takeRequests(long count, boolean isRenewal, UserLimits limits, long nowNanos) {
         long rate = limits.get(UserLimit.REQUESTS_PER_SECOND);
         return isRenewal
@@ -71,7 +72,8 @@ final class UserMeter {
                 : requestRate.take(count, rate, nowNanos);
     }
 
-    /// Charges bytes to the user's rate limit, and returns the resulting debt in nanoseconds.
+    /// Charges bytes to the user's rate limit. Returns how many nanoseconds the user must wait to
+    /// be within the limit again.
     long takeBytes(long count, UserLimits limits, long nowNanos) {
         return byteRate.take(count, limits.get(UserLimit.BYTES_PER_SECOND), nowNanos);
     }
@@ -104,7 +106,8 @@ final class UserMeter {
     }
 
     long storedBytes() {
-        // Report 0 for root, which is not charged. Its account holds the leases that features use as timers.
+        // Report 0 stored bytes for root, which has no limit. The store charges root for the leases that features
+        // use as timers, so its total would mislead.
         return all.auth.get().permissions(name).isRoot() ? 0 : all.accounts.apply(account).storedBytes;
     }
 

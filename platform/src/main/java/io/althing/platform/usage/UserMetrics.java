@@ -23,7 +23,8 @@ public final class UserMetrics implements MetricsSource {
 
     private final UserMeters meters;
 
-    /// The users that have their own label. A user keeps it until deleted, so no counter jumps.
+    /// The users that have their own value of the metric label `user`. A user stays in this set
+    /// until it is deleted, so that its counts never move from one time series to another.
     @GuardedBy("this")
     private final Set<String> named = new HashSet<>();
 

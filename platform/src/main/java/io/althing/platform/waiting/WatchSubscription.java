@@ -95,7 +95,7 @@ public final class WatchSubscription implements AutoCloseable {
         try {
             callbackExecutor.executor().execute(task);
         } catch (RejectedExecutionException _) {
-            // The protocols are closed, and all calls with them.
+            // The executor has stopped because the member is shutting down, and all calls have already ended.
             isClosed = true;
         }
     }

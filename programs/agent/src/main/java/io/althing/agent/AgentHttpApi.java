@@ -158,8 +158,8 @@ final class AgentHttpApi implements HttpHandler {
         String method = exchange.getRequestMethod();
         boolean isRead = method.equals("GET");
         if (!isRead && exchange.getRequestHeaders().containsKey(CheckRunner.HEADER)) {
-            // Any client that may write to the registry can choose the request that a health check sends, so such
-            // requests may only read.
+            // Let requests that come from a health check only read. Any client that may write to the registry can
+            // choose the request that a check sends.
             return ServerResponse.text(403, "Permission denied: a health check may send only GET requests to an agent");
         }
         if (ownAgent.needsPermission(method, request)) {

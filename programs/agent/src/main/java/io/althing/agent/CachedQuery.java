@@ -23,8 +23,8 @@ final class CachedQuery {
     /// second.
     private static final long REFRESH_MILLIS = 100;
 
-    /// A response that a member has confirmed within this time counts as current. The time covers
-    /// two probes of the member and their delay.
+    /// A response that a member has confirmed within this time counts as current. The time is long
+    /// enough for two periodic health probes of the member, including their delays.
     private static final long CURRENT_MILLIS = 5_000;
 
     private static final long UNUSED_MILLIS = TimeUnit.MINUTES.toMillis(30);

@@ -50,7 +50,8 @@ final class QueryCache {
             query = queries.computeIfAbsent(key, this::start);
         }
         CachedResponse cached = query.await(index, time);
-        // A frozen member neither responds nor fails, so the query may not have loaded its file yet.
+        // Fall back to the response on disk. The query loads it only after a failure, and a frozen member neither
+        // responds nor fails.
         return cached == null ? files.read(uri, token) : cached;
     }
 

@@ -19,8 +19,8 @@ public final class Lab {
     @Limit(of = "simulated clusters of the console's Lab", beyond = "refused for now")
     static final int CLUSTERS_MAX = 16;
 
-    /// The maximum size of a request. A script with the maximum number of moves and a token needs
-    /// about half of this.
+    /// The maximum size of a request. A script with the maximum number of user actions and a login
+    /// token needs about half of this.
     static final int MESSAGE_BYTES_MAX = 64 << 10;
 
     /// The number of simulations that may run at the same time. It limits the processor time that

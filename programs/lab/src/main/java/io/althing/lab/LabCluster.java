@@ -91,7 +91,7 @@ final class LabCluster {
         return nowMillis;
     }
 
-    /// Schedules more moves.
+    /// Schedules more moves, which are user actions such as a crash or a write.
     ///
     /// @param more the moves, sorted by time
     /// @throws IllegalArgumentException if a move lies in the past or before an existing one, or if

@@ -106,7 +106,7 @@ final class LabSession {
             if (piece.isReported()) {
                 connection.send(piece.json());
             }
-            // A new request cancels the rest of the current one.
+            // Stop early if a new request has arrived, because it cancels the rest of the current one.
         } while (!piece.isLast() && !connection.hasNext());
     }
 

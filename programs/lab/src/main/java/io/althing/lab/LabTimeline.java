@@ -16,11 +16,12 @@ import java.util.TreeSet;
 /// Runs a [LabCluster] in short slices of virtual time, called pieces, and reports the events of
 /// each piece as JSON. The size of the pieces does not affect the events.
 final class LabTimeline implements LabCluster.Observer {
-    /// The maximum virtual time of one piece. It limits how long other pages wait for their turn,
-    /// and how much work is wasted on a page that has disconnected.
+    /// The maximum virtual time that is simulated in one go (a *piece*). It limits how long other
+    /// browser pages wait for their turn, and how much work is wasted on a page that has
+    /// disconnected.
     private static final int PIECE_MILLIS = 1_000;
 
-    /// A piece ends early when it has this many events.
+    /// A piece (one slice of the simulation) ends early when it has this many events.
     private static final int PIECE_ROWS_MAX = 200;
 
     /// The events of one piece.

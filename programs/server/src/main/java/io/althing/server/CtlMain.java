@@ -56,7 +56,7 @@ public final class CtlMain {
 
     static int run(List<String> arguments) {
         Terminal terminal = StandardStreams.terminal();
-        // A lambda, because `ServeFlags::new` would load the class at once, and the class needs the server's
+        // Use a lambda, because `ServeFlags::new` would load the class at once, and the class needs the server's
         // libraries.
         return new Cli(terminal, FileCommands.commands(() -> new ServeFlags(), terminal)).run(arguments);
     }

@@ -65,7 +65,8 @@ final class HeapGrowth {
     private void grow() {
         MemoryUsage usage = old.getUsage();
         long wantedBytes = Math.min(OLD_BYTES, usage.getMax());
-        // With more data the heap has grown already, and a full collection would be a long pause.
+        // Do nothing if the heap has already grown by itself. It then holds more data, and a full collection would
+        // cause a long pause.
         if (usage.getCommitted() > wantedBytes / 2) {
             return;
         }

@@ -14,8 +14,8 @@ final class ServeFlags implements FileCommands.ServeFlagParser {
     @Override
     public MemberOptions member(List<String> serveFlags) {
         try {
-            // These commands connect to no member. With --peer-auto-tls, https peer URLs are accepted without a
-            // certificate. No certificate is generated.
+            // Add --peer-auto-tls, so that https peer URLs are accepted without a certificate. That is safe,
+            // because these commands connect to no member and generate no certificate.
             ServerConfig config = ServerConfig.of(Stream.concat(Stream.of("--peer-auto-tls"), serveFlags.stream())
                     .toList());
             return ClusterBootstrap.founding(config).options(config);

@@ -89,7 +89,7 @@ final class ToKafka implements KafkaBridge.Connection {
 
     @Override
     public void copy() {
-        // With one queue the request waits for messages; with several, each is asked in turn.
+        // Split the wait among the queues, because they are polled one after the other.
         Duration wait = WAIT.dividedBy(queues);
         long next = copied.next().getOrDefault(queue, 0L);
         List<ReceivedMessage> messages =

@@ -134,8 +134,8 @@ public final class DirectoryStorage implements BackupStorage {
             return false;
         }
         createDirectories(directory);
-        // No other member writes this name, as it contains the leader's term. The file of an
-        // attempt that was interrupted by a crash is replaced.
+        // The temporary name is safe to use: no other member writes it, because it contains the leader's term. A
+        // file that a crash has left behind is replaced.
         Path unfinished = file.resolveSibling(file.getFileName() + UNFINISHED);
         Files.deleteIfExists(unfinished);
         try (FileChannel out = FileChannel.open(

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /// @param <T> the type of the items
 public final class BatchingQueue<T> {
     /// The maximum number of items in a batch. It limits how long the work at the end of a batch,
-    /// such as an fsync or a publication, can be delayed.
+    /// such as an fsync or making changes visible to readers, can be delayed.
     private static final int BATCH_MAX = 4096;
 
     private final SerialScheduler scheduler;
@@ -55,7 +55,8 @@ public final class BatchingQueue<T> {
     }
 
     private void schedule() {
-        // A plain read first: while a batch is scheduled, adding an item costs no atomic write.
+        // Read the flag before the compare-and-set. While a batch is scheduled, adding an item then costs no atomic
+        // write.
         if (!isScheduled.get() && isScheduled.compareAndSet(false, true)) {
             scheduler.execute(drain);
         }

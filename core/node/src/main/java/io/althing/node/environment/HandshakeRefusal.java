@@ -1,6 +1,7 @@
 package io.althing.node.environment;
 
-/// Why a member refuses another one's connection. The codes are on the wire: never renumber.
+/// The reasons for which a member refuses another member's connection. The codes are sent over the
+/// network, so never renumber them.
 public enum HandshakeRefusal {
     VERSION(1),
     WRONG_CLUSTER(2),

@@ -22,8 +22,8 @@ public interface PeerListener {
     /// its process has probably ended. This is reported after each failed attempt.
     void peerDown(MemberId peer);
 
-    /// A peer has connected to this member, and has this data directory. Called before its messages
-    /// are received.
+    /// Called when a peer has connected to this member, before any of its messages. `directory` is
+    /// the id of the peer's data directory.
     void accepted(MemberId peer, UUID directory);
 
     /// A member that is unknown here has connected; `urls` are its peer URLs.

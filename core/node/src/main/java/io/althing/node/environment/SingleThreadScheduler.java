@@ -98,7 +98,8 @@ public final class SingleThreadScheduler implements SerialScheduler {
 
     private void park() {
         isParked = true;
-        // No task is missed: one that is added after this check finds `isParked` set.
+        // Parking cannot miss a task: a thread that adds one after this check sees that `isParked` is set, and
+        // wakes this thread.
         if (tasks.isEmpty() && !isClosed) {
             if (timers.isEmpty()) {
                 LockSupport.park(this);

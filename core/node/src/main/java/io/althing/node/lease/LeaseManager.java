@@ -139,7 +139,8 @@ public final class LeaseManager {
     private void expire() {
         lastExpiryNanos = now();
         long term = timers.term();
-        // The command carries this index, so that it spares a new lease that is granted later with the same id.
+        // The expiry command carries this log index, so that it does not end a new lease that is granted later with
+        // the same id.
         long asOfIndex = knownIndex;
         while (expiriesUnderWay < EXPIRIES_UNDER_WAY_MAX) {
             List<Long> expired = timers.takeExpired(now());
@@ -207,8 +208,8 @@ public final class LeaseManager {
         environment.leases().execute(() -> timers.revoked(id));
     }
 
-    /// Handles a lease that an applied expiry command has left in place: if its expiry was
-    /// proposed, it is proposed again soon.
+    /// Handles a lease that still exists after an expiry command was applied. If this member had
+    /// proposed its expiry, it proposes the expiry again soon.
     public void expiryPostponed(long id) {
         environment.leases().execute(() -> {
             timers.postponed(id, now());

@@ -15,8 +15,8 @@ public final class ClockMonitor {
     private static final System.Logger LOG = System.getLogger(ClockMonitor.class.getName());
     private static final long REPORT_NANOS = 1_000_000_000L;
 
-    /// A finding is logged only after this many rounds of reports. Clocks that are all set at the
-    /// same moment seem to disagree until their next reports arrive.
+    /// A disagreement of clocks is logged only after this many rounds of reports. Clocks that are
+    /// all set at the same moment seem to disagree until their next reports arrive.
     private static final int ROUNDS_BEFORE_ALARM = 3;
 
     private enum Finding {

@@ -21,10 +21,12 @@ import java.util.Set;
 /// system. The alarm ends automatically when twice the reserve is free; after a restart of the
 /// member, the reserve itself is enough. Used on one thread only.
 public final class DiskSpaceMonitor {
-    /// The usual reserve, which is the temporary space that the engine needs to merge its files.
+    /// The free space below which the alarm is raised on a normal volume. The storage engine needs
+    /// this much temporary space to merge its files.
     private static final long RESERVE_BYTES_MAX = 1L << 30;
 
-    /// On a small volume, the reserve is the volume's size divided by this number.
+    /// On a small volume, the alarm is raised when the free space falls below the volume's size
+    /// divided by this number.
     private static final int RESERVE_SHARE = 10;
 
     /// The two possible values of [DiskSpace#directory].
@@ -97,8 +99,8 @@ public final class DiskSpaceMonitor {
             try {
                 check(volumes.space());
             } catch (IOException | EngineClosedException _) {
-                // Ignore both: the next write reports a disk error, and a closed store is being replaced by a
-                // snapshot.
+                // Ignore both exceptions. A disk error is reported by the next write, and a closed store is being
+                // replaced by a snapshot.
             }
             scheduleNext();
         });

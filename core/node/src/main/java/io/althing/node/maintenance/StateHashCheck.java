@@ -130,7 +130,8 @@ public final class StateHashCheck {
             }
         }
         if (reports.keySet().containsAll(voters)) {
-            // There is no majority: it is unknown which state is right.
+            // No majority agrees on one hash, so it is unknown which state is right. Raise the alarm for every
+            // member that reported.
             reports.keySet().forEach(member -> raise(new MemberAlarm(member.value(), MemberAlarm.Kind.CORRUPT)));
         }
     }

@@ -16,8 +16,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the cluster from using anything that one of its members does not support. It has three
-/// tasks:
+/// Keeps the cluster from using anything that one of its members does not support, as during a
+/// rolling upgrade. A *feature level* is a version of the commands and the stored format. This
+/// class has three tasks:
 ///
 /// - It publishes this member's feature level and state machine modules.
 /// - On the leader, it raises the cluster's feature level once all members support a higher one.
@@ -58,8 +59,8 @@ public final class FeatureGate {
         if (common > now.featureLevel() && raft.status().role() == RaftRole.LEADER) {
             propose(new Command.RaiseFeatureLevel(common), nowNanos);
         } else if (self != null && pending != null && self.directory().equals(pending.directory())) {
-            // Publish from here too: after a restart in an idle cluster, no newly applied entry triggers the
-            // publication.
+            // Publish this member's details from the periodic tick too. After a restart in an idle cluster, no
+            // entry is applied that would trigger it.
             propose(pending, nowNanos);
         } else if (self != null && self.hasStarted() && !self.modules().equals(modules)) {
             propose(
@@ -84,8 +85,9 @@ public final class FeatureGate {
         }
     }
 
-    /// Returns whether a new cluster has yet to raise its feature level to the one that its started
-    /// members support. Until then, it refuses requests that need that level.
+    /// Returns whether a new cluster has yet to raise its feature level (the version of commands
+    /// and stored data) to the one that its started members support. Until then, it refuses
+    /// requests that need that level.
     public static boolean isPending(MembershipState membershipState) {
         var members = membershipState.members().values();
         return membershipState.featureLevel() == FeatureLevel.FIRST
@@ -134,8 +136,8 @@ public final class FeatureGate {
                         + ": add it to the class path of that member and restart it");
     }
 
-    /// Returns an error message if the member does not support the cluster's feature level, and
-    /// otherwise null.
+    /// Returns an error message if this member is too old for the cluster's feature level (the
+    /// version of commands and stored data), and otherwise null.
     public static @Nullable String refusal(int featureLevel, MemberOptions options) {
         return featureLevel <= options.featureLevelMax()
                 ? null

@@ -112,7 +112,8 @@ public final class HealthQueries {
         for (MemberId id : status.configuration().members()) {
             boolean isSelf = id.equals(status.self());
             long silenceNanos = isSelf ? 0 : Math.max(0, nowNanos - lastContactNanos.getOrDefault(id, startNanos));
-            // Only the leader judges by silence, because followers normally send no Raft messages to each other.
+            // Only the leader treats a silent peer as down, because followers normally send no Raft messages to
+            // each other.
             boolean isAlive =
                     isSelf || (membership.isConnected(id) && (!isLeader || silenceNanos < electionTimeoutNanos));
             Raft.PeerProgress peer = progress.get(id);

@@ -27,7 +27,8 @@ public final class PeerAddressCheck {
         switch (command) {
             case MembershipChange.Add add -> check(add.peerUrls(), false);
             case MembershipChange.Replace replace -> check(replace.peerUrls(), false);
-            // A member may listen at its new address before the update.
+            // For an update, an answer from this cluster is no mistake: the member may already listen at its new
+            // address.
             case MembershipChange.Update update -> check(update.peerUrls(), true);
             case MembershipChange.Publish _,
                     MembershipChange.Remove _,
@@ -37,8 +38,8 @@ public final class PeerAddressCheck {
     }
 
     private void check(List<String> urls, boolean mayBeThisCluster) {
-        // Addresses in the member list are checked by the command itself, and a replacement may use
-        // the address of the old member.
+        // Skip addresses that are already in the member list. The command itself checks those, and a replacement
+        // may reuse the address of the old member.
         List<String> unknown = urls.stream()
                 .filter(url -> membership.get().members().values().stream()
                         .noneMatch(member -> member.peerUrls().contains(url)))

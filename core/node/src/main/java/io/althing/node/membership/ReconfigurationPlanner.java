@@ -119,8 +119,8 @@ final class ReconfigurationPlanner {
             MemberRecord member = membershipState.member(learner.value());
             PeerProgress peer = progress.get(learner);
             boolean isReady = peer != null && peer.isActive() && peer.matchIndex() >= caughtUpIndex;
-            // A voter must have started, because only then is its data directory known, so that a start with
-            // another directory can be refused.
+            // Promote only a member that has started once. Only then is the id of its data directory known, so that
+            // a later start with another directory can be refused.
             boolean isVoterWanted =
                     member != null && member.votingStatus() == VotingStatus.VOTER && member.hasStarted();
             if (member == null || !isVoterWanted || !isReady) {

@@ -2,7 +2,7 @@ package io.althing.node.metrics;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// What has gone wrong while this member applied the log, since its start.
+/// Metrics of the failures that occurred while this member applied the log, since its start.
 public final class ApplyHealth {
     /// The number of commands and lease-end handlers that threw an exception and were rolled back,
     /// or that an operator has skipped.

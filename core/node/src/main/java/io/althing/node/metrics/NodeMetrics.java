@@ -30,7 +30,7 @@ public final class NodeMetrics {
 
     public final Histogram syncBytes = Histogram.counting(256, 10);
 
-    /// The time from handing a batch of changes to the engine until readers can see it.
+    /// The time from handing a batch of changes to the storage engine until readers can see it.
     public final Histogram publish = Histogram.doubling(0.001, 14);
 
     /// The latency of this member's batches of writes, by phase.
@@ -86,8 +86,8 @@ public final class NodeMetrics {
     public final LongAdder leasesRenewed = new LongAdder();
     public final LongAdder leasesExpired = new LongAdder();
 
-    /// The number of commands that were refused for exceeding their work budget, by the limit that
-    /// they exceeded.
+    /// The number of commands that were refused because applying them would take too much work, by
+    /// the limit that they exceeded.
     public final Map<Failure, LongAdder> budgetRefusals = Stream.of(Failure.values())
             .filter(failure -> !failure.budgetText().isEmpty())
             .collect(Collectors.toMap(failure -> failure, _ -> new LongAdder(), (first, _) -> first, TreeMap::new));

@@ -24,9 +24,10 @@ public final class WriteLatencyMetrics {
     /// The time from the commit of a batch until it is applied and its clients are answered.
     public final Histogram applied = Histogram.doubling(0.0001, 16);
 
-    /// The times at which one batch reached each phase, on the member's monotonic clock.
+    /// The times at which one batch of writes reached each phase, on the member's monotonic clock.
     ///
-    /// @param arrivedNanos when its first command that was not deferred arrived
+    /// @param arrivedNanos when its first command arrived, not counting commands that may wait
+    ///     ([io.althing.node.Member#writeDeferred])
     /// @param addressedNanos when it was sent to the leader
     /// @param journalledNanos when it became durable on this member; 0 if unknown, for example
     ///     because a majority of other members was faster

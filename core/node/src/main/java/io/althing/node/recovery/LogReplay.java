@@ -53,8 +53,8 @@ public final class LogReplay implements AutoCloseable {
         return store.apply(logEntry.term(), logEntry.index(), batch.time(), commands, new ReplaySupervisor(batch));
     }
 
-    /// Makes the replay behave as the members did: it skips the lease handlers that they skipped,
-    /// and continues after a command that throws an exception.
+    /// Makes the replay behave as the members did. It skips the cleanups of ended leases that an
+    /// operator told them to skip, and continues after a command that throws an exception.
     private static final class ReplaySupervisor implements ApplySupervisor {
         private final CommandBatch batch;
         private int position;
@@ -98,8 +98,8 @@ public final class LogReplay implements AutoCloseable {
                 }
                 if (reached < commandResults.size()) {
                     int wanted = commandResults.get(reached).revision() == revision ? reached + 1 : reached;
-                    // Undo the entry by reopening the store, which works because nothing of the entry is published
-                    // yet.
+                    // Undo the entry by reopening the store. That works because none of the entry's changes have
+                    // been written to the engine yet.
                     store = Store.open(engine, modules);
                     apply(logEntry, batch, commands.subList(0, wanted));
                     publish();
@@ -111,7 +111,7 @@ public final class LogReplay implements AutoCloseable {
         return false;
     }
 
-    /// Publishes the applied entries.
+    /// Makes the changes of the applied entries visible to readers of the store.
     public void publish() {
         store.publish();
         unpublishedBytes = 0;

@@ -35,7 +35,8 @@ public final class ReplayTrail {
         this.lastIndex = lastIndex;
     }
 
-    /// Returns the step that has begun and not ended; null if there is none.
+    /// Returns the command, or part of a command, whose application began but never finished; null
+    /// if there is none.
     public @Nullable ApplyStep unfinished() {
         long index = file.rewind().getLong();
         return index == 0 ? null : new ApplyStep(index, file.getInt(), file.getInt(), file.getInt(), file.getLong());

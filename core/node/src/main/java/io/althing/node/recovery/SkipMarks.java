@@ -4,8 +4,8 @@ import io.althing.store.command.Command;
 import io.althing.store.command.CommandCodec;
 import java.nio.ByteBuffer;
 
-/// Reads and writes the marks which say that an operator has skipped a command, or one module's
-/// handling of a lease in it. The marks precede the encoded command.
+/// Reads and writes the marks which say that an operator has skipped a command, or only one
+/// module's cleanup for a lease that the command ends. The marks precede the encoded command.
 ///
 /// Each mark is a zero byte, with which no command begins, then a module number (1 byte) and a
 /// lease id (8 bytes). Both are 0 if the whole command is skipped.

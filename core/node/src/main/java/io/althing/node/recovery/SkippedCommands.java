@@ -75,8 +75,8 @@ public final class SkippedCommands {
         return skipped;
     }
 
-    /// Returns whether the journal has an entry at the step's index, and the step does not match
-    /// that entry.
+    /// Returns whether a value of `--skip-command` names an existing log entry but does not match
+    /// it, for example because it was mistyped.
     private static boolean isContradicted(ApplyStep step, Journal journal) throws JournalException {
         if (step.index() <= journal.start().position().index() || step.index() > journal.lastIndex()) {
             return false;
@@ -90,7 +90,8 @@ public final class SkippedCommands {
                 && step.position() < batch.commands().size();
     }
 
-    /// Returns the entry with a mark for each of its steps that is to be skipped. Thread-safe.
+    /// Returns the entry with a [SkipMarks] mark on each command that the operator wants skipped.
+    /// Thread-safe.
     public LogEntry mark(LogEntry logEntry) {
         LogEntry marked = logEntry;
         for (ApplyStep step : steps) {

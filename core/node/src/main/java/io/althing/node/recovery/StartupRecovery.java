@@ -26,7 +26,8 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/// Opens store and journal when a member starts, and makes them consistent; refuses damaged ones.
+/// Opens the store and the journal when a member starts, and makes them consistent with each other.
+/// It refuses damaged files.
 public final class StartupRecovery {
     private static final int READ_BYTES_MAX = 8 << 20;
 
@@ -42,7 +43,8 @@ public final class StartupRecovery {
         try {
             Engine engine = environment.engines().open();
             try {
-                // Check the feature level first, because data of a higher level would look damaged.
+                // Check the feature level (the version of the stored format) first, because data of a newer version
+                // would look damaged.
                 String refusal = FeatureGate.refusal(StoreLoader.featureLevel(engine), options);
                 if (refusal != null) {
                     engine.close();
@@ -154,8 +156,8 @@ public final class StartupRecovery {
                             + journal.lastIndex() + "; move the data directory away and add this member as a new one");
                 }
                 for (LogEntry entry : read) {
-                    // Drop old entries only before adding a command, so that the last command stays in memory. A
-                    // new leader needs its time.
+                    // Drop old entries from memory only before adding a command, so that the last command always
+                    // stays. A new leader continues the cluster's time from that command's timestamp.
                     while (entry.kind() == EntryKind.COMMAND && windowBytes > WINDOW_BYTES_MAX) {
                         windowBytes -= window.removeFirst().sizeBytes();
                     }
@@ -177,8 +179,9 @@ public final class StartupRecovery {
                 List.copyOf(window));
     }
 
-    /// Returns the cluster time of the last entry that has one. The journal is searched before the
-    /// store is asked, because only the entry itself says whether it announces a step of the clock.
+    /// Returns the cluster time of the last log entry that has a timestamp. The journal is searched
+    /// before the store is asked, because only the entry itself says whether a jump of the cluster
+    /// time is pending.
     public static LoggedTime lastTime(Journal journal, Store store) {
         Store.Applied applied = store.applied();
         for (long index = journal.lastIndex();

@@ -20,9 +20,10 @@ public final class BulkAdmission {
             beyond = "further ones wait for their turn; from half of it while several users write")
     private static final long IN_FLIGHT_COST_MAX = 384 << 10;
 
-    /// The limit for held batches. Members limit their open batches, so it is reached only if the
-    /// log stalls and they keep replacing timed-out batches with new ones. Above it, batches are
-    /// proposed anyway, and Raft refuses what it cannot take.
+    /// The limit for the total cost of the batches that wait here. Each member limits its
+    /// unfinished batches, so this limit is reached only if the log stalls and members keep
+    /// replacing timed-out batches with new ones. Above it, batches are proposed without waiting,
+    /// and Raft refuses what it cannot take.
     private static final long HELD_COST_MAX = 64 << 20;
 
     private record Held(long cost, Runnable propose) {}
@@ -34,7 +35,8 @@ public final class BulkAdmission {
     private final ArrayDeque<Admitted> inFlight = new ArrayDeque<>();
     private long inFlightCost;
 
-    /// Written on the core thread, read on any.
+    /// The total cost of the waiting batches. It is written on the core thread, and read on any
+    /// thread.
     private volatile long heldCost;
 
     /// Creates the admission with no batches.
@@ -55,9 +57,10 @@ public final class BulkAdmission {
         heldCost = before + cost;
     }
 
-    /// Returns the limit for the bulk writes in progress, which is halved while several users
-    /// write. A flood then queues up here, where users get equal shares. Otherwise it would compete
-    /// for processors, where the user with more connections wins.
+    /// Returns the limit for the bulk writes (messages and large values) in the log that are not
+    /// applied yet. The limit is halved while several users write. A flood then queues up here,
+    /// where users get equal shares. Otherwise it would compete for processors, where the user with
+    /// more connections wins.
     static long inFlightCostMax(boolean isShared) {
         return isShared ? IN_FLIGHT_COST_MAX / 2 : IN_FLIGHT_COST_MAX;
     }

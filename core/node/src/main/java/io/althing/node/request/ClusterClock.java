@@ -43,13 +43,13 @@ public final class ClusterClock implements InstantSource {
     private static final System.Logger LOG = System.getLogger(ClusterClock.class.getName());
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /// A cluster time that is ahead by no more than the tolerance loses one millisecond in this
-    /// many.
+    /// The rate at which a small lead is corrected. If the cluster time is ahead of the wall clocks
+    /// by at most one second, it loses one millisecond in every `CORRECTION` milliseconds.
     private static final long CORRECTION = 8;
 
-    /// The slower rate of correction: one millisecond in this many. It applies if the cluster time
-    /// is ahead by more than the tolerance, or behind within the tolerance. While the time catches
-    /// up, delays are shorter by this fraction.
+    /// The slower rate of correction: one millisecond in every `SLOW_CORRECTION` milliseconds. It
+    /// applies if the cluster time is more than one second ahead of the wall clocks, or at most one
+    /// second behind them. While the time catches up, timeouts are shorter by this fraction.
     private static final long SLOW_CORRECTION = 100;
 
     /// Clocks that agree can still differ by this much, because each reading is rounded to
@@ -127,16 +127,16 @@ public final class ClusterClock implements InstantSource {
             timeMillis = timeByLog(wallMillis);
         }
         moveTo(Math.max(timeMillis, lastMillis));
-        // Without recent reports, for example after a pause, keep the known lag, so that a held jump is still
-        // announced.
+        // Without recent clock reports, for example after a pause, keep the known difference from the majority's
+        // clocks. Log entries then still announce a pending jump of the cluster time.
         long majorityMillis =
                 range.isOfMajority() || !isKnown ? target(range, wallMillis, timeMillis) : timeMillis + behindMillis;
         ownErrorMillis = beyondTolerance(wallMillis - majorityMillis);
         hold(beyondTolerance(majorityMillis - timeMillis), range.isOfMajority());
     }
 
-    /// Sets the cluster time, and adjusts the lag so that the estimate of the majority's clocks
-    /// stays the same.
+    /// Sets the cluster time, and adjusts [#behindMillis] so that the estimate of the majority's
+    /// wall clocks stays the same.
     private void moveTo(long millis) {
         behindMillis = behindMillis == 0 ? 0 : beyondTolerance(behindMillis + timeMillis - millis);
         timeMillis = millis;
@@ -157,9 +157,10 @@ public final class ClusterClock implements InstantSource {
     }
 
     /// Derives the cluster time from the last log entry and the wall clocks. This is for a member
-    /// that has not followed the leader of that entry, as after a restart of all members. The
-    /// result lags by the step that the entry announces. No monotonic clock has measured the
-    /// downtime, so a long one is treated like a jump, and held.
+    /// that has not followed the leader of that entry, as after a restart of all members. If the
+    /// entry announces a pending jump of the time, the result does not include that jump yet. No
+    /// monotonic clock has measured the downtime, so a long downtime is treated like a jump of the
+    /// wall clocks, which the cluster time follows only after a wait.
     private long timeByLog(long wallMillis) {
         VoterClocks.Range range = voterClocks.range(wallMillis, updatedNanos, true);
         long millis = target(range, wallMillis, range.earliestMillis()) - last.time.stepMillis();
@@ -185,10 +186,12 @@ public final class ClusterClock implements InstantSource {
         }
     }
 
-    /// Records the current lag. Starts a hold for a new jump, and on the leader takes the step once
-    /// the hold is over.
+    /// Records how far the cluster time is behind the wall clocks. If the clocks have newly jumped
+    /// ahead, starts the waiting period (the *hold*). On the leader, lets the cluster time jump
+    /// once that period is over.
     ///
-    /// @param isConfirmed whether a majority has recently reported the clocks that cause this lag
+    /// @param isConfirmed whether a majority has recently reported the clocks that cause this
+    ///     difference
     private void hold(long nowBehindMillis, boolean isConfirmed) {
         boolean isNewJump = behindMillis <= 0 || nowBehindMillis - behindMillis > TOLERANCE_MILLIS;
         boolean isOver = isLeading && updatedNanos - holdEndNanos >= 0;
@@ -200,8 +203,9 @@ public final class ClusterClock implements InstantSource {
         }
     }
 
-    /// Starts to hold a jump. The hold lasts as long as the jump is large, and at least until the
-    /// step that the log has already announced, but never longer than [#HOLD_MILLIS_MAX].
+    /// Starts the waiting period before the cluster time follows a jump of the wall clocks. A jump
+    /// of ten seconds causes a wait of ten seconds. The wait lasts at least until the jump that the
+    /// log has already announced, but never longer than [#HOLD_MILLIS_MAX].
     private void beginHold() {
         long millis = Math.max(behindMillis, last.time.stepAtMillis() - timeMillis);
         holdEndNanos = updatedNanos + Math.min(millis, HOLD_MILLIS_MAX) * NANOS_PER_MILLI;
@@ -258,7 +262,8 @@ public final class ClusterClock implements InstantSource {
             moveTo(Math.min(timeMillis, timeByLog(wallClock.millis())));
         }
         if (behindMillis == 0 && timeMillis < last.time.stepAtMillis()) {
-            // Assume the lag that the log announces, until a majority has reported its clocks.
+            // Until a majority has reported its clocks, assume that the cluster time is as far behind as the last
+            // log entry says.
             behindMillis = last.time.stepMillis();
         }
         timeTerm = term;
@@ -271,8 +276,9 @@ public final class ClusterClock implements InstantSource {
         isLeading = false;
     }
 
-    /// Ends the hold at an operator's request, and lets the cluster time jump. Does nothing if this
-    /// member does not lead, or if the jump is larger than `jumpMillisMax`.
+    /// Lets the cluster time follow a jump of the wall clocks now, at an operator's request,
+    /// without the usual wait. Does nothing if this member does not lead, or if the jump is larger
+    /// than `jumpMillisMax`.
     public synchronized void accept(long jumpMillisMax) {
         update();
         if (isLeading && behindMillis > 0 && behindMillis <= jumpMillisMax) {
@@ -305,7 +311,8 @@ public final class ClusterClock implements InstantSource {
     /// Handles the clock report with which another member has answered a query of this process.
     public synchronized void reported(MemberId from, ClockReport report) {
         update();
-        // The sender has read its clocks at some moment since the query.
+        // The sender read its clocks at some moment after the query was sent, so the time since the query bounds
+        // the report's age.
         long delayMillis =
                 Math.ceilDiv(Math.max(0, updatedNanos - report.query().sentNanos()), NANOS_PER_MILLI);
         voterClocks.reported(from, report.wallMillis(), delayMillis, wallClock.millis(), updatedNanos);
@@ -319,8 +326,8 @@ public final class ClusterClock implements InstantSource {
         }
         timeTerm = report.term();
         if (report.isLeader()) {
-            // Remember when the leader will take its step, because converting the times of clients depends on that
-            // moment.
+            // Remember when the leader will let the cluster time jump, because converting the times of clients
+            // depends on that moment.
             leaderHoldEndNanos = updatedNanos + report.holdMillis() * NANOS_PER_MILLI;
         }
     }

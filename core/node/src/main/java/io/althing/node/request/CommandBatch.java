@@ -9,8 +9,8 @@ import java.util.List;
 ///
 /// The layout, with sizes in bytes, is: version (1); time, origin, incarnation and batch id (8
 /// each); the number of commands (4); and for each command its length (4) and its bytes. Version 4
-/// is used if the time announces a step (see [EntryTime]). The time and the size of that step then
-/// follow at the end (8 each).
+/// is used if the entry announces a pending jump of the cluster time (see [EntryTime]). The time
+/// and the size of that jump then follow at the end (8 each).
 ///
 /// @param time the cluster time at which the leader appended the batch (see [ClusterClock]); 0
 ///     until then
@@ -66,8 +66,8 @@ public record CommandBatch(EntryTime time, long origin, long incarnation, long b
         return ByteBuffer.wrap(payload.clone()).putLong(1, millis).array();
     }
 
-    /// Returns a copy of an encoded batch with the given time, including any step that the time
-    /// announces.
+    /// Returns a copy of an encoded batch with the given time, including any pending jump of the
+    /// cluster time that it announces.
     static byte[] withTime(byte[] payload, EntryTime time) {
         if (time.stepMillis() == 0) {
             return withTime(payload, time.millis());

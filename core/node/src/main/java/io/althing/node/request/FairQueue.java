@@ -16,7 +16,8 @@ final class FairQueue<T> {
 
     private final PriorityQueue<Entry<T>> entries = new PriorityQueue<>();
 
-    /// The virtual time at which the last item of each owner ends.
+    /// For each owner, the virtual finish time of its last item. Virtual time counts the cost that
+    /// has been served, not real time.
     private final Map<Object, Long> ends = new HashMap<>();
 
     private long virtualTime;

@@ -58,7 +58,7 @@ public final class ReceivedBatches {
     /// This member leads `newTerm` from now on.
     public void leads(long newTerm) {
         ledTerm = newTerm;
-        // Forget the batches that were still held back when an earlier leadership ended.
+        // Forget the batches that were still waiting for their turn when this member's earlier leadership ended.
         proposed.clear();
     }
 
@@ -73,8 +73,8 @@ public final class ReceivedBatches {
         received(from, forward, propose);
     }
 
-    /// Handles a forwarded batch of bulk writes. It is treated like any other, but is proposed only
-    /// when `admission` gives it its turn.
+    /// Handles a forwarded batch of bulk writes, such as messages or large values. It is treated
+    /// like any other batch, but is proposed only when `admission` gives it its turn.
     public void received(MemberId from, PeerMessage.ForwardBulk bulk, BulkAdmission admission) {
         received(
                 from,

@@ -23,32 +23,35 @@ import org.jspecify.annotations.Nullable;
 /// [BulkAdmission]). To keep their order, all requests of a sender therefore count as bulk while
 /// one of its bulk batches is *open*, that is, created but not yet applied.
 final class WaitingWrites {
-    /// The maximum number of open batches, not counting bulk batches. Further commands wait, so the
-    /// slower the log is, the larger the batches become.
+    /// The maximum number of batches that are created but not yet applied, not counting batches of
+    /// messages and large values. Further commands wait, so the slower the log is, the larger the
+    /// batches become.
     private static final int BATCHES_MAX = 4;
 
     private static final int BATCH_BYTES_MAX = 256 << 10;
     private static final int BATCH_COMMANDS_MAX = 2048;
 
-    /// The number of additional batches that only commands of the class LIVENESS may use. These
-    /// batches are small, so a flood of lock requests gains little from them.
+    /// The number of additional batches that only the most urgent commands ([WorkClass#LIVENESS])
+    /// may use. These batches are small, so a flood of lock requests gains little from them.
     private static final int LIVENESS_BATCHES_MAX = 2;
 
     private static final long LIVENESS_BATCH_COST_MAX = 128 << 10;
 
-    /// The limit for the cost of one user's open bulk batches. It is more than the leader admits at
-    /// once, so that the leader always has the user's next batch ready.
+    /// The limit for the cost of one user's unapplied batches of bulk writes (messages and large
+    /// values). It is more than the leader admits at once, so that the leader always has the user's
+    /// next batch ready.
     private static final long USER_BULK_COST_MAX = 1 << 20;
 
-    /// The maximum number of open bulk batches of all users together.
+    /// The maximum number of unapplied batches of bulk writes (messages and large values), for all
+    /// users together.
     private static final int BULK_BATCHES_MAX = 64;
 
     private static final long BULK_COST_MAX = 16 << 20;
 
     /// While several users write, a user with more outstanding commands than this is demoted to the
-    /// bulk class. Only the leader can share the log fairly among the users of all members, and it
-    /// does so only for bulk writes. A user who writes alone is not demoted, and is faster with
-    /// large batches.
+    /// bulk class, the low priority of messages and large values. Only the leader can share the log
+    /// fairly among the users of all members, and it does so only for bulk writes. A user who
+    /// writes alone is not demoted, and is faster with large batches.
     @Limit(
             of = "outstanding writes of a user at a member, while other users write too",
             beyond = "they have the priority of messages")
@@ -70,9 +73,10 @@ final class WaitingWrites {
         private int commands;
         private int sizeBytes;
 
-        /// Creates an empty selection.
+        /// Creates an empty selection of requests.
         ///
-        /// @param slot the class whose limit of open batches this batch counts against
+        /// @param slot the priority class whose limit of unapplied batches this batch counts
+        ///     against
         private Selection(WorkClass slot) {
             this.slot = slot;
         }
@@ -81,7 +85,8 @@ final class WaitingWrites {
             return slot == WorkClass.BULK;
         }
 
-        /// The user of a bulk batch; null for other batches.
+        /// Returns the user who sent this batch if it consists of bulk writes (messages and large
+        /// values); null for other batches.
         @Nullable
         String bulkUser() {
             return isBulk() ? taken.getFirst().flow.sender.user() : null;
@@ -104,9 +109,9 @@ final class WaitingWrites {
         long bulkCost;
         boolean isInRotation;
 
-        /// Returns whether this user may open another bulk batch. Two are always allowed. More are
-        /// allowed within the user's cost limit, but more than [#BATCHES_MAX] only if the open ones
-        /// are large.
+        /// Returns whether this user may have one more unapplied batch of bulk writes (messages and
+        /// large values). Two are always allowed. More are allowed within the user's cost limit,
+        /// but more than [#BATCHES_MAX] only if the unapplied ones are large.
         boolean mayOpenBulk(long batchCostMax) {
             boolean areLarge = bulkCost >= bulkBatches * batchCostMax / 2;
             return bulkBatches < 2 || bulkCost < USER_BULK_COST_MAX && (bulkBatches < BATCHES_MAX || areLarge);

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// All methods except [#submit], [#claim] and [#applied] are used on the core thread only.
 public final class WriteQueue {
-    /// How long a deferred command waits for others to share an entry with.
+    /// How long a command that is not urgent (see [io.althing.node.Member#writeDeferred]) waits for
+    /// other commands, to share a log entry with them.
     public static final long DEFER_NANOS = 5_000_000L;
 
     @Limit(
@@ -58,7 +59,7 @@ public final class WriteQueue {
     private final ConcurrentLinkedQueue<WriteRequest> arrived = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
 
-    /// The number of requests in `arrived` that are not deferred.
+    /// The number of requests in `arrived` that must be sent without delay.
     private final AtomicInteger urgent = new AtomicInteger();
 
     private final AtomicLong waitingBytes = new AtomicLong();
@@ -203,7 +204,7 @@ public final class WriteQueue {
         }
     }
 
-    /// Whether all commands that have arrived are deferred ones.
+    /// Returns whether all commands that have arrived may wait for others to share their log entry.
     public boolean hasOnlyDeferred() {
         return !arrived.isEmpty() && urgent.get() == 0;
     }
@@ -321,8 +322,8 @@ public final class WriteQueue {
         isBlocked = false;
     }
 
-    /// Queues the open batches of earlier terms to be sent again. Called once an entry of `term` is
-    /// applied, which proves that they were never committed.
+    /// Queues the unapplied batches of earlier terms to be sent again. Called once an entry of
+    /// `term` is applied, which proves that they were never committed.
     public void termApplied(long term) {
         unaddressed.clear();
         for (PendingBatch batch : inOrder) {

@@ -42,7 +42,8 @@ record WriteRequest(
             beyond = "it has the priority of messages")
     static final int ORDINARY_BYTES_MAX = 8 << 10;
 
-    /// A request whose commands together are larger than this counts as a bulk write.
+    /// A request whose commands together are larger than this counts as a bulk write, which has the
+    /// lowest priority.
     private static final int ORDINARY_REQUEST_BYTES_MAX = 128 << 10;
 
     /// The fixed cost of a command in bytes: handling one command takes about as long as handling
@@ -98,8 +99,8 @@ record WriteRequest(
             byte[] bytes = CommandCodec.encode(command);
             encoded.add(bytes);
             sizeBytes += bytes.length;
-            // Never demote an expiry for its size. Only the leader sends it, and it is large when many leases end
-            // together.
+            // Never lower the priority of a lease expiry because of its size. Only the leader sends it, and it is
+            // large when many leases end together.
             if (!(command instanceof Command.ExpireLeases)) {
                 boolean isLarge = bytes.length > ORDINARY_BYTES_MAX || sizeBytes > ORDINARY_REQUEST_BYTES_MAX;
                 workClass = workClass

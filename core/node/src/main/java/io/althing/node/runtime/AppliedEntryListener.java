@@ -56,7 +56,8 @@ final class AppliedEntryListener implements Applier.Listener {
 
     @Override
     public void applied(long term, long index, int ownBatches, long bytes) {
-        // Notify Raft first, because it must know that these entries are applied before the flusher compacts them.
+        // Notify Raft first, because it must know that these entries are applied before the journal is compacted up
+        // to them.
         core.notifyApplied(term, index, ownBatches);
         storeFlusher.applied(index, bytes);
     }

@@ -33,8 +33,8 @@ import jdk.jfr.FlightRecorder;
 /// Applies committed entries to the store and answers the clients that wait for them. Used on the
 /// apply thread only.
 final class Applier {
-    /// The applier publishes at the latest after this many bytes, because readers and clients wait
-    /// until the changes are published.
+    /// After this many bytes of applied entries, the changes are made visible at the latest,
+    /// because readers and clients wait until then.
     private static final int PUBLISH_BYTES_MAX = 4 << 20;
 
     /// Receives the events of the applier, on the apply thread.
@@ -158,7 +158,7 @@ final class Applier {
 
     private void apply(LogEntry logEntry, long committedNanos) {
         if (logEntry.index() <= index) {
-            // A snapshot that was installed meanwhile contains it.
+            // A snapshot that was installed meanwhile already contains this entry.
             return;
         }
         ApplyEvent event = FlightRecorder.isInitialized() ? new ApplyEvent() : null;
@@ -285,8 +285,9 @@ final class Applier {
         }
     }
 
-    /// Notifies the listener whether a lease is really gone. An expiry command from an earlier term
-    /// removes no lease, and one that exhausts its work budget removes only some.
+    /// Tells the listener whether a lease has really ended. An expiry command may leave leases in
+    /// place: one from an earlier term removes none, and one that reaches the limit on its work
+    /// removes only some.
     private void notifyIfRevoked(long leaseId) {
         if (store.lease(leaseId) == null) {
             listener.leaseRevoked(leaseId);

@@ -17,15 +17,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks which step the apply thread is working on. It logs advice for the operator if a step
-/// throws an exception, stops the member, or never ends. [#tick] runs on the core thread, and all
-/// other methods run on the apply thread.
+/// Tracks which command, or part of a command (a *step*), the apply thread is working on. It logs
+/// advice for the operator if a step throws an exception, stops the member, or never ends. [#tick]
+/// runs on the core thread, and all other methods run on the apply thread.
 final class ApplyMonitor implements ApplySupervisor {
     private static final System.Logger LOG = System.getLogger(ApplyMonitor.class.getName());
     private static final int FRAMES_MAX = 12;
 
-    /// The most time that one tick adds to the duration of a step, so that a pause of the whole
-    /// process does not make the step look stuck.
+    /// The most time that one periodic check adds to the measured duration of a command, so that a
+    /// pause of the whole process does not make the command look stuck.
     private static final long TICK_NANOS_MAX = 1_000_000_000L;
 
     private final Environment environment;
@@ -44,7 +44,7 @@ final class ApplyMonitor implements ApplySupervisor {
     private @Nullable Throwable thrown;
     private ApplyStep thrownIn = command;
 
-    // What the previous tick saw. Used on the core thread only.
+    // The value of [#work] at the previous periodic check. Used on the core thread only.
     private @Nullable Object seenWork;
     private @Nullable ApplyStep seenEndOfLease;
     private long seenAtNanos;

@@ -6,8 +6,8 @@ import io.althing.node.environment.SerialScheduler;
 /// moment for the work that makes its next start fast. While little is written, no timer is set.
 /// Used on the apply thread only.
 final class IdleDetector {
-    /// The amount that must be applied before a pause is reported. A start replays less than this
-    /// within a tenth of a second.
+    /// The number of bytes that must be applied before an idle period is reported. With less, a
+    /// restart replays the log within a tenth of a second anyway.
     private static final long BUSY_BYTES_MIN = 2 << 20;
 
     private static final long CHECK_NANOS = 1_000_000_000L;

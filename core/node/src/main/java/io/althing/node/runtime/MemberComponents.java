@@ -239,7 +239,7 @@ final class MemberComponents {
 
     /// Answers all waiting requests, flushes the store, and closes store and journal.
     void stop() {
-        // Stop the core before the network, because the core may run on the network's thread.
+        // Stop the core thread's work before the network, because that work may run on the network's thread.
         SerialSchedulers.runLast(environment.core(), () -> {
             core.stop();
             periodicTasks.stop();
@@ -308,8 +308,8 @@ final class MemberComponents {
         @Override
         public void send(MemberId to, PeerMessage message) {
             if (message instanceof PeerMessage.Consensus(RaftMessage.VoteRequest _)) {
-                // Ask for the voter's clock first. Its report then arrives before its vote, so a new leader knows
-                // the clocks of a majority.
+                // Ask for the voter's clock before its vote. The clock report then arrives first, so a new leader
+                // knows the clocks of a majority.
                 clockMonitor.ask(to);
             }
             environment.peerNetwork().send(to, message);

@@ -97,8 +97,8 @@ final class PeerEventHandler implements PeerListener {
         core.post(() -> resend(peer));
     }
 
-    /// Sends the open batches again after the connection to the leader is restored, because they
-    /// may have been lost. The leader ignores those that it already has.
+    /// Sends this member's unapplied batches of writes again after the connection to the leader is
+    /// restored, because they may have been lost. The leader ignores those that it already has.
     private void resend(MemberId peer) {
         LeaderInfo leaderInfo = core.leadership();
         if (peer.equals(leaderInfo.leader())) {

@@ -135,7 +135,8 @@ final class RaftLoop {
         batchingQueue.put(nothing);
     }
 
-    /// Wakes the core thread after the delay for deferred commands. Thread-safe.
+    /// Wakes the core thread once the time is over that non-urgent commands may wait for others.
+    /// Thread-safe.
     void wakeForDeferred() {
         if (!isDeferTimerSet.get() && isDeferTimerSet.compareAndSet(false, true)) {
             environment.core().schedule(WriteQueue.DEFER_NANOS, () -> {
@@ -275,7 +276,8 @@ final class RaftLoop {
             writeQueue.dispatch(leaderInfo.term(), nowNanos);
             readIndexQueue.dispatch(nowNanos);
         }
-        // Admit bulk writes last, so that the other batches come before them in the log.
+        // Propose bulk writes (messages and large values) last, so that the other batches come before them in the
+        // log.
         bulkAdmission.admit(writeQueue.isShared(nowNanos));
         if (writeQueue.hasOnlyDeferred()) {
             wakeForDeferred();

@@ -233,8 +233,8 @@ final class SnapshotManager {
         environment.metrics().snapshotTransfers.receive.observe(now() - beganAtNanos);
         staging = received;
         core.accept(new RaftInput.SnapshotReceived(point));
-        // Discard the snapshot if Raft ignores it. No other snapshot is accepted until then, or until this one is
-        // installed, so the installed snapshot is always the one that Raft requested.
+        // Discard the snapshot if Raft does not request its installation. No other snapshot is accepted until this
+        // one is discarded or installed, so the installed snapshot is always the one that Raft requested.
         installer.afterPendingInputs(() -> environment.background().execute(this::discard));
     }
 

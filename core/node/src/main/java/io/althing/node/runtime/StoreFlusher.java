@@ -44,7 +44,8 @@ final class StoreFlusher {
 
     private long bytesSince;
 
-    /// The applied index that has been reported to Raft. The store may already have published more.
+    /// The applied index that has been reported to Raft. The store may already show later entries
+    /// to readers.
     private volatile long appliedIndex;
 
     private volatile boolean isRunning;
@@ -85,8 +86,8 @@ final class StoreFlusher {
         configurations.put(index, configuration);
     }
 
-    /// Counts applied entries, and starts a flush if one is due. Called on the apply thread after
-    /// each publication.
+    /// Counts applied entries, and starts a flush if one is due. Called on the apply thread each
+    /// time that changes have become visible to readers.
     void applied(long index, long bytes) {
         appliedIndex = index;
         bytesSince += bytes;

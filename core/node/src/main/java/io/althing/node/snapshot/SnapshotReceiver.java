@@ -95,7 +95,7 @@ public final class SnapshotReceiver {
 
     public void begin(MemberId from, PeerMessage.SnapshotBegin begin, long nowNanos) {
         if (current(from, begin.transferId()) != null) {
-            // The sender repeated the message, as it has no acknowledgement yet.
+            // This is a duplicate: the sender repeated the message because it has no acknowledgement yet.
             return;
         }
         if (isOtherTransferActive(from, nowNanos) || !areNamesSafe(begin.files())) {

@@ -176,8 +176,8 @@ final class PeerConnection {
         if (scheduled.isCancelled()) {
             isClosed = true;
         }
-        // Publish the attempt only after the check above, so that a cancellation by `reconnectNow` is not mistaken
-        // for the shutdown.
+        // Store the attempt in the field only after the check above, so that a cancellation by `reconnectNow` is
+        // not mistaken for the shutdown.
         nextAttempt = scheduled;
     }
 

@@ -1,8 +1,9 @@
 package io.althing.raft.log;
 
-/// The type of an entry's payload. The codes are on disk and on the wire: never renumber.
+/// The type of a log entry's payload. The codes are stored on disk and sent over the network, so
+/// never renumber them.
 public enum EntryKind {
-    /// A leader's first entry of its term; empty.
+    /// The empty entry that a new leader appends first in its term.
     NOOP(0),
     /// Commands for the state machine; opaque to consensus.
     COMMAND(1),

@@ -243,9 +243,9 @@ public final class RaftLog {
         }
     }
 
-    /// Returns the current size limit of the window. Entries that all peers already have are kept
-    /// only briefly, in case another member becomes leader. Keeping more would be costly, because
-    /// medium-lived objects cause the most work for the garbage collector.
+    /// Returns how many bytes of entries to keep in memory now. Entries that all peers already have
+    /// are kept only briefly, in case another member becomes leader. Keeping more would be costly,
+    /// because medium-lived objects cause the most work for the garbage collector.
     private long windowBytes(long neededFrom) {
         return window.firstIndex() < neededFrom ? Math.min(KNOWN_MAX_BYTES, windowMaxBytes) : windowMaxBytes;
     }

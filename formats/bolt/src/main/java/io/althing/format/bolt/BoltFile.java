@@ -59,7 +59,7 @@ public final class BoltFile implements AutoCloseable {
         if (metaPage == null) {
             throw new IllegalStateException("one of the two meta pages is valid");
         }
-        // Unsigned, so that an invalid negative number counts as too large.
+        // Compare the page count as unsigned, so that an invalid negative number counts as too large.
         long pagesInFile = channel.size() / metaPage.pageBytes();
         if (Long.compareUnsigned(metaPage.pages(), pagesInFile) > 0 || metaPage.pages() > Integer.MAX_VALUE) {
             throw new BoltException(path + " is truncated: it should have "

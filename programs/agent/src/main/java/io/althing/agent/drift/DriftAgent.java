@@ -86,7 +86,8 @@ public final class DriftAgent implements AutoCloseable {
             }
         } catch (StackException | AlthingException e) {
             report(Objects.requireNonNullElse(e.getMessage(), "the check has failed"));
-            // Back off only if the plan or the apply has failed, to spare the providers.
+            // Delay the next check only if the plan or the apply has failed, so that the Terraform providers are
+            // not called over and over in vain.
             return new DriftCheck.Outcome(0, isPlanning && e instanceof StackException);
         } catch (RuntimeException e) {
             // Leave out the message of an unexpected exception, because it may contain a value from the state.
@@ -113,7 +114,8 @@ public final class DriftAgent implements AutoCloseable {
         if (stack != null && stack.isInterrupted()) {
             throw new StackException("an apply was interrupted: run `althing ctl stack recover` in its folder");
         }
-        // With a mistyped name, the agent would create all resources a second time.
+        // Refuse a stack without a state. Its name may be mistyped, and the agent would then create all resources a
+        // second time.
         if (stack == null || stack.state().isEmpty()) {
             throw new StackException("the stack " + options.name() + " has no state: apply it once, or correct --name");
         }
@@ -158,7 +160,7 @@ public final class DriftAgent implements AutoCloseable {
             return remote.describe().plans().stream()
                     .noneMatch(each -> each.number() == plan && each.status() == StackPlan.Status.PENDING);
         } catch (AlthingException _) {
-            // The next check reports the failure.
+            // Ignore the failure here, because the next drift check reports it.
             return false;
         }
     }

@@ -25,7 +25,8 @@ record NodeDirectory(Path path, String id, FileChannel lock) implements AutoClos
             if (!isLocked(lock)) {
                 throw new IOException("another agent uses " + path + ": choose another --data-dir");
             }
-            // A root agent can run pods as other users, who must reach the directories of their pods.
+            // If the agent is root, let other users pass through this directory: pods can run as those users, and
+            // must reach their own directories.
             PodFiles.setMode(path, PodFiles.ownerOf(path) == 0 ? "rwx--x--x" : "rwx------");
             if (!Files.exists(idFile)) {
                 PodFiles.replace(idFile, UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8));

@@ -29,8 +29,8 @@ final class NodeHeartbeat {
     private final byte[] logKey;
     private final Consumer<NodeEvent> events;
 
-    /// The uid of the Node for which this agent has written its settings and its log key; empty
-    /// before the first registration.
+    /// The uid of the Node object for which this agent has written its settings and the key that
+    /// members use to fetch logs; empty before the first registration.
     private String registeredUid = "";
 
     NodeHeartbeat(NodeApi api, NodeDescription description, byte[] logKey, Consumer<NodeEvent> events) {

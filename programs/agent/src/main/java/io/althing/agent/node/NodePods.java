@@ -56,7 +56,8 @@ final class NodePods {
             return;
         }
         if (!isStarted) {
-            // Clean up only now that the cluster is reachable. Until then, the old processes are better than none.
+            // Remove the processes of an earlier agent only now that the cluster is reachable. Until then they
+            // cannot be replaced, so they are left running.
             removeLeftovers(wanted);
             isStarted = true;
         }

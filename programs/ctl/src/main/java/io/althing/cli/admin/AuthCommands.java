@@ -95,7 +95,8 @@ public final class AuthCommands {
                     "Show whether authentication is enabled, and which protocols admit clients without a login.");
         }
 
-        /// Connects lazily, so that no login takes place. The status request does not need one.
+        /// Connects without logging in, because the status request needs no login. A lazy client
+        /// sends nothing before that request.
         @Override
         public Althing connect() {
             return commonOptions.connect(AlthingOptions::lazily);

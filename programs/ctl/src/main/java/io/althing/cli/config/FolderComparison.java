@@ -155,7 +155,8 @@ final class FolderComparison implements HasArguments {
         if (stored.text().equals(file.text())) {
             return true;
         }
-        // With a canary, the secrets cannot be compared, because a read might return those of the canary.
+        // If the namespace has a canary (a trial release for some clients), the secrets cannot be compared, because
+        // a read might return those of the canary.
         if (!current.canaries().isEmpty()
                 || !List.of(MARKED.split(file.text(), -1)).equals(List.of(ENCRYPTED.split(stored.text(), -1)))) {
             return false;
@@ -172,7 +173,7 @@ final class FolderComparison implements HasArguments {
             return own.format() == ConfigFile.Format.PROPERTIES
                     && read.items().entrySet().containsAll(own.items().entrySet());
         } catch (IllegalArgumentException _) {
-            // One of them is not a file of well-formed properties.
+            // One of the two files is not a well-formed properties file.
             return false;
         }
     }

@@ -82,8 +82,8 @@ public final class ElectCommand implements Callable<Integer>, HasArguments {
         CountDownLatch isEnough = new CountDownLatch((int) Math.min(count, Integer.MAX_VALUE));
         try (Althing althing = commonOptions.connect()) {
             Election election = althing.locks().election(words.getFirst());
-            // Read the leader once, so that a rejected request fails the command. The observation would only log
-            // it.
+            // Read the leader once, so that a rejected request fails the command. The subscription below would only
+            // log the rejection.
             election.leader().await();
             try (Observation _ = election.observe(leader -> {
                 if (isEnough.getCount() > 0) {

@@ -104,7 +104,7 @@ final class GuardedProcess implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException _) {
-            // The hook is running already.
+            // The JVM is shutting down, so the shutdown hook is already running and cannot be removed.
         }
     }
 }

@@ -78,7 +78,8 @@ public final class LockCommand implements Callable<Integer>, HasArguments {
 
     private Grant acquire(Althing althing, String name) {
         DistributedLock lock = althing.locks().lock(name);
-        // Try without waiting first, because a request that may wait for long takes more time to set up.
+        // Try without waiting first. That is faster, because a request that may wait for long must start gRPC's
+        // full transport.
         Optional<Grant> taken = lock.tryAcquire().await();
         if (taken.isEmpty() && waitSeconds == FOREVER) {
             return lock.acquire().await();

@@ -31,7 +31,8 @@ public record AnonymousAccess(SortedMap<String, String> byProtocol) {
                 try {
                     samples.add(client.metrics(endpoint));
                 } catch (IOException _) {
-                    // The other members report the same, unless they serve other protocols.
+                    // Skip this member. The other members report the same access, unless they serve other
+                    // protocols.
                 }
             }
         }

@@ -104,7 +104,8 @@ public final class KubeconfigCommand implements Callable<Integer>, HasArguments 
         for (var member : members.entrySet()) {
             String name = "althing-" + member.getValue().get("member").getAsString();
             clusters.add(named(name, "cluster", cluster(member.getKey(), member.getValue())));
-            // Without a namespace here, fabric8's client has no default one.
+            // Set a namespace in each context, because the fabric8 Kubernetes client has no default namespace of
+            // its own.
             contexts.add(named(name, "context", Json.object("cluster", name, "user", user, "namespace", "default")));
         }
         JsonArray users = new JsonArray();

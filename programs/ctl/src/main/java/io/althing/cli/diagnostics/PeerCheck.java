@@ -13,7 +13,7 @@ record PeerCheck(List<MemberReport> members) {
     Finding links(MemberReport memberReport) {
         Set<String> all = new TreeSet<>();
         Set<String> broken = new TreeSet<>();
-        // There are several connections to each member.
+        // A member has several connections to each peer, so the metric has several samples for one peer.
         memberReport.metrics().with("althing_peer_connected", "").forEach((labels, isUp) -> {
             String to = name(labels.replaceFirst(".*To=\"([^\"]+)\".*", "$1"));
             if (isUp != 0) {

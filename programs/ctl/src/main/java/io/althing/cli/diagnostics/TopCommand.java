@@ -315,7 +315,7 @@ public final class TopCommand implements Callable<Integer>, HasArguments {
                 try {
                     Runtime.getRuntime().removeShutdownHook(hook);
                 } catch (IllegalStateException _) {
-                    // The hook is running already.
+                    // The JVM is shutting down, so the shutdown hook is already running and cannot be removed.
                 }
             }
         }

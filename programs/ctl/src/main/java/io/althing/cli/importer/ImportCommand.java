@@ -123,8 +123,8 @@ public final class ImportCommand implements Callable<Integer>, HasArguments {
         }
     }
 
-    /// Writes the keys that were read before the failure, so that there is a single position to
-    /// continue from.
+    /// After a failure, writes the keys that were already read, so that the user can continue the
+    /// import from one position in the file.
     private void finish(ImportWriter importWriter) {
         try {
             importWriter.flush();

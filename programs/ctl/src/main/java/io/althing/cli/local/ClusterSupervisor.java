@@ -295,7 +295,7 @@ public final class ClusterSupervisor {
         try {
             Files.writeString(folder.stoppingMarker(), "");
         } catch (IOException _) {
-            // Members must stop even if the disk is full, or the folder is gone.
+            // Ignore the failure, because members must stop even if the disk is full or the folder is gone.
         }
         stopNode();
         running.forEach(member -> process(member).ifPresent(ProcessHandle::destroy));
@@ -333,7 +333,7 @@ public final class ClusterSupervisor {
             List<LocalMember> ended =
                     members.stream().filter(member -> process(member).isEmpty()).toList();
             for (LocalMember member : ended) {
-                // Check the stopping marker first, because stopAll() deletes it after the pid files.
+                // Check the marker file before the pid file, because stopAll() deletes them in the opposite order.
                 if (!Files.exists(folder.stoppingMarker()) && Files.exists(member.pidFile()) && failed.add(member)) {
                     notes.println(member.name() + " has stopped; see " + member.log());
                 }

@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 
 /// Sets up several clusters on this machine that share the sharded keys. Each cluster gets a range
 /// of first letters.
-
 final class LocalShards {
     private static final int LETTERS = 26;
 

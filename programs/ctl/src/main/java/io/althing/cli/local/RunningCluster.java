@@ -42,7 +42,8 @@ public final class RunningCluster {
                 Files.writeString(file(Files.createDirectories(state.get())), folder.toString());
             }
         } catch (IOException _) {
-            // Without a writable home directory, only a cluster in the default folder can be found.
+            // Ignore the failure. Without this record, other commands find the cluster only if it is in the default
+            // folder.
         }
     }
 

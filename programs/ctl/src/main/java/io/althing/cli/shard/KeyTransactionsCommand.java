@@ -14,7 +14,6 @@ import java.time.Instant;
 
 /// The command `key-transactions`. It shows which transactions wait for which other transactions,
 /// and the keys with the most conflicts.
-
 public final class KeyTransactionsCommand extends ClusterCommand {
     private String cluster = "";
 

@@ -22,7 +22,6 @@ import picocli.CommandLine;
 
 /// The `shards` commands. They manage the map that assigns key ranges to clusters, and read and
 /// write sharded keys.
-
 public final class ShardCommands {
     private ShardCommands() {}
 

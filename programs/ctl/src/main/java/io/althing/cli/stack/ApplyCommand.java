@@ -139,7 +139,7 @@ final class ApplyCommand extends StackCommand implements ApplyListener {
                     Runtime.getRuntime().removeShutdownHook(hook);
                 }
             } catch (IllegalStateException e) {
-                // The hook is already running, and will finish now.
+                // The JVM is shutting down. The shutdown hook is already running, and will finish now.
             }
         }
     }

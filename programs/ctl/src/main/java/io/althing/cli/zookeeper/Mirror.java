@@ -7,8 +7,8 @@ import java.util.List;
 
 /// Copies the tree of an ensemble to the cluster, and then its changes.
 final class Mirror {
-    /// The pause between two full comparisons is at least this many times as long as the last
-    /// comparison took.
+    /// The pause between two full comparisons of the trees is at least this many times as long as
+    /// the last comparison took.
     private static final int COMPARISON_PAUSE = 10;
 
     private final Ensemble ensemble;

@@ -49,8 +49,8 @@ public final class RaftReplica {
     private final Consumer<String> stateMachine;
     private long proposals;
 
-    /// The length of the log before the current step. Sending these older entries to a lagging
-    /// follower is not counted as a new round of messages.
+    /// The length of the log before the current step. The Lab counts rounds of messages, and
+    /// sending these older entries to a lagging follower does not count as a new round.
     private int earlierEntries;
 
     /// @param stateMachine is called with each committed entry; after a restart it gets all entries

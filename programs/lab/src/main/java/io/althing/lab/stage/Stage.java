@@ -24,8 +24,8 @@ public final class Stage {
     @Limit(of = "steps of nodes in one run of a model in the console's Lab", beyond = "the run ends early, and says so")
     private static final int STEPS_MAX = 600_000;
 
-    /// The number of recorded messages, views and notes at which a run ends early. Together with
-    /// the limit on moves, it bounds the size of a recording.
+    /// The number of recorded messages, node states and events at which a run ends early. Together
+    /// with the limit on user actions, it bounds the size of a recording.
     private static final int SHOWN_MAX = 12_000;
 
     private static final int GRID_MILLIS = 50;
@@ -62,8 +62,9 @@ public final class Stage {
         model.nodes().forEach(id -> nodes.put(id, new NodeContext(this, id, random.split())));
     }
 
-    /// Runs a model from start to end with the given moves, and returns the recording. Adding a
-    /// move does not change the events before the time of that move.
+    /// Runs a model from start to end with the given moves (user actions such as crashes), and
+    /// returns the recording. Adding a move does not change the events before the time of that
+    /// move.
     public static StageRecording play(StageModel model, long seed, List<StageMove> moves) {
         var stage = new Stage(model, seed);
         stage.nodes.values().forEach(stage::start);

@@ -29,7 +29,8 @@ public interface StageModel {
     /// Starts the process of a node, at the beginning and after each crash.
     StageNode start(NodeContext context);
 
-    /// Is called for each move just before the move takes effect.
+    /// Is called for each move (a user action such as a crash or a write) just before it takes
+    /// effect.
     default void moved(StageMove move) {}
 
     /// Returns one character for the state of each node, which the page draws as a grid. This is

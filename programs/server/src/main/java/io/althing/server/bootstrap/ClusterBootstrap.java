@@ -152,8 +152,9 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
                 clusterInfo.clusterId(), self.id(), new BootstrapInfo(false, initialMembers, founder));
     }
 
-    /// Returns this identity as that of a founding member that is replaced. The replacement stores
-    /// it, in order to recognize the unchanged flags at later starts.
+    /// Returns the cluster id and member id of this initial member, which is being replaced. The
+    /// replacement stores them, because it keeps the old member's flags and must recognize them at
+    /// later starts.
     BootstrapInfo.ReplacedMember asFounder() {
         return new BootstrapInfo.ReplacedMember(clusterId, self);
     }

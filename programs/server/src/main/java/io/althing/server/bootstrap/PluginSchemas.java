@@ -76,7 +76,8 @@ public final class PluginSchemas {
         } catch (IllegalArgumentException | IOException e) {
             throw new MemberStartException(refusal + e.getMessage(), e);
         }
-        // A plugin cannot define a feature level, so additions to its schema do not require one.
+        // Additions to a plugin's schema need no new feature level (version of the stored format), because a plugin
+        // cannot define one.
         List<String> violations = Schema.violations(stored, 0, current, FeatureLevel.NEWEST);
         if (!violations.isEmpty()) {
             throw new MemberStartException(refusal + violations.getFirst() + "; see \"Change what is stored\" in"

@@ -45,7 +45,8 @@ public final class EtcdOnlyFlags {
         ignored("proxy-write-timeout", "proxy-read-timeout");
         switches("initial-election-tick-advance", "socket-reuse-port", "socket-reuse-address");
         switches("unsafe-no-fsync", "enable-pprof", "debug");
-        // The periodic comparison of the members' states replaces these two checks. See checksCorruption.
+        // Accept these two flags, because the periodic comparison of the members' states replaces their checks. See
+        // checksCorruption.
         switches("initial-corrupt-check", "compact-hash-check-enabled");
         switches("txn-mode-write-with-shared-buffer", "set-member-localaddr");
         // The v2 API is never served, as in etcd 3.6 and later. Pre-vote is always enabled.

@@ -44,8 +44,8 @@ final class ClusterTraffic {
 
     /// One member's part of the traffic of one protocol.
     ///
-    /// @param ageSeconds the age of the member's report, by which its per-second counts must be
-    ///     shifted
+    /// @param ageSeconds the age of the member's report. Its per-second counts must be shifted by
+    ///     this many seconds to line up with those of other members
     private record Share(MemberView member, boolean isSilent, long ageSeconds, Use use) {}
 
     record Port(String member, boolean isSilent, List<String> addresses, int connections) {}

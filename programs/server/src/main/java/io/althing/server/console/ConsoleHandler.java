@@ -82,8 +82,8 @@ public final class ConsoleHandler {
             new Route(RoutePattern.ANY_METHOD, ROOT + "/attention", RouteAccess.USER, this::ask),
             new Route(RoutePattern.ANY_METHOD, ROOT + "/clients", RouteAccess.ROOT, this::ask),
             new Route(RoutePattern.ANY_METHOD, ROOT + "/activity", RouteAccess.ROOT, this::ask),
-            // Public, because browsers send no token with a WebSocket upgrade. The Lab checks the token of each
-            // message instead.
+            // This route needs no login, because browsers send no token with a WebSocket upgrade. The Lab checks
+            // the token of each message instead.
             new Route(
                     RoutePattern.ANY_METHOD,
                     ROOT + "/" + LAB,

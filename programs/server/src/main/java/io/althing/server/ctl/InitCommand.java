@@ -70,8 +70,8 @@ final class InitCommand {
                                 ProductionPlan.MASTER_KEY_FILE);
     }
 
-    /// Returns the plan after the parser of `serve` has accepted it, so that a mistake shows here and
-    /// not on three machines.
+    /// Builds the members' settings, and checks them with the flag parser of `serve`, so that a
+    /// mistake is reported here and not later on each machine.
     private static ProductionPlan plan(FlagValues arguments) {
         String backupTo = arguments.value("backup-to", "");
         if (backupTo.isEmpty()) {

@@ -61,7 +61,7 @@ record ProductionPlan(List<String> hosts, List<String> protocols, String backupT
 
     /// Returns the flags of `serve` for the member on this host, without their leading dashes.
     Map<String, String> flags(String host) {
-        // A member can listen only on an address, not on a name.
+        // Listen on all interfaces if the host is given as a name, because a listen URL must have an IP address.
         String listenHost = isAddress(host) ? host : "0.0.0.0";
         Map<String, String> flags = new LinkedHashMap<>();
         flags.put("name", name(host));

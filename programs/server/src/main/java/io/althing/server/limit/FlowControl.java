@@ -247,8 +247,8 @@ public final class FlowControl extends ChannelDuplexHandler {
             stalledSeconds = 0;
             countUnsent();
             if (!delayed.isEmpty()) {
-                // Deferred, because this event can fire during a write of the very handler that would receive the
-                // bytes.
+                // Pass the bytes on in a later task. This event can fire while the handler that would receive them
+                // is in the middle of a write.
                 context.executor().execute(this::passDelayed);
             }
         }

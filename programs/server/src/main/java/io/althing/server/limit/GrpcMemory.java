@@ -15,7 +15,7 @@ import java.util.ArrayDeque;
 /// messages that wait for the client's HTTP/2 flow-control window. It is the last handler of the
 /// pipeline, where gRPC writes its messages.
 public final class GrpcMemory extends ChannelOutboundHandlerAdapter {
-    /// The estimated memory overhead of one call, and (below) of one message.
+    /// The estimated memory overhead of one call. The next constant is that of one message.
     private static final int CALL_BYTES = 3 << 10;
 
     private static final int MESSAGE_BYTES = 256;

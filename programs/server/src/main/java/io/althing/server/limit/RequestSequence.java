@@ -68,7 +68,7 @@ public final class RequestSequence extends ChannelDuplexHandler {
                 flow.pause();
             }
         } else {
-            // The connection is a WebSocket now.
+            // The connection has been upgraded to a WebSocket, so no HTTP request follows.
             flow.hold(-flow.messageEnded());
             context.fireChannelRead(message);
         }
@@ -89,7 +89,7 @@ public final class RequestSequence extends ChannelDuplexHandler {
             HttpUtil.setKeepAlive(response, false);
         }
         if (isLastResponse && message instanceof LastHttpContent) {
-            // The connection stays busy, so no further request begins.
+            // Close the connection after this response. It stays marked as busy, so no further request begins.
             context.write(message, promise.unvoid()).addListener(ChannelFutureListener.CLOSE);
             return;
         }

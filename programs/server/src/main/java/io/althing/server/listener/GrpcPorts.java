@@ -107,8 +107,8 @@ final class GrpcPorts {
                 .bossEventLoopGroup(loops)
                 .workerEventLoopGroup(loops)
                 .withChildOption(ChannelOption.ALLOCATOR, CoalescingBufferAllocator.ALLOCATOR)
-                // Connections take turns after each read of at most 64 KiB. By default a connection has 16
-                // reads, and all others wait while a thousand of its requests are decoded.
+                // Read at most 64 KiB from one connection before serving the next. Netty's default is 16 reads in a
+                // row, and all other connections would wait while a thousand requests are decoded.
                 .withChildOption(
                         ChannelOption.RECVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(1))
                 .addTransportFilter(CoalescingBufferAllocator.transportFilter())
@@ -125,7 +125,8 @@ final class GrpcPorts {
                         config.tls().isCertificateLogin(),
                         connectionLimits,
                         httpRules))
-                // No compression: a few bytes would become very many. Clients of etcd do not use it.
+                // Do not accept compressed requests, because a few bytes could expand to a huge message. etcd's
+                // clients do not use compression.
                 .decompressorRegistry(DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
                 // Disable gRPC's handshake timeout, because an HTTP/1.1 connection never completes that handshake.
                 // ProtocolDetector and the TLS handler have their own timeouts for the first bytes.

@@ -84,7 +84,8 @@ final class OptionalTls implements AutoCloseable {
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
             if (isOpening) {
-                // A real client sends far less before it waits for the server's part of the handshake.
+                // Limit the bytes that are buffered while TLS loads. A real client sends far less before it waits
+                // for the server's part of the handshake.
                 if (in.readableBytes() > HELLO_BYTES_MAX) {
                     Channels.close(context);
                 }

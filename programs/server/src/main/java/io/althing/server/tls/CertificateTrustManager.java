@@ -118,7 +118,8 @@ final class CertificateTrustManager extends X509ExtendedTrustManager {
                 return new CertificateException(
                         "the certificate of " + name(certificate) + " or of its authority is not valid yet", original);
             }
-            // Signed by an unknown authority, or by one with the same name as a known one.
+            // The certificate is signed by an unknown authority, or by an authority that only has the same name as
+            // a trusted one.
             if (cause instanceof CertPathValidatorException path && path.getReason() == BasicReason.INVALID_SIGNATURE
                     || cause instanceof CertPathBuilderException) {
                 return new CertificateException(

@@ -49,7 +49,7 @@ public final class NettyPeerTls implements PeerTls, AutoCloseable {
         try {
             resources.tasks().execute(resources.reloader()::reloadIfChanged);
         } catch (RejectedExecutionException _) {
-            // The queue is full. The tasks in it check the files anyway.
+            // The queue is full. Skipping this reload is harmless, because the queued tasks check the files anyway.
         }
         int port = endpoint.address() instanceof InetSocketAddress tcp ? tcp.getPort() : 0;
         SslHandler tls = resources.reloader().latest().dial(endpoint.host(), port, resources.tasks());

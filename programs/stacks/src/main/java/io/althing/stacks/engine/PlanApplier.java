@@ -50,7 +50,8 @@ final class PlanApplier implements GraphWalk.Visitor<String> {
         if (plan.options().assumesNotCreated()) {
             state.assumeNotCreated();
         }
-        // Save the refreshed state first, because the journal entries are replayed on top of it.
+        // Save the refreshed state first, because after a crash the journal of this apply is replayed on top of the
+        // saved state.
         state.reset(plan.refreshed());
         state.save(outputs);
         String digest = plan.digest();

@@ -135,7 +135,7 @@ final class PluginChannel implements AutoCloseable {
         channel.shutdownNow();
         process.awaitEnd(Duration.ofSeconds(1));
         process.close();
-        // The quiet period lets the channel finish on its event loop.
+        // The quiet period of one second lets the gRPC channel finish its last tasks on this event loop.
         loop.shutdownGracefully(1, 5, TimeUnit.SECONDS);
     }
 }

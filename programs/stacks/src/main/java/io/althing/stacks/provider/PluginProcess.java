@@ -180,7 +180,7 @@ public final class PluginProcess implements AutoCloseable {
             files.sorted(Comparator.reverseOrder())
                     .forEach(file -> file.toFile().delete());
         } catch (IOException | UncheckedIOException _) {
-            // An empty temporary directory does no harm.
+            // Ignore the failure, because a leftover temporary directory does no harm.
         }
     }
 }

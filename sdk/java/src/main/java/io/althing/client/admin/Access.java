@@ -49,6 +49,7 @@ public final class Access {
         this.rpc = rpc;
     }
 
+    /// Returns whether authentication is enabled.
     public Answer<AccessState> status() {
         return rpc.call(STATUS, AuthEnableRequest.getDefaultInstance(), RetryMode.READ, answer -> {
             UnknownFieldSet fields = answer.getUnknownFields();
@@ -98,6 +99,7 @@ public final class Access {
                 answer -> List.copyOf(answer.getRolesList()));
     }
 
+    /// Adds a user who logs in with this password. The new user has no roles.
     public Answer<Long> addUser(String name, String password) {
         return add(AuthUserAddRequest.newBuilder()
                 .setName(name)
@@ -206,6 +208,7 @@ public final class Access {
                 answer -> answer.getPermList().stream().map(Permission::of).collect(Collectors.toUnmodifiableList()));
     }
 
+    /// Adds a role without permissions. Use [#grant] to add permissions.
     public Answer<Long> addRole(String name) {
         return rpc.call(
                 AuthGrpc.getRoleAddMethod(),

@@ -4,22 +4,26 @@ import java.time.Instant;
 
 /// Selects entries of the audit log.
 ///
-/// @param user that made the change; empty for all users
-/// @param action prefix of the action, such as `user.` or `member.remove`; empty for all actions
-/// @param from start of the time range, inclusive, by the clock of the member that received the
+/// @param user the user who made the change; empty for all users
+/// @param action a prefix of the action, such as `user.` or `member.remove`; empty for all actions
+/// @param from the start of the time range, inclusive, by the clock of the member that received the
 ///     request; [Instant#EPOCH] for no bound
-/// @param to end of the time range, exclusive; [Instant#MAX] for no bound
+/// @param to the end of the time range, exclusive; [Instant#MAX] for no bound
 public record AuditFilter(String user, String action, Instant from, Instant to) {
+    /// The filter that selects every entry. Narrow it with [#user(String)], [#action(String)] or
+    /// [#between].
     public static final AuditFilter ALL = new AuditFilter("", "", Instant.EPOCH, Instant.MAX);
 
     public AuditFilter user(String other) {
         return new AuditFilter(other, action, from, to);
     }
 
+    /// Returns a copy that selects only actions with this prefix.
     public AuditFilter action(String beginning) {
         return new AuditFilter(user, beginning, from, to);
     }
 
+    /// Returns a copy that selects only entries from `first`, inclusive, to `tooLate`, exclusive.
     public AuditFilter between(Instant first, Instant tooLate) {
         return new AuditFilter(user, action, first, tooLate);
     }

@@ -19,7 +19,7 @@ public final class AuditLog {
 
     /// A page of entries, the newest first.
     ///
-    /// @param isMore whether older entries match, too
+    /// @param isMore whether there are older matching entries that did not fit on this page
     public record Page(List<AuditEntry> entries, boolean isMore) {
         public Page {
             entries = List.copyOf(entries);

@@ -119,9 +119,9 @@ public final class CoordinationAdmin {
         return rpc.call(LocksGrpc.getForceReleaseMethod(), request, RetryMode.WRITE, answer -> answer.getRevision());
     }
 
-    /// Ends a session immediately, without waiting for its lock-delay. Everything that the session
-    /// holds is released, and its waiting requests are cancelled. Its client finds out at the next
-    /// heartbeat.
+    /// Ends a session immediately. Everything that the session holds is released at once, without
+    /// the session's lock-delay (the time for which its locks stay unavailable after an expiry).
+    /// Its waiting requests are cancelled. Its client finds out at the next heartbeat.
     ///
     /// Fails with [io.althing.client.error.SessionLostException] if the session has already ended.
     ///

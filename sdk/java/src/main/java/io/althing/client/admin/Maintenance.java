@@ -31,6 +31,7 @@ public final class Maintenance {
         this.rpc = rpc;
     }
 
+    /// Returns the status of the member that responds.
     public Answer<MemberStatus> status() {
         return rpc.call(
                 MaintenanceGrpc.getStatusMethod(),
@@ -96,9 +97,9 @@ public final class Maintenance {
                 .collect(Collectors.toUnmodifiableList());
     }
 
-    /// Defragments the member's files now.
+    /// Defragments the member's files now, to free unused disk space.
     ///
-    /// @param atMost time limit
+    /// @param atMost the timeout of the request
     public Answer<Boolean> defragment(Duration atMost) {
         return rpc.waiting(atMost)
                 .call(

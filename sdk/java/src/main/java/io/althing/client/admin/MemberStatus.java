@@ -2,13 +2,13 @@ package io.althing.client.admin;
 
 import java.util.List;
 
-/// The status of one member, as it reports it.
+/// The status that one member reports about itself.
 ///
-/// @param id of the member that responded
-/// @param leader id of the leader, or 0 if the member knows of none
-/// @param quotaBytes largest allowed size of the database; 0 if not reported
-/// @param raftIndex commit index of its log
-/// @param errors such as active alarms
+/// @param id the id of the member that responded
+/// @param leader the id of the leader, or 0 if the member knows no leader
+/// @param quotaBytes the largest allowed size of the database; 0 if not reported
+/// @param raftIndex the commit index of the member's Raft log
+/// @param errors descriptions of current problems, such as active alarms
 public record MemberStatus(
         long clusterId,
         long id,

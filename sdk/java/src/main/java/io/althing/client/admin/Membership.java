@@ -52,6 +52,7 @@ public final class Membership {
         return wire.stream().map(ClusterMember::of).collect(Collectors.toUnmodifiableList());
     }
 
+    /// Returns all members, including learners.
     public Answer<List<ClusterMember>> list() {
         return rpc.call(
                 ClusterGrpc.getMemberListMethod(),
@@ -60,11 +61,11 @@ public final class Membership {
                 answer -> all(answer.getMembersList()));
     }
 
-    /// Adds a member.
+    /// Adds a member. A new member begins as a learner, which receives the data but does not vote.
     ///
-    /// @param peerUrls its addresses for other members
-    /// @param isLearner whether it stays a learner until it is promoted; otherwise it becomes a
-    ///     voter once it has caught up
+    /// @param peerUrls the addresses at which other members reach the new member
+    /// @param isLearner whether it stays a learner until [#promote] is called; otherwise it becomes
+    ///     a voter once it has caught up
     public Answer<Added> add(List<String> peerUrls, boolean isLearner) {
         return rpc.call(
                 ClusterGrpc.getMemberAddMethod(),
@@ -106,11 +107,12 @@ public final class Membership {
                 answer -> all(answer.getMembersList()));
     }
 
-    /// Accepts a jump of the members' clocks that the cluster has so far held back. The cluster's
-    /// time then jumps too, and everything that is due by the new time, such as an expiry, happens
-    /// at once. Needs the role `root`.
+    /// Accepts a jump of the members' clocks. When the clocks jump, the cluster's own time does not
+    /// follow at once, so that a wrong clock cannot expire data early. After this call the
+    /// cluster's time jumps too, and everything that is due by the new time, such as an expiry,
+    /// happens at once. Needs the role `root`.
     ///
-    /// @return the size of the jump; zero if no jump was held back
+    /// @return the size of the jump; zero if no jump was waiting to be accepted
     public Answer<Duration> acceptClockJump() {
         return rpc.call(
                 MembersGrpc.getAcceptClockJumpMethod(),

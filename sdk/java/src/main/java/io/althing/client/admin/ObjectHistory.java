@@ -35,7 +35,7 @@ public final class ObjectHistory {
     /// The outcome of a restore.
     ///
     /// @param revision the revision that the object has now
-    /// @param isCreated whether the object was deleted before
+    /// @param isCreated whether the object had been deleted, so that the restore created it again
     public record Restored(long revision, boolean isCreated) {}
 
     /// Returns the object's changes, the newest first. The user needs permission for the verb

@@ -34,9 +34,9 @@ public record OpenSession(
 
     /// A resource that the session holds or waits for.
     ///
-    /// @param owner within the session, such as a thread
-    /// @param token fencing token of a held resource; for a waiting request, the revision at which
-    ///     it was queued
+    /// @param owner identifies the holder or waiter within the session, such as a thread
+    /// @param token the fencing token of a held resource; for a waiting request, the revision at
+    ///     which it was queued
     public record Claim(ResourceKind kind, String name, String owner, long token) {}
 
     static OpenSession of(SessionState wire) {

@@ -18,8 +18,8 @@ public record Permission(Kind kind, Keys keys) {
             case WRITE -> Kind.WRITE;
             default -> Kind.READWRITE;
         };
-        // etcd's tools can grant a permission for the empty key. No key is empty, so it means the same as
-        // from the first key on.
+        // etcd's tools can grant a permission whose range starts at the empty key. No real key is empty, so such a
+        // range starts at the first possible key.
         Bytes key = wire.getKey().isEmpty() ? Keys.all().from() : Bytes.of(wire.getKey());
         return new Permission(kind, new Keys(key, Bytes.of(wire.getRangeEnd())));
     }

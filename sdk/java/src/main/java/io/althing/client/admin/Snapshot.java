@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class Snapshot implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 60;
 
-    /// A piece, or the end of the stream.
+    /// One event of the download: either a chunk of data or the end of the stream.
     private record Arrival(
             @Nullable SnapshotResponse piece, @Nullable Status end) {}
 

@@ -21,7 +21,7 @@ public record Znode(String path, Optional<Bytes> data, List<Acl> acl, Kind kind,
     /// How long a node lives.
     public enum Kind {
         PERSISTENT,
-        /// Deleted with its session.
+        /// The node is deleted when the session that created it ends.
         EPHEMERAL,
         /// The node is deleted some time after its last child was deleted.
         CONTAINER,

@@ -66,9 +66,9 @@ public final class Znodes {
 
     /// Creates a node that belongs to no session, and returns its path.
     ///
-    /// @param kind all except [Znode.Kind#EPHEMERAL]
-    /// @param ttl for [Znode.Kind#TTL], otherwise zero
-    /// @param isSequential whether a number is appended to the path
+    /// @param kind any kind except [Znode.Kind#EPHEMERAL]
+    /// @param ttl the time to live of a [Znode.Kind#TTL] node; zero for all other kinds
+    /// @param isSequential whether a sequence number is appended to the path
     public Answer<String> create(
             String path, Optional<Bytes> data, Znode.Kind kind, Duration ttl, boolean isSequential) {
         CreateZnode.Builder create = CreateZnode.newBuilder()
@@ -93,10 +93,10 @@ public final class Znodes {
                 answer -> Znode.Stat.of(answer.getResults(0).getStat()));
     }
 
-    /// Deletes all of these nodes or none, and returns the zxid.
+    /// Deletes these nodes atomically, and returns the zxid, which is ZooKeeper's id of the change.
     ///
-    /// @param paths children before their parents
-    /// @param version the expected version of each, or [#ANY_VERSION]
+    /// @param paths the paths of the nodes; children must come before their parents
+    /// @param version the version that each node must have, or [#ANY_VERSION]
     public Answer<Long> delete(List<String> paths, int version) {
         return write(
                 paths.stream()

@@ -289,7 +289,7 @@ public final class ConfigAdmin {
         return change(ConfigsGrpc.getStartCanaryMethod(), request);
     }
 
-    /// Changes which clients get a canary.
+    /// Changes which clients receive a canary, which is a release for only some clients.
     public Answer<Long> changeCanary(ConfigName name, String canary, CanaryRule rule, String reason) {
         ChangeCanaryRequest request = ChangeCanaryRequest.newBuilder()
                 .setNamespace(name.toWire())

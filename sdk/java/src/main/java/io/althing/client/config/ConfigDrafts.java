@@ -132,7 +132,7 @@ public final class ConfigDrafts {
                         answer.getChangedBy()));
     }
 
-    /// Approves or rejects a draft. Refused for its authors.
+    /// Approves or rejects a draft. The authors of a draft cannot review it.
     public Answer<Long> review(ConfigName name, long draft, boolean isApproval, String comment) {
         ReviewDraftRequest request = ReviewDraftRequest.newBuilder()
                 .setNamespace(name.toWire())
@@ -160,6 +160,9 @@ public final class ConfigDrafts {
                 ConfigsGrpc.getReleaseDraftMethod(), request, RetryMode.DEDUPLICATED, answer -> answer.getRevision());
     }
 
+    /// Deletes a draft without releasing it.
+    ///
+    /// @param draft the draft's [Draft#revision()]
     public Answer<Long> delete(ConfigName name, long draft) {
         DeleteDraftRequest request = DeleteDraftRequest.newBuilder()
                 .setNamespace(name.toWire())

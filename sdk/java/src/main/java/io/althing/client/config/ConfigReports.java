@@ -32,8 +32,8 @@ final class ConfigReports {
     /// a release at once, and their reports are writes that must not delay its delivery to others.
     private static final long SPREAD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /// The minimum delay of a report of success. Until then, other applications may still be
-    /// waiting for the release.
+    /// The minimum delay before a success is reported. Before that time, the cluster may still be
+    /// delivering the release to other applications, and reports would slow that down.
     private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Rpc rpc;
@@ -63,8 +63,8 @@ final class ConfigReports {
         this.leases = leases;
     }
 
-    /// Queues a report. A failure is sent immediately, because it can halt a canary. A success is
-    /// sent within two seconds.
+    /// Queues a report. A failure is sent immediately, because it can halt a canary (a trial
+    /// release for some clients). A success is sent within two seconds.
     void report(ConfigName name, ReportConfigRequest report) {
         lock.lock();
         try {

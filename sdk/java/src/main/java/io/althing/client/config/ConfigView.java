@@ -227,7 +227,7 @@ public final class ConfigView<T> implements AutoCloseable {
         }
     }
 
-    /// Makes a file the current one if it can be parsed.
+    /// Parses a received file, and makes it the current configuration if the parser accepts it.
     private boolean accept(ClientConfig wire) {
         ConfigFile file = ConfigFile.of(wire.getFile());
         Current<T> before = current;
@@ -277,8 +277,8 @@ public final class ConfigView<T> implements AutoCloseable {
         return ItemChanges.between(before == null ? Map.of() : items(before.file()), items(now.file()));
     }
 
-    /// Returns the items of a file, or none if it is malformed. The application's own parser may
-    /// have accepted such a file.
+    /// Returns the keys and values of a file, or an empty map if the file is malformed. A malformed
+    /// file is no error here, because the application's own parser may have accepted it.
     private Map<String, String> items(ConfigFile file) {
         try {
             return file.hasItems() ? file.items() : Map.of();
@@ -338,8 +338,9 @@ public final class ConfigView<T> implements AutoCloseable {
             }
         }
 
-        /// Fails the start or logs the error. The stream is reopened anyway, because the permission
-        /// may be granted later.
+        /// Handles a rejected subscription: fails [#started] if the view has not started yet, and
+        /// otherwise logs the error. The stream is reopened anyway, because the permission may be
+        /// granted later.
         @Override
         public void refused(AlthingException why) {
             if (!started.completeExceptionally(why) && !isRefused) {

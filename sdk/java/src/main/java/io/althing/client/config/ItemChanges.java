@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 
 /// The items in which two releases differ.
 public interface ItemChanges {
-    /// Returns the values before and now, by key.
+    /// Returns the old and the new value of each item that differs, by key.
     SortedMap<String, Item> items();
 
     /// Returns the keys that only the new release has.

@@ -81,8 +81,8 @@ final class SnapshotStore {
         }
     }
 
-    /// Waits for a write that is running, saves the latest configuration if that is still to do,
-    /// and ignores all later writes.
+    /// Waits for a running write, saves the latest configuration unless it is already saved, and
+    /// ignores all later writes.
     synchronized void close(Supplier<@Nullable ClientConfig> latest) {
         ClientConfig last = latest.get();
         if (last != null && !last.equals(stored)) {
@@ -111,7 +111,8 @@ final class SnapshotStore {
             byte[] encrypted = cipher(Cipher.ENCRYPT_MODE, key, head).doFinal(config.toByteArray());
             Path folder = file.toAbsolutePath().getParent();
             Files.createDirectories(folder);
-            // Another process may use the same folder. Only the owner can read a temporary file.
+            // Write to a temporary file with a unique name, because another process may use the same folder. Only
+            // its owner can read such a file.
             Path temporary = Files.createTempFile(folder, "althing", ".tmp");
             Files.write(
                     temporary,

@@ -19,7 +19,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// One attempt to acquire a lock, from the request until the lock is granted or the caller gives
-/// up.
+/// up. The request is called a *claim*, and its *claimant* is the session and owner name under
+/// which it is made.
 ///
 /// A claim with a hold limit can be granted and expire before the member reports the grant, for
 /// example after a pause or a partition. This class then requests the lock again under a new
@@ -69,7 +70,7 @@ public final class Acquisition {
             current = next;
             next.sendRequest(atMost);
             if (isWithdrawn.get()) {
-                // The cancellation may have missed the new request.
+                // The caller cancelled while the new request was being created, so cancel the new request too.
                 next.claimCancellation.begin();
             }
         }
@@ -99,7 +100,7 @@ public final class Acquisition {
         }
     }
 
-    /// A request with its own claimant.
+    /// One request for the lock. Each request uses a new owner name.
     private final class Request {
         private final Claimant claimant = Claimant.newBuilder()
                 .setSession(session.id())
@@ -152,7 +153,7 @@ public final class Acquisition {
             return failure instanceof RefusedException refused && CANCELLED.equals(refused.reason());
         }
 
-        /// Whether the outcome at the cluster is unknown.
+        /// Returns whether the cluster may have granted or queued the request despite this failure.
         private boolean isOutcomeUnknown(@Nullable AlthingException failure) {
             return failure != null
                     && !(failure instanceof RefusedException)

@@ -44,6 +44,7 @@ public final class AtomicChanges {
         return KeyChange.newBuilder().setKey(ByteString.copyFromUtf8(key));
     }
 
+    /// Adds a write of a key. The value is encoded as UTF-8.
     public AtomicChanges put(String key, String value) {
         return put(key, value.getBytes(StandardCharsets.UTF_8));
     }
@@ -67,6 +68,7 @@ public final class AtomicChanges {
         return this;
     }
 
+    /// Adds messages that are published to the topic if the commit succeeds.
     public AtomicChanges publish(String topic, NewMessage... messages) {
         request.addMessages(topics.request(topic, List.of(messages)));
         return this;
@@ -98,8 +100,9 @@ public final class AtomicChanges {
         return this;
     }
 
-    /// Makes the commit conditional on `incarnation` still being the current incarnation of its
-    /// actor. Otherwise [#commit] fails with [io.althing.client.error.StaleTokenException].
+    /// Makes the commit succeed only if the actor has not restarted or died since `incarnation`,
+    /// which identifies one run of the actor. Otherwise [#commit] fails with
+    /// [io.althing.client.error.StaleTokenException].
     public AtomicChanges fencedBy(Incarnation incarnation) {
         request.setIncarnation(
                 ActorIncarnation.newBuilder().setActor(incarnation.actor()).setIncarnation(incarnation.token()));

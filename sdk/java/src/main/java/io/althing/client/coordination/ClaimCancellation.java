@@ -11,16 +11,18 @@ import io.althing.client.rpc.Rpc;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Cancels a claim: releases what it was granted, removes it from the queue, and rejects it if it
-/// arrives later. Used for claims whose result is no longer wanted, and for claims that were sent
-/// to a second member.
+/// Cancels a claim, which is a request for a lock or another resource. The cluster releases what
+/// the claim was granted, removes it from the queue, and rejects it if it arrives later. This class
+/// is used for claims whose result is no longer wanted, and for claims that were sent to a second
+/// member.
 ///
-/// It is repeated until the cluster confirms it or the session ends. Otherwise the heartbeat would
-/// keep an unused claim alive as long as the process runs.
+/// The cancellation is repeated until the cluster confirms it or the session ends. Otherwise the
+/// heartbeat would keep an unused claim alive as long as the process runs.
 final class ClaimCancellation {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// Longer than any member keeps a request that it cannot forward.
+    /// The delay of the second cancellation. It is longer than any member keeps a request that it
+    /// cannot forward to the leader.
     private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Rpc rpc;

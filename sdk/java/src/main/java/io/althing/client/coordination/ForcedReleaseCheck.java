@@ -57,7 +57,8 @@ final class ForcedReleaseCheck {
         begin();
     }
 
-    /// Checks a new grant, too: a forced release may precede the response that reported the grant.
+    /// Checks whether a new grant was already released by force. The heartbeat that reports the
+    /// release can arrive before the response that reports the grant.
     void onGrant(Grant grant) {
         if (grant.isOlderThan(lastTaken)) {
             lock.lock();

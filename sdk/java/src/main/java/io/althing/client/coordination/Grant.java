@@ -48,7 +48,8 @@ public final class Grant implements AutoCloseable {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long NEVER = Long.MAX_VALUE;
 
-    /// Clocks may differ in speed by up to 2 %, as for leases.
+    /// A hold limit is shortened by 1/50 (2 %), because the clocks of client and cluster may run at
+    /// different speeds.
     private static final long DRIFT_PARTS = 50;
 
     private enum State {
@@ -73,8 +74,8 @@ public final class Grant implements AutoCloseable {
 
     /// Records a grant that the cluster has reported.
     ///
-    /// @param duplicateCancellations cancel duplicates of this claim that may still arrive; they
-    ///     start once the grant ends
+    /// @param duplicateCancellations the cancellations for copies of the request that may still
+    ///     reach the cluster; they are started when the grant ends
     Grant(
             Rpc rpc,
             Session session,
@@ -119,6 +120,7 @@ public final class Grant implements AutoCloseable {
         return since;
     }
 
+    /// Returns the session that holds this grant. The grant is lost when that session is lost.
     public Session session() {
         return session;
     }
@@ -200,7 +202,7 @@ public final class Grant implements AutoCloseable {
         return tokens.stream().anyMatch(token -> token < revision);
     }
 
-    /// Returns the claims by which the cluster identifies this grant.
+    /// Returns the references by which the cluster identifies the resources of this grant.
     List<SessionClaim> claims() {
         List<SessionClaim> claims = new ArrayList<>();
         for (int i = 0; i < resources.size(); i++) {
@@ -322,7 +324,7 @@ public final class Grant implements AutoCloseable {
         try {
             release().await(CLOSE_WAIT);
         } catch (AlthingException | TimeoutException e) {
-            // Lost already, or the release is still being repeated.
+            // Either the grant was already lost, or the release is still being retried in the background.
         }
     }
 
@@ -363,7 +365,8 @@ public final class Grant implements AutoCloseable {
                 });
     }
 
-    /// Continues the request numbers of this claimant.
+    /// Takes over the request counter of an earlier grant with the same owner, so that no request
+    /// number is used twice.
     private Grant continuing(AtomicLong before) {
         requests.set(before.get());
         return this;

@@ -72,7 +72,7 @@ public final class LeasedWorkerNumber implements WorkerNumber, AutoCloseable {
                 .setPool(pool)
                 .setLimit(limit)
                 .build();
-        // A repeated request returns the number that this claimant already has.
+        // A retry is safe: the cluster returns the same number to the same session and owner.
         return rpc.call(WorkerNumbersGrpc.getTakeMethod(), request, RetryMode.DEDUPLICATED, answer -> answer)
                 .then(taken -> {
                     ReserveWorkerRequest reservation = ReserveWorkerRequest.newBuilder()

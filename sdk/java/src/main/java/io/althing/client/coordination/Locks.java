@@ -43,6 +43,8 @@ public final class Locks {
         return lockFor(Claim.of(resources));
     }
 
+    /// Returns the read-write lock with this name. Its write lock is the same lock as [#lock]
+    /// returns.
     public DistributedReadWriteLock readWriteLock(String name) {
         return new DistributedReadWriteLock(lockFor(Claim.of(ResourceKind.LOCK, name, 1)), lock(name), name);
     }
@@ -79,6 +81,7 @@ public final class Locks {
         return new DistributedDoubleBarrier(rpc, name, lockFor(place));
     }
 
+    /// Returns the leader election with this name.
     public Election election(String name) {
         return new Election(this, name);
     }

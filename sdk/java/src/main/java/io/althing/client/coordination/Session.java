@@ -56,10 +56,12 @@ public final class Session implements AutoCloseable {
         });
     }
 
+    /// Returns the session's id, which is also the id of its lease.
     public long id() {
         return lease.id();
     }
 
+    /// Returns the time without a heartbeat after which the session expires.
     public Duration ttl() {
         return lease.ttl();
     }

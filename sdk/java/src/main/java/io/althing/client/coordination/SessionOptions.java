@@ -19,7 +19,8 @@ public record SessionOptions(Duration ttl, Duration lockDelay, String label) {
         }
     }
 
-    /// Returns options with a TTL of 15 s, no lock-delay, and this process's id as the label.
+    /// Returns options with a TTL of 15 s, a `lockDelay` of zero, and this process's id as the
+    /// label.
     public static SessionOptions defaults() {
         return new SessionOptions(
                 Duration.ofSeconds(15),

@@ -46,7 +46,7 @@ public final class Sessions {
                 .setLabel(wanted.label())
                 .build();
         long askedNanos = System.nanoTime();
-        // A repeated request may open an unused second session, which expires.
+        // A retry is safe. At worst it opens a second session, which is never used and expires.
         return rpc.call(
                 SessionsGrpc.getOpenMethod(),
                 request,

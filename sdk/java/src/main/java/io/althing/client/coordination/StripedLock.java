@@ -43,7 +43,7 @@ public final class StripedLock {
     }
 
     private int index(Object thing) {
-        // Mixes the bits, because the lower bits of numbers are often equal.
+        // Mix the bits of the hash code, because many numbers have the same lower bits and would share a stripe.
         int hash = Objects.hashCode(thing) * 0x9E3779B9;
         return Math.floorMod(hash ^ hash >>> 16, stripes);
     }

@@ -32,7 +32,8 @@ public abstract class ThreadOwnedLock implements Lock {
                     lockInterruptibly();
                     break;
                 } catch (InterruptedException e) {
-                    // Like the JDK's locks: continue to wait, and set the flag again afterwards.
+                    // As the JDK's locks do, ignore the interrupt while waiting, and restore the interrupt flag
+                    // afterwards.
                     isInterrupted = true;
                 }
             }

@@ -60,7 +60,7 @@ final class InstancesFile {
                 return;
             }
             Files.createDirectories(file.toAbsolutePath().getParent());
-            // Another process may use the same folder.
+            // Write to a temporary file with a unique name, because another process may use the same folder.
             Path temporary = Files.createTempFile(file.toAbsolutePath().getParent(), "althing", ".tmp");
             Files.write(temporary, instances.toByteArray());
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -39,8 +39,8 @@ public final class Registration implements AutoCloseable {
     private static final long PAUSE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int DOUBLINGS_MAX = 5;
 
-    /// The grace period after a drain, for calls that picked this instance just before their
-    /// subscriber confirmed the drain.
+    /// How long to wait after subscribers have confirmed that they no longer use this instance.
+    /// Calls that picked the instance just before can still arrive in this time.
     private static final long CHOSEN_CALLS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Rpc rpc;
@@ -50,7 +50,7 @@ public final class Registration implements AutoCloseable {
     private final CompletableFuture<Registration> started = new CompletableFuture<>();
     private final AtomicInteger failuresInRow = new AtomicInteger();
 
-    /// Whether a request to register has no response yet.
+    /// Whether a registration request has been sent and has no response yet.
     private volatile boolean isUnderWay;
 
     /// Guards the fields below. No code waits while it holds this lock.
@@ -114,7 +114,8 @@ public final class Registration implements AutoCloseable {
                         repeatChanges(registered);
                         started.complete(this);
                         if (!granted.isSafe()) {
-                            // The lease expired before the response arrived, when lost() still ignored it.
+                            // The lease expired before the response arrived. lost() ignored the expiry at that
+                            // time, so report it again.
                             lost(granted);
                         }
                     } else {

@@ -39,8 +39,8 @@ public final class ServiceAdmin {
 
     /// The instances of a service, with their failing health checks.
     ///
-    /// @param overdue the instances that have expired but are kept for a while, because too many
-    ///     expired at once. Clients still call them.
+    /// @param overdue the instances whose heartbeats have stopped, but which the cluster keeps for
+    ///     a while because too many expired at once. Clients still call them.
     /// @param age for another data centre, the age of this cluster's copy of its data; otherwise
     ///     zero
     public record ServiceReport(

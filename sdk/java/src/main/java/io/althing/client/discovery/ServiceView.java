@@ -72,7 +72,8 @@ public final class ServiceView implements AutoCloseable {
     private volatile Known known = new Known(SubscribeResponse.getDefaultInstance(), Map.of(), List.of());
     private volatile PickTable table;
 
-    /// Whether an instance can be called now, as far as this client knows. Set after the table.
+    /// Whether any instance can be called now, as far as this client knows. It is written after the
+    /// table from which instances are picked.
     private volatile boolean isAvailable;
 
     private volatile long confirmedNanos = System.nanoTime();
@@ -196,7 +197,8 @@ public final class ServiceView implements AutoCloseable {
 
     private void awaitStart() {
         if (started.isCompletedExceptionally() && known.wire().getCluster() != 0) {
-            // The cluster refused the first attempt, and has accepted a later one.
+            // The start failed, but a later attempt to subscribe has succeeded, so the old failure no longer
+            // applies.
             return;
         }
         try {
@@ -281,7 +283,8 @@ public final class ServiceView implements AutoCloseable {
             ServiceInstance instance = ServiceInstance.of(wire, datacenter);
             if (instance.isAvailable()) {
                 Long before = known.sinceNanos().get(id);
-                // In an incremental update, the instance may be old but has only just become available.
+                // Use the instance's age only from a complete list. In an incremental update, an old instance may
+                // have only just become available.
                 long age = response.getComplete() ? TimeUnit.MILLISECONDS.toNanos(wire.getAgeMillis()) : 0;
                 long sinceNanos = before == null ? nowNanos - age : before;
                 since.put(id, sinceNanos);

@@ -31,7 +31,8 @@ public final class Snowflakes {
         this.worker = worker;
         this.rollback = rollback;
         this.clockMillis = clockMillis;
-        // The last unit of the previous worker's time may be partly used.
+        // Skip the time unit in which the previous owner of this worker number stopped, because it may have used
+        // ids in that unit.
         long first = worker.firstMillis() == Long.MIN_VALUE ? 0 : layout.units(worker.firstMillis()) + 1;
         this.last = new AtomicLong((Math.max(first, 0) << layout.sequenceBits()) - 1);
     }
@@ -126,7 +127,7 @@ public final class Snowflakes {
         if (isBehind) {
             LockSupport.parkNanos(Math.min(TimeUnit.MILLISECONDS.toNanos(aheadMillis), PARK_MAX_NANOS));
         } else {
-            // Waits for the rest of the unit of time: usually shorter than parking the thread.
+            // Spin until the next time unit, because that is usually shorter than parking the thread.
             Thread.onSpinWait();
         }
         return false;

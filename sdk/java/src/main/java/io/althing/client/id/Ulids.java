@@ -23,8 +23,10 @@ public final class Ulids {
         this.random = random;
     }
 
+    /// Returns a ULID that is greater than all earlier ULIDs of this generator.
     public Ulid next() {
-        // Starts in the lower half of the 16 bits, so that increments fit.
+        // Draw the upper 16 random bits from the lower half of their range, so that later increments cannot
+        // overflow into the time.
         long high = clockMillis.getAsLong() << TIME_SHIFT | random.nextInt(1 << TIME_SHIFT - 1);
         Ulid fresh = new Ulid(high, random.nextLong());
         return last.updateAndGet(

@@ -35,6 +35,7 @@ public final class UuidV7 {
         this.random = random;
     }
 
+    /// Returns a UUID that is greater than all earlier UUIDs of this generator.
     public UUID next() {
         long bits = random.nextLong();
         long start = random.nextLong() & COUNTER_MASK >> 1;

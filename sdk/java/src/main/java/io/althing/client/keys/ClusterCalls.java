@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param name the cluster's name in the shard map; empty for the cluster that the client is
 ///     connected to
-
 record ClusterCalls(KeysNetwork network, String name, List<String> endpoints) {
     static ClusterCalls home(KeysNetwork network) {
         return new ClusterCalls(network, "", List.of());
@@ -74,7 +73,8 @@ record ClusterCalls(KeysNetwork network, String name, List<String> endpoints) {
                     .build();
         } catch (AlthingException e) {
             if (KeyFailures.has(e, "ENDED")) {
-                // A proxy may have resent the request, so this very commit may have ended the transaction.
+                // The transaction has already ended. A proxy may have sent this commit twice, so the first copy may
+                // have succeeded.
                 return CommitKeysResponse.newBuilder()
                         .setRevision(settle(request.getTransaction(), e))
                         .build();
@@ -83,8 +83,8 @@ record ClusterCalls(KeysNetwork network, String name, List<String> endpoints) {
         }
     }
 
-    /// Commits a cross-cluster transaction at its primary, which decides the outcome for all
-    /// clusters.
+    /// Commits a cross-cluster transaction at its primary, which is the cluster that decides the
+    /// outcome for all clusters.
     ///
     /// @throws RefusedException if the transaction was rolled back
     void commitPrimary(FinishShardRequest request) {

@@ -16,7 +16,6 @@ import java.util.function.Function;
 
 /// The gRPC implementation of [KeysNetwork]. It connects to other clusters when they are first
 /// needed.
-
 public final class GrpcKeysNetwork implements KeysNetwork {
     private final Rpc home;
     private final Function<List<String>, Rpc> connect;

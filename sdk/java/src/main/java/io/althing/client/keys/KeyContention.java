@@ -9,7 +9,6 @@ import java.util.List;
 /// keys with the most conflicts. Keys are truncated to 200 bytes.
 ///
 /// @param now the cluster's current time
-
 public record KeyContention(List<Open> transactions, List<Conflicted> conflicts, Instant now) {
     /// A transaction that holds or waits for locks.
     ///

@@ -8,7 +8,6 @@ import io.althing.client.error.UnknownOutcomeException;
 import org.jspecify.annotations.Nullable;
 
 /// Classifies the errors of transactions over keys.
-
 final class KeyFailures {
     private KeyFailures() {}
 

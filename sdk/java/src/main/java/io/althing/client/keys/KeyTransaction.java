@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Do not swallow the exceptions of these methods in the body, because some of them trigger a retry
 /// of the transaction.
-
 public final class KeyTransaction {
     private static final int BYTES_MAX = 1 << 20;
     private static final int PAGE_KEYS_MAX = 1_000;
@@ -51,11 +50,12 @@ public final class KeyTransaction {
     private long writtenBytes;
     private @Nullable Grant released;
 
-    /// 0 until the first read.
+    /// The revision or timestamp at which this attempt reads; 0 until the first read.
     private long snapshot;
 
-    /// A snapshot at which all keys in [#seen] had the values that the body has received; 0 until the
-    /// first read. It falls behind [#snapshot] when a lock advances that.
+    /// A snapshot at which all keys in [#seen] had the values that the body has received; 0 until
+    /// the first read. It can be older than [#snapshot], because acquiring a lock advances only
+    /// [#snapshot].
     private long consistentSnapshot;
 
     /// Whether something was read without a lock. Until then, each acquired lock advances the
@@ -177,6 +177,7 @@ public final class KeyTransaction {
                 KeyWrite.newBuilder().setValue(put.value().toByteString()).setLease(put.lease()));
     }
 
+    /// Deletes a key at the commit. Later reads in this transaction no longer see the key.
     public void delete(String key) {
         delete(Bytes.of(key));
     }
@@ -280,8 +281,9 @@ public final class KeyTransaction {
                         : page.getKeys(0).getRevision() <= consistentSnapshot);
     }
 
-    /// A lock does not stop a plain write. Without this check, the body could see one key before such a
-    /// write and another key after it.
+    /// Checks that the keys read so far are unchanged at the new snapshot. A lock does not stop a
+    /// write from outside a transaction. Without this check, the body could see one key before such
+    /// a write and another key after it.
     private void requireSeenUnchanged() {
         seen.forEach((key, known) -> {
             ReadKeysResponse now = readAt(snapshot, Keys.one(key), 1);
@@ -342,7 +344,8 @@ public final class KeyTransaction {
         }
         writes.keySet().stream().filter(seen::containsKey).forEach(guarded::add);
         if (run.keyspace.isSharded() && !run.hasLocks()) {
-            // Written keys need no separate check, because the prewrite checks them against the snapshot.
+            // Written keys need no separate check, because the commit checks them against the snapshot when it
+            // locks them.
             guarded.removeAll(writes.keySet());
         }
         for (Bytes key : guarded) {

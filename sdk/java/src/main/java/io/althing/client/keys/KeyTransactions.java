@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Runs transactions over either the ordinary keys or the sharded keys. Thread-safe.
-
+/// Runs transactions over either the ordinary keys of one cluster, or the sharded keys that are
+/// spread over several clusters. Thread-safe.
 public final class KeyTransactions {
     private final TransactedKeys keyspace;
     private final KeysNetwork network;
@@ -69,7 +69,8 @@ public final class KeyTransactions {
                         return result;
                     }
                 } catch (Exception e) {
-                    // The body may have wrapped the exception that asks for another attempt.
+                    // The body may have wrapped a conflict in its own exception, so check the failure that the
+                    // transaction recorded.
                     failure = transaction.end();
                     if (failure == null || !KeyFailures.isRepeatable(failure)) {
                         isReachable = !(failure instanceof UnavailableException);

@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 
 /// The network, clock and randomness that transactions use. The simulator supplies its own
 /// implementation. Applications do not use this interface.
-
 public interface KeysNetwork {
     /// Sends a request. On failure, the future completes with an [AlthingException].
     ///

@@ -6,7 +6,6 @@ import io.althing.api.v1.ReadKeysRequest;
 import io.althing.api.v1.ReadKeysResponse;
 
 /// The keys of one cluster, where a commit is one log entry.
-
 final class OrdinaryKeys implements TransactedKeys {
     private final ClusterCalls cluster;
 

@@ -9,7 +9,6 @@ import io.althing.client.error.AlthingException;
 import io.althing.client.error.UnavailableException;
 
 /// Reads and commits sharded keys by routing each request to the cluster that owns the keys.
-
 final class RoutedKeys implements TransactedKeys {
     private final ShardRouter router;
 

@@ -22,10 +22,9 @@ import java.util.function.Consumer;
 
 /// Shows and changes the shard map, which assigns ranges of sharded keys to clusters. All methods
 /// block, need the role `root` in all clusters, and are safe to retry after a failure.
-
 public final class ShardAdmin {
-    /// How long a move waits for the locks in one slice. This is much longer than a prewrite's lock
-    /// can block others.
+    /// How long a move waits for the locks in one slice (a batch of keys). This is much longer than
+    /// a committing transaction can block others with its locks.
     private static final Duration SLICE_TIME = Duration.ofSeconds(30);
 
     /// A slice of a moving range that has arrived at the target cluster.
@@ -188,7 +187,8 @@ public final class ShardAdmin {
             for (FinishShardRequest commit : cluster.call(
                             ShardsGrpc.getListDecisionsMethod(), ShardsRequest.getDefaultInstance())
                     .getCommitsList()) {
-                // The map is read again, because a cluster that was added meanwhile may have a secondary.
+                // Read the shard map again, because the transaction may also involve a cluster that was added
+                // meanwhile.
                 router.reload()
                         .getClustersList()
                         .forEach(each -> router.cluster(each.getName()).call(ShardsGrpc.getFinishMethod(), commit));
@@ -202,7 +202,8 @@ public final class ShardAdmin {
     private void resolve(ClusterCalls cluster, OpenKeyTransaction open) {
         if (router.reload().getClustersList().stream()
                 .noneMatch(each -> each.getName().equals(open.getPrimaryCluster()))) {
-            // The primary is not in the map, so roll back. Otherwise the lock would block its keys forever.
+            // The cluster that decides this transaction is not in the shard map, so roll back. Otherwise the lock
+            // would block its keys forever.
             cluster.call(ShardsGrpc.getFinishMethod(), ShardRouter.finish(open.getTransaction(), 0));
             return;
         }

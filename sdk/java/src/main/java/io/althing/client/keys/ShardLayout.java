@@ -18,7 +18,6 @@ import java.util.stream.IntStream;
 /// @param ranges all ranges, in key order and without gaps
 /// @param moving the range that is being moved, with its target cluster; its first slice is in
 ///     transit
-
 public record ShardLayout(
         String name, Map<String, List<String>> endpoints, List<Assignment> ranges, Optional<Assignment> moving) {
     /// A range of keys and the cluster that it is assigned to.

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the cluster that owns a sharded key, and resolves locks that other clients have left
 /// behind. Thread-safe.
-
 final class ShardRouter {
     static final ByteString NO_END = ByteString.copyFrom(new byte[1]);
     static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();

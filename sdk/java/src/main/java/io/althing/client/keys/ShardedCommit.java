@@ -92,7 +92,7 @@ final class ShardedCommit {
             timestamp = router.timestamp().getTimestamp();
             validate(timestamp);
         } catch (AlthingException e) {
-            // No commit was sent, so the order does not matter.
+            // No commit was sent, so the clusters can be rolled back in any order.
             var rollback = primary.send(KeyTransactionsGrpc.getRollbackMethod(), transaction);
             finish(secondaries, 0);
             if (!silent.contains(primary)) {
@@ -158,7 +158,8 @@ final class ShardedCommit {
             try {
                 pastLocks(cluster, cluster.prepared(responses.get(i)), () -> cluster.prepare(method, request));
             } catch (AlthingException e) {
-                // Keep waiting for the others: a rollback that overtakes a prewrite would leave its locks behind.
+                // Keep waiting for the other clusters. A rollback that overtook a pending request to lock keys
+                // would leave those locks behind.
                 failure = failure == null ? e : failure;
                 if (e instanceof UnavailableException) {
                     silent.add(cluster);
@@ -194,8 +195,8 @@ final class ShardedCommit {
         }
     }
 
-    /// Commits or rolls back at the secondaries. If a secondary cannot be reached, later readers
-    /// finish the work there.
+    /// Commits or rolls back at the secondaries, which are the clusters that follow the decision of
+    /// the primary cluster. If a secondary cannot be reached, later readers finish the work there.
     ///
     /// @param timestamp the commit timestamp; 0 to roll back
     /// @return whether all secondaries have confirmed

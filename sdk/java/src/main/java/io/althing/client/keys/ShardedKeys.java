@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 ///     return null;
 /// });
 /// ```
-
 public final class ShardedKeys {
     private final ShardRouter router;
     private final KeyTransactions transactions;

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /// Tracks the deadline of a transaction or a move, and pauses between its attempts.
-
 final class TimeLimit {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
     private static final int DOUBLINGS_MAX = 9;

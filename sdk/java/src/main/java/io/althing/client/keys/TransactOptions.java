@@ -9,7 +9,6 @@ import java.time.Duration;
 /// @param attemptsMax the maximum number of attempts; at least 1
 /// @param label a description that operators see while the transaction holds or waits for locks; at
 ///     most 100 characters
-
 public record TransactOptions(
         Isolation isolation, boolean isPessimistic, Duration timeout, int attemptsMax, String label) {
     private static final Duration TIMEOUT_MAX = Duration.ofMinutes(2);

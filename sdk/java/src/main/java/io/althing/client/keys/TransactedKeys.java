@@ -5,7 +5,6 @@ import io.althing.api.v1.ReadKeysRequest;
 import io.althing.api.v1.ReadKeysResponse;
 
 /// The keyspace, ordinary or sharded, that a transaction reads from and commits to.
-
 interface TransactedKeys {
     boolean isSharded();
 

@@ -13,7 +13,6 @@ import java.util.Set;
 
 /// What the attempts of one transaction share: the deadline, and the locks. A transaction keeps its
 /// locks after a conflict, so that its next attempt need not queue again.
-
 final class TransactionRun {
     final TransactOptions options;
     final TransactedKeys keyspace;
@@ -85,8 +84,8 @@ final class TransactionRun {
         }
     }
 
-    /// Commits. The locks of ordinary keys end with the commit, and those of sharded keys with
-    /// [#release].
+    /// Commits the transaction. The commit releases the locks of ordinary keys. The locks of
+    /// sharded keys stay until [#release] is called.
     long commit(CommitKeysRequest.Builder request) {
         checkTime();
         long number = keyspace.isSharded() ? home.network().randomId() : id;

@@ -50,6 +50,7 @@ public final class Bytes implements Comparable<Bytes> {
         return bytes.startsWith(prefix.bytes);
     }
 
+    /// Returns these bytes followed by `more`.
     public Bytes plus(Bytes more) {
         return of(bytes.concat(more.bytes));
     }
@@ -74,6 +75,7 @@ public final class Bytes implements Comparable<Bytes> {
         return bytes.asReadOnlyByteBuffer().getLong();
     }
 
+    /// Returns a copy of the bytes.
     public byte[] toArray() {
         return bytes.toByteArray();
     }

@@ -51,6 +51,7 @@ public final class Condition {
         return Comparand.modRevision(keys);
     }
 
+    /// Starts a condition on the key's value. Such a condition never holds for a missing key.
     public static Comparand<Bytes> value(Keys keys) {
         return Comparand.value(keys);
     }
@@ -94,6 +95,7 @@ public final class Condition {
         return createRevision(Keys.one(key)).equalTo(0L);
     }
 
+    /// Returns the condition that the key exists and has exactly this value.
     public static Condition valueIs(String key, String value) {
         return valueIs(Bytes.of(key), Bytes.of(value));
     }

@@ -22,6 +22,8 @@ public record Delete(Keys keys, boolean isPreviousWanted) implements Operation {
         return of(Keys.prefix(prefix));
     }
 
+    /// Returns a copy whose result includes the deleted keys and values; see
+    /// [Result.Deleted#previous()].
     public Delete returnPrevious() {
         return new Delete(keys, true);
     }

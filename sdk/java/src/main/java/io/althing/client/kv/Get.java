@@ -49,6 +49,7 @@ public record Get(
         return of(Keys.prefix(prefix));
     }
 
+    /// Returns a copy that reads at most `most` keys; 0 means no limit.
     public Get limit(long most) {
         return new Get(keys, most, atRevision, order, isStale, isKeysOnly, isCountOnly);
     }
@@ -59,14 +60,17 @@ public record Get(
         return new Get(keys, limit, revision, order, isStale, isKeysOnly, isCountOnly);
     }
 
+    /// Returns a copy that sorts the results by key, descending.
     public Get descending() {
         return in(Order.KEY_DESCENDING);
     }
 
+    /// Returns a copy that sorts the results by the revision of their last write, descending.
     public Get newestFirst() {
         return in(Order.NEWEST_FIRST);
     }
 
+    /// Returns a copy that sorts the results by the revision of their last write, ascending.
     public Get oldestFirst() {
         return in(Order.OLDEST_FIRST);
     }

@@ -38,6 +38,7 @@ public final class Kv {
         return rpc.call(KVGrpc.getRangeMethod(), Get.key(key).toWire(), RetryMode.READ, ResponseDecoder::first);
     }
 
+    /// Reads a key or a range of keys in one response. Use [#pages] for a large range.
     public Answer<Result.Found> get(Get get) {
         return rpc.call(KVGrpc.getRangeMethod(), get.toWire(), RetryMode.READ, ResponseDecoder::found);
     }
@@ -66,6 +67,7 @@ public final class Kv {
         return put(Put.of(key, value));
     }
 
+    /// Creates or overwrites a key, with options such as a lease.
     public Answer<Result.Written> put(Put put) {
         return rpc.call(KVGrpc.getPutMethod(), put.toWire(), RetryMode.WRITE, ResponseDecoder::written);
     }
@@ -79,6 +81,7 @@ public final class Kv {
         return delete(Delete.key(key));
     }
 
+    /// Deletes a key or a range of keys atomically, in one revision.
     public Answer<Result.Deleted> delete(Delete delete) {
         return rpc.call(KVGrpc.getDeleteRangeMethod(), delete.toWire(), RetryMode.WRITE, ResponseDecoder::deleted);
     }
@@ -106,7 +109,7 @@ public final class Kv {
     }
 
     private Answer<Long> compact(CompactionRequest request) {
-        // A repeated compaction is refused, which does no harm.
+        // Even if this request arrives twice, the cluster rejects the second compaction, which does no harm.
         return rpc.call(
                 KVGrpc.getCompactMethod(),
                 request,

@@ -26,6 +26,7 @@ public record Put(Bytes key, Bytes value, long lease, boolean isPreviousWanted) 
         return new Put(key, value, id, isPreviousWanted);
     }
 
+    /// Returns a copy whose result includes the overwritten value; see [Result.Written#previous()].
     public Put returnPrevious() {
         return new Put(key, value, lease, true);
     }

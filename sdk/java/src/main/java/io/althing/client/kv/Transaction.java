@@ -26,6 +26,7 @@ public record Transaction(List<Condition> conditions, List<Operation> then, List
         otherwise = List.copyOf(otherwise);
     }
 
+    /// Returns a transaction with these conditions and no operations yet.
     public static Transaction when(Condition... conditions) {
         return when(List.of(conditions));
     }
@@ -39,6 +40,8 @@ public record Transaction(List<Condition> conditions, List<Operation> then, List
         return when().then(operations);
     }
 
+    /// Returns a copy that applies these operations if all conditions hold. They replace the
+    /// operations of an earlier call.
     public Transaction then(Operation... operations) {
         return then(List.of(operations));
     }
@@ -47,6 +50,8 @@ public record Transaction(List<Condition> conditions, List<Operation> then, List
         return new Transaction(conditions, operations, otherwise);
     }
 
+    /// Returns a copy that applies these operations if any condition does not hold. They replace
+    /// the operations of an earlier call.
     public Transaction otherwise(Operation... operations) {
         return new Transaction(conditions, then, List.of(operations));
     }

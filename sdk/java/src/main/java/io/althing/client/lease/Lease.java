@@ -36,8 +36,9 @@ public final class Lease implements AutoCloseable {
     public interface LossListener {
         void lost(Loss why);
 
-        /// Receives the revision of the last forced release in a session. It is called for each
-        /// renewal of a session's lease that reports a forced release, and must not block.
+        /// Receives the revision at which an operator last released one of the session's locks by
+        /// force. It is called only for the lease of a session, for each renewal that reports such
+        /// a release. It must not block.
         default void taken(long revision) {}
     }
 
@@ -60,6 +61,7 @@ public final class Lease implements AutoCloseable {
         return sentNanos + nanos - nanos / DRIFT_PARTS;
     }
 
+    /// Returns the lease's id. Pass it to [io.althing.client.kv.Put#withLease] to attach a key.
     public long id() {
         return id;
     }
@@ -115,7 +117,7 @@ public final class Lease implements AutoCloseable {
         try {
             revoke().await(CLOSE_WAIT);
         } catch (AlthingException | TimeoutException e) {
-            // It expires at the server.
+            // The revocation failed, so the lease expires at the server after its TTL.
         }
     }
 

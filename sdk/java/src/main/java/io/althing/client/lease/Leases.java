@@ -50,7 +50,7 @@ public final class Leases {
         LeaseGrantRequest request =
                 LeaseGrantRequest.newBuilder().setTTL(ttl.toSeconds()).build();
         long askedNanos = System.nanoTime();
-        // A repeated request may create an unused second lease, which expires.
+        // A retry is safe. At worst it creates a second lease, which is never used and expires.
         return rpc.call(
                 LeaseGrpc.getLeaseGrantMethod(),
                 request,

@@ -76,7 +76,8 @@ final class Renewals {
 
     void add(Lease lease) {
         Kept kept = new Kept(lease);
-        // The lease may have been granted long ago.
+        // Compute the remaining time from the deadline, because the lease may have been granted long before its
+        // renewals start.
         long leftNanos = lease.deadlineNanos() - System.nanoTime();
         lock.lock();
         try {

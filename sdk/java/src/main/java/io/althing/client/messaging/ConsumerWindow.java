@@ -17,7 +17,7 @@ final class ConsumerWindow<M> {
     private static final int PREFETCH_MAX = 4_000;
     private static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
-    /// The weight of the latest duration in the mean.
+    /// The weight of the latest handler duration in the moving average of durations.
     private static final double WEIGHT = 1.0 / 16;
 
     private record Waiting<M>(M message, long arrivedNanos) {}
@@ -57,7 +57,8 @@ final class ConsumerWindow<M> {
         return !waiting.isEmpty();
     }
 
-    /// Returns the credit to send to the cluster now.
+    /// Returns the new credit to send now, which is the number of additional messages that the
+    /// cluster may deliver.
     int grant() {
         int more = (int) Math.min(Integer.MAX_VALUE, Math.max(0, size() - running - waiting.size() - credit));
         credit += more;
@@ -65,7 +66,7 @@ final class ConsumerWindow<M> {
     }
 
     void add(M message, long nowNanos) {
-        // The credit can be 0 if the message was in transit during a reset.
+        // The credit can already be 0, if this message was in transit while the credit was reset.
         credit = Math.max(0, credit - 1);
         waiting.add(new Waiting<>(message, nowNanos));
     }

@@ -16,7 +16,7 @@ public record GroupSettings(String name, boolean isOrdered, int maxAttempts, Dur
     /// @throws IllegalArgumentException if `maxAttempts` is not positive, or a delay is less than 1
     ///     ms
     public GroupSettings {
-        // The API would read 0 as its default.
+        // Reject 0, because the server would silently replace it with the default.
         if (maxAttempts < 1 || firstDelay.toMillis() < 1 || maxDelay.toMillis() < 1) {
             throw new IllegalArgumentException(
                     "a consumer group needs at least 1 attempt and delays of at least 1 ms, not " + maxAttempts + ", "
@@ -30,6 +30,7 @@ public record GroupSettings(String name, boolean isOrdered, int maxAttempts, Dur
         return new GroupSettings(name, false, 16, Duration.ofSeconds(1), Duration.ofMinutes(10));
     }
 
+    /// Returns a copy in which messages with the same order key are delivered one at a time.
     public GroupSettings ordered() {
         return new GroupSettings(name, true, maxAttempts, firstDelay, maxDelay);
     }
@@ -38,6 +39,8 @@ public record GroupSettings(String name, boolean isOrdered, int maxAttempts, Dur
         return new GroupSettings(name, isOrdered, value, firstDelay, maxDelay);
     }
 
+    /// Returns a copy with other redelivery delays. The delay starts at `first`, and doubles up to
+    /// `max`.
     public GroupSettings delays(Duration first, Duration max) {
         return new GroupSettings(name, isOrdered, maxAttempts, first, max);
     }

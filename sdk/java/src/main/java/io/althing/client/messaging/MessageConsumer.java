@@ -142,15 +142,15 @@ public final class MessageConsumer implements AutoCloseable {
         }
     }
 
-    /// Returns the prefetched messages to the group. The credit is withdrawn first, because
-    /// otherwise the cluster would send them straight back.
+    /// Returns the prefetched messages to the group. The consumer first withdraws its credit (its
+    /// request for more messages), because otherwise the cluster would send them straight back.
     private void giveBackWaiting() {
         stream.withdrawCredit();
         window.reset().forEach(each -> stream.giveBack(each.message(), each.connection()));
         stream.flush();
     }
 
-    /// Runs the handler and settles the message.
+    /// Runs the handler, and then acknowledges or rejects the message.
     ///
     /// @param queuedNanos when the task was submitted. The duration is measured from then, so a
     ///     busy executor counts as a slow handler.
@@ -192,7 +192,8 @@ public final class MessageConsumer implements AutoCloseable {
             settle.run();
             stream.requestSoon(isStopping ? 0 : window.grant(), window.size());
             if (!message.orderKey().isEmpty() && !window.hasWaiting()) {
-                // The next message with this key may wait for the acknowledgement.
+                // Send the acknowledgement now, because the cluster may hold back the next message with the same
+                // order key until it arrives.
                 stream.flush();
             }
             idle.signalAll();

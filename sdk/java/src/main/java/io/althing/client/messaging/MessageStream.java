@@ -16,15 +16,16 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
-/// The stream over which a consumer grants credit, receives messages and reports their outcomes.
-/// After a failure it reconnects to another member, and the cluster redelivers the messages that
-/// were not settled.
+/// The stream over which a consumer requests messages, receives them and reports their outcomes.
+/// The *credit* is the number of messages and bytes that the cluster may still send. To *settle* a
+/// message is to acknowledge it, reject it, or return it unprocessed. After a failure the stream
+/// reconnects to another member, and the cluster redelivers the messages that were not settled.
 final class MessageStream implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MessageStream.class.getName());
     static final long DELAY_OF_GROUP = -1;
 
-    /// How long a settlement is delayed, so that it can be batched with others into one request and
-    /// log entry.
+    /// How long the acknowledgement or rejection of a message is delayed, so that it can be batched
+    /// with others into one request and log entry.
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
     private final Rpc rpc;
@@ -51,7 +52,7 @@ final class MessageStream implements AutoCloseable {
     @GuardedBy("lock")
     private boolean isFlushScheduled;
 
-    /// Withdrawals of credit that the member has not confirmed.
+    /// The number of requests to stop sending messages that the member has not confirmed yet.
     @GuardedBy("lock")
     private int unconfirmed;
 

@@ -39,10 +39,12 @@ public record NewMessage(
         properties = Map.copyOf(properties);
     }
 
+    /// Returns a message with this body. The array is not copied, so do not change it afterwards.
     public static NewMessage of(byte[] body) {
         return new NewMessage(body, "", "", "", List.of(), Map.of(), null);
     }
 
+    /// Returns a message whose body is this text, encoded as UTF-8.
     public static NewMessage of(String text) {
         return of(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -63,6 +65,7 @@ public record NewMessage(
         return new NewMessage(body, id, orderKey, tag, List.of(values), properties, sentAt);
     }
 
+    /// Returns a copy with this property, which replaces an existing property of the same name.
     public NewMessage property(String name, String value) {
         Map<String, String> more = new TreeMap<>(properties);
         more.put(name, value);

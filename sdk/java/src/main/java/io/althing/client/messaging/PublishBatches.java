@@ -23,8 +23,9 @@ import java.util.function.Consumer;
 /// response arrives, the batch is full or a timer fires. Requests are sent in the order of the
 /// calls.
 final class PublishBatches {
-    /// The maximum size of a batch. A batch of this size fits into one user's share of a log entry
-    /// while other users are writing too. Without competition, two batches fit into one entry.
+    /// The maximum size of a batch. When several users write at once, each gets only a share of a
+    /// Raft log entry, and one batch fits into that share. When only one user writes, two batches
+    /// fit into one entry.
     private static final int BYTES_MAX = 60 << 10;
 
     /// The maximum number of messages that the cluster accepts in one request.
@@ -57,7 +58,8 @@ final class PublishBatches {
     private final Sender sender;
     private final Executor timer;
 
-    /// Guards the lanes. Requests are sent while this lock is held, which keeps them in order.
+    /// Guards the batching state of all topics. Requests are sent while this lock is held, which
+    /// keeps them in order.
     private final ReentrantLock lock = new ReentrantLock();
 
     @GuardedBy("lock")
@@ -75,7 +77,8 @@ final class PublishBatches {
     /// offsets, or with an empty list if the request had to be retried.
     CompletableFuture<List<Long>> publish(String topic, List<TopicMessage> messages) {
         Call call = new Call(messages, new CompletableFuture<>());
-        // Send an empty call alone: inside a batch, the cluster would not reject it.
+        // Send a call without messages in its own request, so that the cluster rejects it as invalid. Inside a
+        // batch, it would succeed.
         add(topic, call, messages.isEmpty());
         return call.offsets();
     }
@@ -132,8 +135,8 @@ final class PublishBatches {
         step.afterwards.forEach(Runnable::run);
     }
 
-    /// One change of a lane, made under the lock. Actions that may run callers' code are collected
-    /// in `afterwards` and run after the lock is released.
+    /// One change of a topic's batching state, made under the lock. Actions that may run callers'
+    /// code are collected in `afterwards` and run after the lock is released.
     private final class Step {
         final String topic;
         final Lane lane;

@@ -25,6 +25,7 @@ public final class ReceivedMessage {
         return topic;
     }
 
+    /// Returns a copy of the body.
     public byte[] body() {
         return message().getBody().toByteArray();
     }
@@ -43,14 +44,17 @@ public final class ReceivedMessage {
         return message().getId();
     }
 
+    /// Returns the sender's [NewMessage#orderKey()]; empty for none.
     public String orderKey() {
         return message().getOrderKey();
     }
 
+    /// Returns the tag that consumers' filters match; empty for none.
     public String tag() {
         return message().getTag();
     }
 
+    /// Returns the search terms that the sender attached.
     public List<String> keys() {
         return message().getKeysList();
     }
@@ -69,6 +73,7 @@ public final class ReceivedMessage {
         return Instant.ofEpochMilli(wire.getStoredMillis());
     }
 
+    /// Returns the number of the topic's queue that stores this message, starting at 0.
     public int queue() {
         return wire.getPosition().getQueue();
     }

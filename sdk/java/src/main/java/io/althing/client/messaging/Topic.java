@@ -150,7 +150,7 @@ public final class Topic {
                 .call(
                         MessagingGrpc.getTakeMethod(),
                         request,
-                        // Messages of a lost response are delivered again later.
+                        // A retry is safe: if a response is lost, the cluster redelivers its messages later.
                         RetryMode.DEDUPLICATED,
                         response -> received(response.getMessagesList()));
     }

@@ -41,7 +41,7 @@ public record TopicSettings(
     /// @throws IllegalArgumentException if `queues`, `retention` or `retentionBytes` is not
     ///     positive
     public TopicSettings {
-        // The API would read 0 as its default.
+        // Reject 0, because the server would silently replace it with the default.
         if (queues < 1 || retention.toMillis() < 1 || retentionBytes < 1) {
             throw new IllegalArgumentException(
                     "a topic needs at least 1 queue, and a retention of at least 1 ms and 1 byte, not " + queues + ", "

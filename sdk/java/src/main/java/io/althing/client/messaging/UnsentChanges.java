@@ -5,7 +5,8 @@ import io.althing.api.v1.Settlement;
 import java.util.EnumMap;
 import java.util.Map;
 
-/// Collects the settlements and the credit of a consumer for one request. Not thread-safe.
+/// Collects what a consumer will send in its next request: the outcomes of messages (settlements),
+/// and permission to send more messages (credit). Not thread-safe.
 final class UnsentChanges {
     /// The maximum number of message handles that the cluster accepts in one settlement.
     private static final int HANDLES_MAX = 1_000;

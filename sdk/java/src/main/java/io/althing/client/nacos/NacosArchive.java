@@ -153,10 +153,11 @@ public final class NacosArchive {
             var settings = LoadSettings.builder()
                     .setSchema(new FailsafeSchema())
                     .setUseMarks(false)
-                    // The parser copies a long value again each time that it fills its buffer.
+                    // Use a large buffer, because the parser copies a long value again each time that it refills
+                    // its buffer.
                     .setBufferSize(1 << 18)
                     .build();
-            // Some versions of Nacos begin with the name of a class.
+            // Some versions of Nacos begin the YAML with a tag that names a Java class. Remove that tag.
             String plain = yaml.replaceFirst("^!!\\S+", "");
             checkSize(new Parse(settings).parseString(plain));
             root = new Load(settings).loadFromString(plain);

@@ -112,7 +112,8 @@ public final class RateLimiter implements AutoCloseable {
                 .setPeriodMillis(rate.period().toMillis())
                 .setBurst(rate.burst())
                 .build();
-        // Marked as a read, so that it is repeated: permits of a lost response are lost anyway.
+        // Mark the request as a read, so that it is retried. That is safe: the permits in a lost response are
+        // wasted, never used twice.
         PermitSource source = wanted -> rpc.call(
                 RateLimitsGrpc.getTakeMethod(),
                 request.toBuilder().setWanted(wanted).build(),

@@ -224,7 +224,8 @@ public final class Informer<T> implements AutoCloseable {
                 .revision();
     }
 
-    /// Reads the range, applies what differs from the copy, and watches from there.
+    /// Reads the whole range, applies the differences to the cache, and starts a watch after the
+    /// revision of that read.
     private void load() {
         long at = newestRevision();
         List<KeyValue> found = kv.pages(Get.of(keys).atRevision(at), PAGE_KEYS).toList();

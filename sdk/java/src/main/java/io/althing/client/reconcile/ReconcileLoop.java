@@ -164,7 +164,8 @@ public final class ReconcileLoop implements AutoCloseable {
             try {
                 queue.take().ifPresent(this::reconcile);
             } catch (InterruptedException e) {
-                // Either the loop was closed, or a reconciler has left the flag set.
+                // The thread was interrupted: either the loop was closed, or a reconciler left its interrupt flag
+                // set.
             }
         }
     }

@@ -59,7 +59,7 @@ public final class Answer<T> {
         try {
             return result.get();
         } catch (InterruptedException e) {
-            // The result may have arrived at this moment, but the caller does not get it.
+            // Withdraw even if the result has just arrived, because the caller will never receive it.
             withdraw.run();
             throw interrupted(e);
         } catch (ExecutionException e) {
@@ -77,7 +77,7 @@ public final class Answer<T> {
         try {
             return result.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
-            // The result may have arrived at this moment, but the caller does not get it.
+            // Withdraw even if the result has just arrived, because the caller will never receive it.
             withdraw.run();
             throw interrupted(e);
         } catch (ExecutionException e) {
@@ -177,6 +177,7 @@ public final class Answer<T> {
         return new Answer<>(result.thenApply(change), callbacks, withdraw);
     }
 
+    /// Returns whether the request has succeeded or failed, so that [#await()] does not block.
     public boolean isDone() {
         return result.isDone();
     }

@@ -29,7 +29,8 @@ final class MemberChannel {
     private volatile boolean isRefusing;
     private volatile boolean hasAnswered;
 
-    /// Requests for the leader do not try this member before this time.
+    /// Until this time, requests that are meant for the leader do not go directly to this member,
+    /// even if it is the leader.
     private volatile long soughtFromNanos = System.nanoTime();
 
     MemberChannel(URI endpoint, ManagedChannel channel) {
@@ -51,7 +52,7 @@ final class MemberChannel {
         return failuresInRow.get() > 0 && System.nanoTime() - suspectUntilNanos < 0;
     }
 
-    /// Whether requests for the leader may try this member first.
+    /// Returns whether requests that are meant for the leader may go directly to this member again.
     boolean isSought() {
         return System.nanoTime() - soughtFromNanos >= 0;
     }
@@ -82,7 +83,7 @@ final class MemberChannel {
         soughtFromNanos = System.nanoTime() + NOT_SOUGHT_NANOS;
         int doublings = Math.min(failuresInRow.getAndIncrement(), DOUBLINGS_MAX);
         suspectUntilNanos = System.nanoTime() + (SUSPECT_MIN_NANOS << doublings);
-        // Without this, requests would fail until gRPC's own next attempt to connect.
+        // Reconnect now. Otherwise requests would fail until gRPC's own reconnect backoff has passed.
         channel.resetConnectBackoff();
     }
 

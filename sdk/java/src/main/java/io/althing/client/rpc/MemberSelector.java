@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// Selects the member for each request. One member is preferred until a request to it fails, so a
 /// client normally has one connection.
 final class MemberSelector {
-    /// The idle time before a keepalive ping. Half of it must not be below the servers' limit: etcd
-    /// and Althing close connections that ping more often than every 5 s.
+    /// The idle time before a keepalive ping. It must be at least twice the servers' minimum
+    /// interval: etcd and Althing close connections that ping more often than every 5 s.
     private static final long PING_AFTER_SECONDS = 10;
 
     private static final long PING_TIMEOUT_SECONDS = 5;

@@ -36,6 +36,7 @@ public final class OpenStream<Q> {
         call.request(count);
     }
 
+    /// Cancels the stream. `why` becomes the description of the cancellation.
     public void end(String why) {
         isEnded = true;
         call.cancel(why, null);

@@ -183,7 +183,8 @@ public final class Rpc {
         }
         Metadata headers = new Metadata();
         TokenCache.write(headers, token);
-        // Makes a member without a leader fail the stream, because it receives no events.
+        // This header makes a member fail the stream while it has no leader. Such a member receives no events, so
+        // the stream would be silent.
         headers.put(HAS_LEADER, "true");
         ClientCall<Q, A> call = memberChannel.channel().newCall(method, CallOptions.DEFAULT);
         OpenStream<Q> stream = new OpenStream<>(call, memberChannel, token);

@@ -11,7 +11,8 @@ final class SendTracker extends ClientStreamTracer.Factory {
 
     @Override
     public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
-        // gRPC repeats a call by itself only if the server has confirmed that it did not process it.
+        // A new attempt starts as unsent, because gRPC repeats a call by itself only if the server has confirmed
+        // that it did not process the call.
         isSent = false;
         return new ClientStreamTracer() {
             @Override

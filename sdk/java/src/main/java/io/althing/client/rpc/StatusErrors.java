@@ -29,7 +29,8 @@ final class StatusErrors {
     private static final String TOO_MANY_REQUESTS = "etcdserver: too many requests";
     private static final String USER_EMPTY = "etcdserver: user name is empty";
 
-    /// Refusals that a member returns before it forwards a request, in all versions of etcd and in
+    /// The error texts that a member returns only before it forwards a request to the leader, so
+    /// they prove that the request had no effect. This holds in all versions of etcd and in
     /// Althing.
     private static final Set<String> NOT_FORWARDED =
             Set.of("etcdserver: no leader", "etcdserver: rpc not supported for learner", "etcdserver: not capable");

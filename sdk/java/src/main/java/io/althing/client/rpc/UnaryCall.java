@@ -115,7 +115,8 @@ final class UnaryCall<Q, A, T> {
     private void backOff(Status status) {
         long longest = nextPauseNanos();
         long pause = ThreadLocalRandom.current().nextLong(longest / 2, longest);
-        // The last attempt needs time too, or its outcome would be unknown.
+        // Give up if too little time would remain after the pause. An attempt that times out would have an unknown
+        // outcome.
         if (remainingNanos() <= pause + PAUSE_MAX_NANOS) {
             fail(afterEarlierAttempts(StatusErrors.refusal(status, named())));
             return;

@@ -53,7 +53,7 @@ final class WebCall<Q, A> extends ClientCall<Q, A> {
 
     @Override
     public void request(int count) {
-        // There is one response, for which the caller waits.
+        // No flow control is needed, because the call has only one response.
     }
 
     @Override

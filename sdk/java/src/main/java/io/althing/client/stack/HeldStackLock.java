@@ -56,7 +56,7 @@ public final class HeldStackLock implements AutoCloseable {
             lock.await(operation, wait, readsJournal);
             return lock;
         } catch (RuntimeException e) {
-            // This gives up the place in the queue, too.
+            // Closing the lease also removes this client from the lock's queue.
             lock.lease.close();
             throw e;
         }
@@ -178,7 +178,7 @@ public final class HeldStackLock implements AutoCloseable {
                             .setLockId(id)
                             .build());
         } catch (AlthingException e) {
-            // The lock was lost before, or ends within the TTL.
+            // Either the lock was already lost, or it is released when its lease expires.
         }
     }
 }

@@ -74,7 +74,7 @@ public final class RemoteStack {
             try {
                 return read(0);
             } catch (NotFoundException e) {
-                // The holder of the lock has replaced the version between two of its chunks.
+                // The lock's holder wrote a new state while this one was being read in chunks, so read it again.
                 if (attempt == 3) {
                     throw e;
                 }

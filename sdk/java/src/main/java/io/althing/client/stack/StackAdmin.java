@@ -96,7 +96,8 @@ public final class StackAdmin {
                 UnlockStateRequest.newBuilder().setName(name).setLockId(lockId).build());
     }
 
-    /// Empties the journal, so that the state forgets what an interrupted apply has done.
+    /// Empties the journal, which records the changes of an interrupted apply that are not in the
+    /// state yet. The stack then forgets those changes.
     public Answer<Boolean> discardJournal(String name) {
         return change(
                 StacksGrpc.getDiscardJournalMethod(),
@@ -116,7 +117,8 @@ public final class StackAdmin {
         return setPolicy(name, SetStackPolicyRequest.newBuilder().setRequiresLock(isRequired));
     }
 
-    /// Sets whether the next write may have another lineage or an older serial.
+    /// Sets whether the next write may replace the state with an unrelated state (another lineage)
+    /// or an older one (a lower serial). Such writes are normally rejected.
     public Answer<Boolean> allowPush(String name, boolean isAllowed) {
         return setPolicy(name, SetStackPolicyRequest.newBuilder().setAllowsPush(isAllowed));
     }

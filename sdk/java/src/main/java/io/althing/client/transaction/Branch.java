@@ -37,10 +37,12 @@ public record Branch(
         }
     }
 
+    /// Returns a branch without input and without a backward call.
     public static Branch of(String name, Target forward) {
         return new Branch(name, forward, null, Bytes.EMPTY, "");
     }
 
+    /// Returns a copy that calls this target if the transaction is rolled back.
     public Branch undoneBy(Target other) {
         return new Branch(name, forward, other, input, orderKey);
     }
@@ -57,7 +59,9 @@ public record Branch(
         return new Branch(name, forward, backward, input, other);
     }
 
-    /// @param after names of the steps of a saga that must be done before
+    /// Converts this branch to its protobuf message.
+    ///
+    /// @param after the names of the saga steps that must complete before this one
     BranchSpec toWire(List<String> after) {
         BranchSpec.Builder wire =
                 BranchSpec.newBuilder().setName(name).addAllAfter(after).setInput(input.toByteString());

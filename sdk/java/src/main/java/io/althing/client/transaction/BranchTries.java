@@ -51,10 +51,11 @@ final class BranchTries {
             Answer<Long> report = transactions.reportTry(id, branch, false, reason);
             reports.add(report);
             try {
-                // The report of a later success must not overtake it.
+                // Wait until this refusal is stored, so that the report of a later success cannot overtake it.
                 report.awaitUninterruptibly();
             } catch (AlthingException e) {
-                // The caller sees the refusal now, and sees this failure only if it tries to commit.
+                // Ignore the failed report here. The caller sees the refusal now, and sees this failure only if it
+                // tries to commit.
             }
         }
     }

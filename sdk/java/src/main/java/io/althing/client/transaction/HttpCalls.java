@@ -144,7 +144,7 @@ public final class HttpCalls {
     }
 
     private static String decoded(String text) {
-        // The decoder is made for forms, where a plus is a space.
+        // Escape plus signs first, because URLDecoder is meant for HTML forms and would turn them into spaces.
         return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 

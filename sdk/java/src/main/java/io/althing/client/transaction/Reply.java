@@ -11,6 +11,7 @@ import io.althing.client.kv.Bytes;
 public record Reply(Outcome outcome, Bytes result, String reason) {
     private static final int REASON_CHARS_MAX = 1_024;
 
+    /// The ways in which a participant can respond to a call.
     public enum Outcome {
         /// The work was done, by this call or an earlier one. For a check, this means that the
         /// sender has committed.
@@ -26,10 +27,12 @@ public record Reply(Outcome outcome, Bytes result, String reason) {
         reason = reason.length() > REASON_CHARS_MAX ? reason.substring(0, REASON_CHARS_MAX) : reason;
     }
 
+    /// Returns the reply that the work was done, without a result.
     public static Reply done() {
         return done(Bytes.EMPTY);
     }
 
+    /// Returns the reply that the work was done, with a result for the later steps of a saga.
     public static Reply done(Bytes result) {
         return new Reply(Outcome.DONE, result, "");
     }
@@ -38,10 +41,12 @@ public record Reply(Outcome outcome, Bytes result, String reason) {
         return done(Bytes.of(result));
     }
 
+    /// Returns the reply that the work cannot be done and that nothing has changed.
     public static Reply refused(String reason) {
         return new Reply(Outcome.REFUSED, Bytes.EMPTY, reason);
     }
 
+    /// Returns the reply that the outcome is uncertain, so that the cluster calls again later.
     public static Reply retry(String reason) {
         return new Reply(Outcome.RETRY, Bytes.EMPTY, reason);
     }

@@ -44,6 +44,7 @@ public record Saga(String id, List<List<Branch>> stages) {
         }
     }
 
+    /// Returns a saga with this id and no steps yet.
     public static Saga of(String id) {
         return new Saga(id, List.of());
     }

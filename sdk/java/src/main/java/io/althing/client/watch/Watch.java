@@ -42,6 +42,7 @@ public record Watch(Keys keys, long fromRevision, boolean isPreviousWanted) {
         return new Watch(keys, revision, isPreviousWanted);
     }
 
+    /// Returns a copy whose events include the key's previous value; see [WatchEvent#previous()].
     public Watch withPrevious() {
         return new Watch(keys, fromRevision, true);
     }

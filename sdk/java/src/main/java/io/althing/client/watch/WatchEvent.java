@@ -21,6 +21,7 @@ public record WatchEvent(Kind kind, KeyValue entry, Optional<KeyValue> previous)
         return entry.key();
     }
 
+    /// Returns the revision of this change.
     public long revision() {
         return entry.modRevision();
     }

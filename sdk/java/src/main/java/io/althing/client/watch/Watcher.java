@@ -150,7 +150,8 @@ public final class Watcher implements AutoCloseable {
             }
             List<WatchEvent> events = fresh(message);
             if (events.isEmpty()) {
-                // The confirmation of a new watch is no progress report: past events may still follow.
+                // The message that confirms a new watch does not count as a progress report, because older events
+                // may still follow it.
                 boolean isProgress = !message.getCreated() && message.getEventsCount() == 0;
                 if (isProgress) {
                     long next = Math.max(nextRevision, message.getHeader().getRevision() + 1);

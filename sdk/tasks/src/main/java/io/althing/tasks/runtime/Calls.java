@@ -189,8 +189,8 @@ final class Calls {
         }
     }
 
-    /// Runs a task again because its result was lost. Returns false if the task is no longer kept
-    /// in the lineage.
+    /// Runs a task again because its result was lost. Returns false if the finished task is no
+    /// longer kept for this purpose.
     boolean reconstruct(PendingCall call) {
         if (!lineage.remove(call)) {
             return false;

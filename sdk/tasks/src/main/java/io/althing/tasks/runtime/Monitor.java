@@ -44,7 +44,8 @@ final class Monitor {
         });
     }
 
-    /// Returns a clause for a message that explains why a demand for resources cannot be met.
+    /// Returns the part of a warning sentence that explains why the requested resources are not
+    /// available.
     static String lack(ControlView view, ControlView.Demand demand) {
         if (!demand.group().isEmpty()) {
             return "needs " + demand.resources() + " in the placement group " + demand.group()

@@ -21,7 +21,7 @@ interface Route {
     /// needed.
     boolean tick();
 
-    /// Returns a clause for warnings that explains what the queued calls are waiting for.
+    /// Returns the part of a warning sentence that explains what the queued calls are waiting for.
     String obstacle();
 
     /// Returns whether the queued calls wait for resources that no node can provide.

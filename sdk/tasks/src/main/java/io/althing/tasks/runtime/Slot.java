@@ -5,7 +5,8 @@ import io.althing.tasks.wire.Packed;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Holds an object's value in this process, and the callbacks that wait until the value is known.
+/// Holds the value of a remote object in this process, and the callbacks that wait until the value
+/// is known.
 final class Slot {
     final OwnedKey key;
     volatile @Nullable Packed value;

@@ -153,7 +153,8 @@ final class Graphs {
         } else if (type.isSynthetic()) {
             throw new IllegalArgumentException("A lambda is no value. Pass an object of a named class.");
         }
-        // Kryo would write only the elements of a collection, and none of its fields.
+        // Some classes need Java's own serialisation. For a custom collection, for example, Kryo would write only
+        // the elements and none of its fields.
         boolean special = Externalizable.class.isAssignableFrom(type)
                 || Collection.class.isAssignableFrom(type)
                 || Map.class.isAssignableFrom(type);

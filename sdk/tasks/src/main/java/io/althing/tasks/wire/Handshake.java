@@ -57,8 +57,8 @@ final class Handshake {
         if (greeting.length == 0) {
             Greeting received = RecordCodec.decode(Greeting.class, frame);
             if (received.from() == null || !self.equals(received.to())) {
-                // Check the address before the version, so that someone who knows only the port cannot fill the log
-                // with warnings.
+                // Check the address before the version, so that a caller who knows only the port cannot fill the
+                // log with warnings.
                 throw new IOException("meant for an earlier process on this port");
             } else if (received.version() != RecordCodec.version()) {
                 Log.warn("A process with another version of althing-tasks was refused. Use one version everywhere.");

@@ -7,7 +7,8 @@ import java.util.Map;
 
 /// The type of an HCL value, or a type constraint of a variable. `toString` returns the type in the
 /// syntax of a `.tf` file.
-// Only these constants initialize Primitive: other code must not name its fields.
+// Other code must use these constants and not those of Primitive. If Primitive were initialized first, these
+// constants would stay null.
 @SuppressWarnings("ClassInitializationDeadlock")
 public sealed interface Type {
     Type STRING = Primitive.STRING;

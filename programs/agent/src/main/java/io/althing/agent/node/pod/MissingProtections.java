@@ -44,7 +44,8 @@ public final class MissingProtections {
 
     /// Returns the reason why the pod must not run, or an empty result if it may run.
     static Optional<String> refusal(ObjectNode pod, Collection<ObjectNode> networkPolicies, Set<String> ignored) {
-        // Pod Security admission exempts such a pod from its rules for privileges, and relies on this refusal.
+        // Refuse Windows pods. Pod Security admission exempts them from its rules for privileges, so running one
+        // here would bypass those rules.
         if (pod.at("/spec/os/name").asText().equals("windows")) {
             return Optional.of("spec.os.name is windows, but this node runs no Windows. Remove spec.os");
         }
@@ -88,8 +89,8 @@ public final class MissingProtections {
         for (ObjectField volume : spec.get("volumes").items()) {
             addIf(volume.get("emptyDir"), "sizeLimit", _ -> true);
             addIf(volume.get("emptyDir"), "medium", _ -> true);
-            // Only these volumes need readOnly enforced. All others are private copies, so writing to them affects
-            // nothing outside the pod.
+            // Only hostPath and emptyDir volumes need readOnly enforced. All others are private copies, so writing
+            // to them affects nothing outside the pod.
             if (volume.node().has("hostPath") || volume.node().has("emptyDir")) {
                 sharedVolumes.add(volume.get("name").text());
             }

@@ -95,8 +95,8 @@ final class ProxiedConnections {
                 try {
                     to.getOutputStream().write(buffer, 0, count);
                 } catch (IOException _) {
-                    // Do not reset: what that side sent before it closed, such as an error response, must still be
-                    // copied.
+                    // Do not reset the connection. Data that the closing side has already sent, such as an error
+                    // response, must still be copied.
                     return;
                 }
             }
@@ -121,7 +121,7 @@ final class ProxiedConnections {
         try {
             socket.close();
         } catch (IOException _) {
-            // Nothing more can be done with it.
+            // Ignore the failure, because nothing more can be done with this socket.
         }
     }
 

@@ -82,7 +82,8 @@ public final class ServiceProxy implements AutoCloseable {
         Predicate<InetSocketAddress> isDrained =
                 each -> each.getAddress().equals(nodeAddress) && ports.contains(each.getPort());
         if (!ports.isEmpty() && !listeners.isEmpty()) {
-            // Avoid the ports at once, because the endpoints are not updated while the cluster has no leader.
+            // Make the proxy avoid these ports now. The EndpointSlices would do that too, but they are not updated
+            // while the cluster has no leader.
             ports.forEach(port -> connections.avoid(new InetSocketAddress(nodeAddress, port), timeout));
             wakeups.await(
                     () -> listeners.values().stream()

@@ -113,7 +113,7 @@ record ServiceRoute(ObjectNode service, List<InetSocketAddress> backends, Predic
     private static Optional<IpSubnetFilterRule> subnet(String range) {
         String[] parts = range.split("/", -1);
         try {
-            // The address of a node is IPv4, and so are its clients.
+            // Consider only IPv4 ranges, because a node has an IPv4 address and so gets only IPv4 clients.
             return parts.length == 2 && InetAddress.ofLiteral(parts[0]) instanceof Inet4Address address
                     ? Optional.of(new IpSubnetFilterRule(address, Integer.parseInt(parts[1]), IpFilterRuleType.ACCEPT))
                     : Optional.empty();

@@ -56,8 +56,8 @@ record ContainerLauncher(List<String> options, @Nullable Integer owner) {
         if (!wanted.dropped().isEmpty() && agentUser == 0) {
             options.add("--bounding-set=" + boundingSet(wanted));
         }
-        // Only root can shrink the bounding set. For other agents, --no-new-privs keeps a setuid program from
-        // regaining the dropped capabilities.
+        // Only root can remove capabilities from the bounding set. For other agents, --no-new-privs keeps a setuid
+        // program from regaining the dropped capabilities.
         if (wanted.mustNotEscalate() || (!wanted.dropped().isEmpty() && agentUser != 0)) {
             options.add("--no-new-privs");
         }
@@ -147,7 +147,8 @@ record ContainerLauncher(List<String> options, @Nullable Integer owner) {
         if (owner != null) {
             PodFiles.setMode(Objects.requireNonNull(spec.root().getParent()), "rwx--x--x");
             try (Stream<Path> tree = Files.walk(spec.root())) {
-                // The directory itself comes last: until then, the user cannot change what is in it.
+                // Change the owner of the top directory last. Until then, the container's user cannot change its
+                // content.
                 for (Path each : tree.toList().reversed()) {
                     Files.setAttribute(each, "unix:uid", owner, LinkOption.NOFOLLOW_LINKS);
                 }

@@ -101,7 +101,8 @@ public final class ContainerLogReader {
             var line = new ByteArrayOutputStream();
             boolean isGrowing;
             do {
-                // Check this before reading, so that the last lines are not missed.
+                // Check whether the log can still grow before reading it, so that lines written in between are not
+                // missed.
                 isGrowing = follows && log.isOpen(run) && log.parts(run).higher(part) == null;
                 for (int next = in.read(); next >= 0 && cancelled.getCount() > 0; next = in.read()) {
                     line.write(next);

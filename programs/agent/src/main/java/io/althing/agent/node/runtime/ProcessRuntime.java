@@ -32,7 +32,8 @@ public final class ProcessRuntime implements ContainerRuntime {
         this.records = Files.createDirectories(records).toRealPath();
         this.marker = UUID.nameUUIDFromBytes(this.records.toString().getBytes(StandardCharsets.UTF_8)) + "/";
         this.searchPath = searchPath;
-        // The directory may be older than this agent, so only a new file shows the agent's user.
+        // Find the agent's uid from the owner of a new file. The directory itself may have been created by another
+        // user.
         Path probe = Files.createTempFile(this.records, "", "");
         this.user = PodFiles.ownerOf(probe);
         Files.delete(probe);

@@ -155,7 +155,8 @@ record AclPart(String kind, String noun, List<JsonObject> items, ConsulHttp targ
             } else if (found.get().equals(item)) {
                 matches.add(Match.EQUAL);
             } else {
-                // Every cluster has the anonymous token. Without links, it counts as missing and not as a conflict.
+                // Every cluster already has the anonymous token. If it has no policies or roles there, it counts as
+                // missing and not as a conflict.
                 boolean isUnused =
                         name(item).equals(ANONYMOUS) && LINKS.stream().noneMatch(found.get()::has);
                 matches.add(isUnused ? Match.MISSING : Match.DIFFERENT);

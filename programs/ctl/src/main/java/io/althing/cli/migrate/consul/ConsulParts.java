@@ -44,8 +44,8 @@ final class ConsulParts {
             List<Optional<JsonElement>> found = target.getAll(batch.stream()
                     .map(key -> "kv/" + ConsulHttp.encoded(nameOf(key)))
                     .toList());
-            // Compare as strings, because Gson may compare numbers as doubles, which cannot hold all digits of the
-            // flags.
+            // Compare as strings, because Gson may compare numbers as doubles, which cannot hold all digits of a
+            // key's 64-bit flags.
             return IntStream.range(0, batch.size())
                     .mapToObj(i -> found.get(i)
                             .map(list ->

@@ -133,7 +133,7 @@ public final class RedisMigration extends MigrateCommand {
     }
 
     private Collection<RedisEntry> scan(RespConnection source, int database) throws IOException {
-        // A scan can return a key twice.
+        // Collect the keys in a map, because SCAN can return a key twice.
         Map<Bytes, RedisEntry> entries = new TreeMap<>();
         source.ask(command("SELECT", database));
         String cursor = "0";

@@ -72,8 +72,8 @@ public final class RocketMqMigration extends MigrateCommand {
 
     private void read(Althing althing, Inventory inventory) throws IOException {
         MessagingAdmin admin = althing.messagingAdmin();
-        // Read the delivery progress before the ends of the queues. A message that becomes due in between is then
-        // copied twice; in the opposite order, it would be lost.
+        // Read how far each broker has delivered its delayed messages before reading where its queues end. A
+        // message that becomes due in between is then copied twice; in the opposite order, it would be lost.
         var delivered = new ArrayList<DelayedMessages.Delivered>();
         for (SourceBroker broker : brokers) {
             delivered.add(DelayedMessages.Delivered.of(broker));

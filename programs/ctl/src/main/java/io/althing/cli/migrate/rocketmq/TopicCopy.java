@@ -99,8 +99,8 @@ record TopicCopy(TopicSettings settings, List<QueueCopy> queues) {
             return new QueueCopy(topic, number, source, start, start);
         }
         long shift = Long.parseLong(copied) - oldest.getFirst().offset();
-        // Continue right after the last copy, so that there is no gap even if groups have consumed more in RocketMQ
-        // since the last run.
+        // Continue right after the last copied message, so that there is no gap even if groups have consumed more
+        // in RocketMQ since the last run.
         return new QueueCopy(topic, number, source, source.queue().within(Math.min(start, end + shift)), shift);
     }
 }

@@ -107,7 +107,7 @@ public final class JdbcBarrier {
             throw new IllegalStateException("a barrier needs a transaction: call setAutoCommit(false) first");
         }
         if (call.isConfirm() && !isDone(connection, call, Call.Direction.TRY)) {
-            // Nothing is stored: if the try is only late, the next confirm succeeds.
+            // Store nothing, so that a retried confirm succeeds if the try call was only delayed.
             return Optional.of(Reply.refused(NOT_TRIED));
         }
         Dialect dialect = Dialect.of(connection);
@@ -119,7 +119,7 @@ public final class JdbcBarrier {
         if (!insert(dialect, connection, call, Call.Direction.BACKWARD, Outcome.DONE)) {
             return Optional.of(Reply.done());
         }
-        // These rows refuse the work if it comes later.
+        // Write rows that block the work which this call undoes, in case that work arrives later.
         boolean isTried = !close(dialect, connection, call, Call.Direction.TRY);
         boolean isDone = !close(dialect, connection, call, Call.Direction.FORWARD);
         return isTried || isDone ? Optional.empty() : Optional.of(Reply.done());
@@ -150,7 +150,8 @@ public final class JdbcBarrier {
     /// @return the reply to send, which differs from `reply` if a duplicate of the call has
     ///     succeeded meanwhile
     public Reply refuse(Call call, Reply reply) throws SQLException {
-        // Other calls are repeated until they succeed.
+        // Record the refusal only for calls that may be refused for good. The cluster retries all other calls until
+        // they succeed.
         boolean isFinal = call.direction() == Call.Direction.TRY
                 || call.direction() == Call.Direction.FORWARD && call.kind() == TransactionKind.SAGA;
         if (reply.outcome() != Reply.Outcome.REFUSED || !isFinal) {

@@ -82,7 +82,8 @@ public final class MessageSender implements AutoCloseable {
                         "DECIDED");
             }
             result = work.run(local.connection());
-            // Fails if the database has rolled back meanwhile, which the commit would not report.
+            // This update fails if the database has already rolled the transaction back. The commit itself would
+            // not report that.
             barrier.store(local.connection(), JdbcBarrier.sender(message.id()), Reply.done());
             try {
                 local.commit();

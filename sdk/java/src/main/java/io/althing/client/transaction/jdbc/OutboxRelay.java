@@ -37,7 +37,7 @@ public final class OutboxRelay implements AutoCloseable {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int DOUBLINGS_MAX = 5;
 
-    /// How long the rows of a key stay locked while a message is delivered.
+    /// How long the relay waits for a message's delivery while it keeps the outbox rows locked.
     private static final long DELIVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long CLOSE_MILLIS = TimeUnit.SECONDS.toMillis(10);
@@ -99,7 +99,7 @@ public final class OutboxRelay implements AutoCloseable {
                 isProgress = handOver() > 0;
                 failuresInRow = 0;
             } catch (ClientClosedException e) {
-                // Nothing can be sent any more.
+                // The client is closed, so the relay can send nothing any more.
                 return;
             } catch (SQLException | RuntimeException e) {
                 if (failuresInRow++ == 0) {
@@ -202,7 +202,8 @@ public final class OutboxRelay implements AutoCloseable {
             undelivered.add(message.id());
             return false;
         } catch (NotFoundException e) {
-            // It was delivered so long ago that the cluster has deleted it. To send it again has no effect.
+            // The message was delivered so long ago that the cluster has deleted its transaction. Sending it again
+            // has no effect.
             undelivered.remove(message.id());
             return false;
         } catch (InvalidRequestException | RefusedException e) {

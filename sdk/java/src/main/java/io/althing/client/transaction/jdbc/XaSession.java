@@ -59,7 +59,7 @@ final class XaSession implements XaTransactions.Connections, AutoCloseable {
             throw new IllegalArgumentException("there is no database '" + database + "', only " + databases.keySet());
         }
         XaBranchId branch = new XaBranchId(id, owner, database);
-        // The cluster must know a branch before it can be prepared.
+        // Register the branch first, because the cluster must know a branch before it can be prepared.
         add(database);
         XAConnection session = found.connect();
         try {
@@ -175,7 +175,7 @@ final class XaSession implements XaTransactions.Connections, AutoCloseable {
         try {
             enlisted.resource().end(enlisted.id(), XAResource.TMFAIL);
         } catch (XAException e) {
-            // It has ended already: the branch is prepared.
+            // Ignore the error: the branch is already prepared, so its work has ended.
         }
     }
 }

@@ -123,7 +123,8 @@ public final class RedisBarrier {
         if (keys.isEmpty()) {
             throw new IllegalArgumentException("the work needs a key: its hash slot gets the entry of the barrier");
         }
-        // The cluster repeats other calls until they succeed.
+        // Record a refusal only for calls that may be refused for good. The cluster retries all other calls until
+        // they succeed.
         boolean isFinal = call.direction() == Call.Direction.TRY
                 || call.direction() == Call.Direction.FORWARD && call.kind() == TransactionKind.SAGA;
         List<String> allKeys = new ArrayList<>();

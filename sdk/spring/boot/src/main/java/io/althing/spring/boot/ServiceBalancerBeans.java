@@ -11,8 +11,9 @@ import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/// The beans of each service, in a context of its own. The application's context must not have them,
-/// so this class has no annotation that a scan finds, and is not nested in a configuration.
+/// The load balancer beans that Spring Cloud creates for each service, in a separate child context.
+/// The application's own context must not contain them. This class therefore has no annotation that
+/// a component scan finds, and is not nested in a configuration class.
 class ServiceBalancerBeans {
     @Bean
     @ConditionalOnMissingBean

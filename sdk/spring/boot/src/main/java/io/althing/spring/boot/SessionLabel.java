@@ -2,7 +2,7 @@ package io.althing.spring.boot;
 
 import org.springframework.core.env.Environment;
 
-/// The text that operators see as the holder of a lock.
+/// Builds the label of a session, which operators see as the holder of its locks.
 record SessionLabel(AlthingProperties properties, Environment environment) {
     private static final int LENGTH_MAX = 256;
 

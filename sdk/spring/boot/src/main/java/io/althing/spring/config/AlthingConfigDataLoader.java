@@ -21,7 +21,7 @@ final class AlthingConfigDataLoader implements ConfigDataLoader<AlthingConfigDat
             configs.close();
             throw new ConfigDataResourceNotFoundException(resource);
         }
-        // The last one has the highest priority.
+        // The last property source has the highest priority.
         return new ConfigData(sources, ConfigData.Option.IGNORE_IMPORTS, ConfigData.Option.IGNORE_PROFILES);
     }
 }

@@ -78,7 +78,7 @@ final class ImportedConfigs implements ApplicationListener<ApplicationEvent> {
             view.started().await(properties.startTimeout());
             view.get();
         } catch (NotFoundException e) {
-            // It may be released later.
+            // The file does not exist yet, but it may be released later.
         } catch (TimeoutException | UnavailableException e) {
             if (!resource.mayBeMissing()) {
                 althing.close();

@@ -32,7 +32,7 @@ public final class AlthingInstanceListSupplier implements ServiceInstanceListSup
     private void emit(FluxSink<List<ServiceInstance>> sink) {
         ServiceView view = views.of(service);
         if (!view.instances().isEmpty()) {
-            // Load balancers take the first list and cancel.
+            // Emit the current list at once, because load balancers take only the first list and then cancel.
             sink.next(ServiceViews.toSpring(view));
         }
         if (sink.isCancelled()) {

@@ -67,7 +67,7 @@ final class Candidate {
                 }
                 lead(pending.await());
             } catch (ClientClosedException | CallInterruptedException e) {
-                // Withdrawn by stop(), or the client was closed.
+                // Either stop() has withdrawn the candidacy, or the client was closed.
                 return;
             } catch (AlthingException e) {
                 logOnce(e);
@@ -107,7 +107,7 @@ final class Candidate {
         LOG.log(System.Logger.Level.INFO, "election={0} leads token={1}", name, Long.toString(token));
         publish(new LeadershipAcquired(name, token));
         Reason reason = end.join();
-        // From here on no new method starts, so running ones can be waited for.
+        // Clear the leadership first, so that no new @Leader method starts while the running ones are awaited.
         leadership = null;
         if (reason == Reason.LOST || reason == Reason.FORCED_OUT) {
             calls.interrupt();
@@ -131,7 +131,7 @@ final class Candidate {
         try {
             events.accept(event);
         } catch (RuntimeException e) {
-            // The leadership does not depend on listeners.
+            // Only log the failure, because a failing listener must not affect the leadership.
             LOG.log(System.Logger.Level.ERROR, "a listener of " + event + " failed", e);
         }
     }

@@ -37,7 +37,8 @@ final class LeaderCalls {
                 running.remove(this);
                 ended.signalAll();
                 if (isInterrupted) {
-                    // The interrupt was for the method, not for the thread's next task.
+                    // Clear the interrupt flag. The interrupt was meant for this method, not for the thread's next
+                    // task.
                     Thread.interrupted();
                 }
             } finally {

@@ -62,7 +62,7 @@ public final class AlthingLockProvider implements ExtensibleLockProvider {
             isPut = commit(put, key, mark, lease);
         } finally {
             if (!isPut) {
-                // This also prevents a delayed write from taking effect.
+                // Revoke the lease. That also prevents a delayed write of the key from taking effect.
                 althing.leases().revoke(lease.id());
             }
         }

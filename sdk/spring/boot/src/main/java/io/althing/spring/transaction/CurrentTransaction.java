@@ -54,7 +54,8 @@ public final class CurrentTransaction {
     /// @throws IllegalArgumentException if the headers are not valid
     public static <R extends @Nullable Object> R receive(
             Transactions transactions, Function<String, @Nullable String> header, Callable<R> code) throws Exception {
-        // Calls to a specific branch, such as the cluster's, also have these headers but must not join.
+        // Join only a try call that names no branch. Calls to a specific branch, such as the cluster's confirm and
+        // cancel calls, have the same headers but must not join.
         if (!TRY.equals(header.apply(HttpCalls.DIRECTION)) || header.apply(HttpCalls.BRANCH) != null) {
             return code.call();
         }
