@@ -3,6 +3,7 @@ package io.althing.golden;
 import static io.althing.store.data.Bytes.utf8;
 
 import io.althing.feature.kubernetes.state.ObjectContent;
+import io.althing.feature.kubernetes.state.ObjectLinks;
 import io.althing.feature.kubernetes.state.ObjectOperation;
 import io.althing.feature.kubernetes.state.ObjectOperation.Condition;
 import io.althing.feature.kubernetes.state.ObjectOperation.Put;
@@ -77,6 +78,9 @@ record KubernetesScenario(Recording log) {
             StoredKey key, ObjectContent.@Nullable Sealed sealed, boolean isDeleting, String... claims) {
         String json = "{\"metadata\":{\"name\":\"%s\",\"namespace\":\"%s\",\"uid\":\"%s\"}}"
                 .formatted(key.name(), key.namespace(), key.path());
-        return new ObjectContent("v1", utf8(json), sealed, isDeleting, List.of(claims));
+        var owners =
+                key.equals(SERVICE) ? List.of(new ObjectLinks.Owner("absent", true)) : List.<ObjectLinks.Owner>of();
+        return new ObjectContent(
+                "v1", utf8(json), sealed, isDeleting, List.of(claims), new ObjectLinks(key.path(), isDeleting, owners));
     }
 }

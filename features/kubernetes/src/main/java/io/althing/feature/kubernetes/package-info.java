@@ -16,8 +16,9 @@
 /// **Reads** use the member's local state. A get, and a list without a `resourceVersion`, first
 /// wait until the member has caught up with the cluster.
 ///
-/// **Controllers** and the scheduler run at the leader, on one thread with a shared cache
-/// (`controller`). They use the same API as clients.
+/// **Controllers** and the scheduler run at the leader, on one thread (`controller`). They
+/// cache pods, workloads and a few other kinds, and find all other objects through indexes in the
+/// state. They use the same API as clients.
 ///
 /// **Invariants.**
 ///

@@ -12,7 +12,11 @@ import java.util.TreeSet;
 /// @param enabled the names of the enabled controllers, from [#NAMES]
 /// @param nodeGrace how long a node without a Lease may be silent before it counts as failed, and
 ///     how long the pods of a deleted node are kept
-public record ControllerSettings(Set<String> enabled, Duration nodeGrace) {
+/// @param queueKeysMax the size of each work queue for objects that are not cached; at least 2
+public record ControllerSettings(Set<String> enabled, Duration nodeGrace, int queueKeysMax) {
+
+    private static final int QUEUE_KEYS_MAX = 4_096;
+
     /// The controllers that can be disabled. They do the work of kube-controller-manager and
     /// kube-scheduler. All other controllers are part of the API server, and always run.
     public static final List<String> NAMES = List.of(
@@ -40,6 +44,10 @@ public record ControllerSettings(Set<String> enabled, Duration nodeGrace) {
             "the grace period for a silent Kubernetes node without a Lease, and for the pods of a deleted node");
 
     public static final List<ProtocolSetting<?>> SETTINGS = List.of(ENABLED, NODE_GRACE);
+
+    public ControllerSettings(Set<String> enabled, Duration nodeGrace) {
+        this(enabled, nodeGrace, QUEUE_KEYS_MAX);
+    }
 
     public static ControllerSettings of(ProtocolSettings settings) {
         return new ControllerSettings(settings.get(ENABLED), settings.get(NODE_GRACE));

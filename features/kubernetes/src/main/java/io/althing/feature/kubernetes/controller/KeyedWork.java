@@ -3,14 +3,20 @@ package io.althing.feature.kubernetes.controller;
 import io.althing.feature.kubernetes.object.ObjectKey;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The work queue of one reconciler. A key is queued at most once, and is not handed out again
 /// while it is being reconciled. A key that fails is retried with exponential back-off.
+///
+/// A queue for cached objects is no larger than the cache. A queue for other objects needs a limit:
+/// see [#limit].
 final class KeyedWork {
     private static final int RUNNING_MAX = 16;
     private static final long FIRST_BACK_OFF_MILLIS = 10;
@@ -29,17 +35,75 @@ final class KeyedWork {
     private final Map<ObjectKey, Delayed> delayOf = new HashMap<>();
     private final Map<ObjectKey, Integer> failures = new HashMap<>();
 
-    void add(ObjectKey key) {
-        if (running.replace(key, true) == null) {
-            ready.add(key);
+    private int keysMax = Integer.MAX_VALUE;
+    private Supplier<Stream<ObjectKey>> sweeps = Stream::empty;
+
+    /// The rest of the current sweep; null between sweeps.
+    private @Nullable Iterator<ObjectKey> sweep;
+
+    private long nextSweepMillis = Long.MAX_VALUE;
+
+    /// Limits the number of keys that are ready, and of those that are delayed. A key that does not
+    /// fit is dropped, and a later *sweep* finds it again. A sweep is a lazy stream of all keys that
+    /// may need work. The queue consumes it only as fast as the keys are reconciled.
+    void limit(int max, Supplier<Stream<ObjectKey>> allKeys) {
+        keysMax = max;
+        sweeps = allKeys;
+    }
+
+    /// Starts a sweep as soon as the current one, if there is one, has ended.
+    void sweepAgain() {
+        nextSweepMillis = 0;
+    }
+
+    /// Adds a key, and returns false if it had to be left to a sweep.
+    boolean add(ObjectKey key) {
+        if (running.replace(key, true) != null || ready.contains(key)) {
+            return true;
+        } else if (ready.size() >= keysMax) {
+            if (!delayOf.containsKey(key)) {
+                failures.remove(key);
+            }
+            sweepAgain();
+            return false;
         }
+        return ready.add(key);
+    }
+
+    /// Fills at most half of the queue from the sweep, so that new changes still fit.
+    private void continueSweep(long nowMillis) {
+        if (sweep == null && nextSweepMillis <= nowMillis) {
+            sweep = sweeps.get().iterator();
+            nextSweepMillis = Long.MAX_VALUE;
+        }
+        // If reading fails, the sweep is lost. So plan the next one first.
+        Iterator<ObjectKey> rest = sweep;
+        long planned = nextSweepMillis;
+        if (rest != null) {
+            sweep = null;
+            nextSweepMillis = Math.min(planned, nowMillis + BACK_OFF_MILLIS_MAX);
+            while (needsKeysFromSweep() && rest.hasNext()) {
+                add(rest.next());
+            }
+            sweep = needsKeysFromSweep() ? null : rest;
+            nextSweepMillis = planned;
+        }
+    }
+
+    private boolean needsKeysFromSweep() {
+        return ready.size() < Math.min(RUNNING_MAX, keysMax / 2);
     }
 
     /// Schedules a key for a later time. If it is already scheduled, the earlier time wins. Handing
     /// the key out cancels the schedule.
     void addAt(ObjectKey key, long dueMillis) {
         Delayed old = delayOf.get(key);
-        if (old == null || dueMillis < old.dueMillis) {
+        if (old == null && delayOf.size() >= keysMax) {
+            failures.remove(key);
+            if (nextSweepMillis == Long.MAX_VALUE) {
+                nextSweepMillis = dueMillis + BACK_OFF_MILLIS_MAX;
+            }
+        } else if (old == null || dueMillis < old.dueMillis) {
             cancelDelay(key);
             var delay = new Delayed(dueMillis, key);
             delayOf.put(key, delay);
@@ -63,6 +127,7 @@ final class KeyedWork {
             cancelDelay(key);
             add(key);
         }
+        continueSweep(nowMillis);
         if (!canStart()) {
             return null;
         }
@@ -76,7 +141,7 @@ final class KeyedWork {
     /// number of consecutive failures.
     int end(ObjectKey key, boolean hasFailed, long nowMillis) {
         if (Boolean.TRUE.equals(running.remove(key))) {
-            ready.add(key);
+            add(key);
         }
         if (!hasFailed) {
             failures.remove(key);
@@ -90,10 +155,12 @@ final class KeyedWork {
     /// Returns the time at which [#take] should be called next: 0 for now, and [Long#MAX_VALUE] if
     /// nothing is scheduled.
     long dueMillis() {
-        if (canStart()) {
+        if (canStart() || sweep != null && needsKeysFromSweep()) {
             return 0;
         }
-        return delayed.isEmpty() ? Long.MAX_VALUE : delayed.first().dueMillis;
+        return Math.min(
+                delayed.isEmpty() ? Long.MAX_VALUE : delayed.first().dueMillis,
+                sweep == null ? nextSweepMillis : Long.MAX_VALUE);
     }
 
     private boolean canStart() {

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.Metadata;
-import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.ObjectKey;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,33 +23,27 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The controllers' cache of all objects at one revision, in their stored versions and ordered by
-/// key. Callers must not modify the objects.
+/// The controllers' cache of the kinds that they read all the time, such as pods and nodes. It
+/// holds the objects at one revision, in their stored versions and without `managedFields`. Callers
+/// must not modify the objects.
 ///
-/// Kinds that a reconciler reads are cached in full, except for `managedFields`. For all other
-/// kinds, the cache keeps only `apiVersion`, `kind` and the metadata that deletion depends on:
-/// name, namespace, `uid`, `resourceVersion`, `ownerReferences`, `finalizers` and
-/// `deletionTimestamp`.
+/// A quota limits the memory of these kinds. All other kinds are read through [StoredObjects].
 public final class ObjectCache {
     private final Set<ObjectKey> wholeKinds = new HashSet<>();
 
-    /// The value is an `ObjectNode` for a kind that is cached in full. For other kinds it is JSON
-    /// bytes, which need a fifth of the memory.
-    private final NavigableMap<ObjectKey, Object> objects = new TreeMap<>();
-
+    private final NavigableMap<ObjectKey, ObjectNode> objects = new TreeMap<>();
     private final Map<String, SortedSet<ObjectKey>> byOwner = new HashMap<>();
     private final Map<String, SortedSet<ObjectKey>> byNode = new HashMap<>();
     private final Map<ObjectKey, SortedSet<ObjectKey>> uncontrolled = new HashMap<>();
     private final Map<String, ObjectKey> byUid = new HashMap<>();
 
-    /// @param whole the kinds that are cached in full
+    /// @param whole the kinds to cache
     public ObjectCache(Collection<ApiResource> whole) {
         whole.forEach(type -> wholeKinds.add(type.key("", "")));
     }
 
     public @Nullable ObjectNode get(ObjectKey key) {
-        Object kept = objects.get(key);
-        return kept instanceof byte[] json ? ObjectJson.parseObject(json) : (ObjectNode) kept;
+        return objects.get(key);
     }
 
     /// Returns the key of the object with a `uid`, or null if there is none.
@@ -73,17 +66,6 @@ public final class ObjectCache {
         return tail(type.key("", "")).takeWhile(type::isKindOf);
     }
 
-    /// Returns the keys of all kinds in a namespace.
-    public List<ObjectKey> keysIn(String namespace) {
-        List<ObjectKey> keys = new ArrayList<>();
-        ObjectKey kind = objects.isEmpty() ? null : objects.firstKey();
-        while (kind != null) {
-            keysFrom(new ObjectKey(kind.group(), kind.plural(), namespace, "")).forEach(keys::add);
-            kind = objects.ceilingKey(new ObjectKey(kind.group(), kind.plural() + '\0', "", ""));
-        }
-        return keys;
-    }
-
     /// Returns the keys of the objects with a reference to this owner.
     public List<ObjectKey> dependents(String ownerUid) {
         return List.copyOf(byOwner.getOrDefault(ownerUid, Collections.emptySortedSet()));
@@ -99,8 +81,7 @@ public final class ObjectCache {
         return owned;
     }
 
-    /// Returns the objects in a namespace that have no controlling owner. This works only for a
-    /// kind that is cached in full.
+    /// Returns the objects in a namespace that have no controlling owner.
     public List<ObjectNode> withoutController(ApiResource type, String namespace) {
         return objectsOf(uncontrolled.getOrDefault(type.key(namespace, ""), Collections.emptySortedSet()));
     }
@@ -130,11 +111,16 @@ public final class ObjectCache {
         return found;
     }
 
-    Set<ObjectKey> allKeys() {
-        return objects.keySet();
+    public Set<ObjectKey> allKeys() {
+        return Collections.unmodifiableSet(objects.keySet());
     }
 
-    boolean keepsWhole(ObjectKey key) {
+    /// Returns the cached kinds, as keys without a namespace and a name.
+    SortedSet<ObjectKey> kinds() {
+        return new TreeSet<>(wholeKinds);
+    }
+
+    boolean keeps(ObjectKey key) {
         return wholeKinds.contains(new ObjectKey(key.group(), key.plural(), "", ""));
     }
 
@@ -152,7 +138,7 @@ public final class ObjectCache {
             objects.remove(key);
             return old;
         }
-        objects.put(key, keepsWhole(key) ? object : ObjectJson.bytes(object));
+        objects.put(key, object);
         byUid.put(Metadata.uid(object), key);
         index(key, object, true);
         return old;
@@ -161,7 +147,7 @@ public final class ObjectCache {
     private void index(ObjectKey key, ObjectNode object, boolean isAdded) {
         Metadata.ownerReferences(object)
                 .forEach(owner -> index(byOwner, owner.path("uid").asText(), key, isAdded));
-        if (keepsWhole(key) && Owners.controllerOf(object).isMissingNode()) {
+        if (Owners.controllerOf(object).isMissingNode()) {
             index(uncontrolled, new ObjectKey(key.group(), key.plural(), key.namespace(), ""), key, isAdded);
         }
         if (PODS.isKindOf(key)) {

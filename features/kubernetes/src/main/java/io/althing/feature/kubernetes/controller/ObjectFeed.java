@@ -10,28 +10,36 @@ import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.ObjectKey;
 import io.althing.feature.kubernetes.state.ObjectState;
 import io.althing.feature.kubernetes.state.ObjectTables;
+import io.althing.feature.kubernetes.state.ObjectVersion;
+import io.althing.feature.kubernetes.state.PastObjects;
 import io.althing.feature.kubernetes.state.StoredKey;
 import io.althing.feature.kubernetes.state.StoredObject;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.read.ChangeFeed;
+import io.althing.platform.state.RefusalException;
 import io.althing.platform.state.Row;
 import io.althing.store.watch.KeyEvent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Fills the cache from this member's state, and keeps it up to date.
+/// Fills the cache from this member's state, keeps it up to date, and reports the changes of all
+/// objects, also of those that are not cached.
 final class ObjectFeed implements ChangeFeed.Listener {
     interface Listener {
         void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current);
+
+        /// Reports that objects which are not cached may have changed without a call of `changed`.
+        void missedChanges();
     }
 
     private static final List<String> KEPT_AT_ROOT = List.of("apiVersion", "kind");
     private static final List<String> KEPT_METADATA =
-            List.of("name", "namespace", "uid", "ownerReferences", "finalizers", "deletionTimestamp");
+            List.of("name", "namespace", "uid", "labels", "ownerReferences", "finalizers", "deletionTimestamp");
 
     private static final ObjectReader VALUES =
             ObjectJson.MAPPER.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
@@ -55,28 +63,62 @@ final class ObjectFeed implements ChangeFeed.Listener {
     @Override
     public void changed(List<KeyEvent> events) {
         for (KeyEvent event : events) {
-            updateCache(
-                    keyOf(ObjectTables.OBJECTS.keyOf(event.pair().key())),
-                    event.isDelete() ? null : ObjectTables.OBJECTS.rowOf(event.pair()));
+            ObjectKey key = keyOf(ObjectTables.OBJECTS.keyOf(event.pair().key()));
+            var row = event.isDelete() ? null : ObjectTables.OBJECTS.rowOf(event.pair());
+            if (cache.keeps(key)) {
+                updateCache(key, row);
+            } else if (row != null && row.version() == 1) {
+                listener.changed(key, null, parse(row, false));
+            } else if (previous(event, row) instanceof ObjectVersion old) {
+                listener.changed(key, parse(old, false), row == null ? null : parse(row, false));
+            } else {
+
+                listener.missedChanges();
+            }
         }
         if (!events.isEmpty()) {
             writes.reached(events.getLast().pair().modRevision());
         }
     }
 
-    /// Reloads all objects into the cache, and returns their revision. It does so in a single task,
-    /// so that no reconciler sees a half-loaded cache.
+    /// Returns the version that an event has replaced or deleted, or null if it is no longer known.
+    private @Nullable ObjectVersion previous(KeyEvent event, @Nullable Row<StoredKey, StoredObject> row) {
+        StoredKey key = ObjectTables.OBJECTS.keyOf(event.pair().key());
+        return platform.read(ObjectState.MACHINE, keys -> {
+                    try {
+                        var past =
+                                new PastObjects(keys, platform.member().store().compactedRevision());
+                        long revision = event.pair().modRevision();
+                        return Optional.ofNullable(
+                                row == null
+                                        ? past.at(key, revision - 1)
+                                        : past.version(key, row.value().previousRevision(), revision));
+                    } catch (RefusalException _) {
+                        return Optional.<ObjectVersion>empty();
+                    }
+                })
+                .orElse(null);
+    }
+
+    /// Reloads the cached kinds, and returns their revision. It does so in a single task, so that no
+    /// reconciler sees a half-loaded cache.
     @Override
     public long restart() {
         long revision = platform.read(ObjectState.MACHINE, keys -> {
             Set<ObjectKey> gone = new TreeSet<>(cache.allKeys());
-            ObjectTables.OBJECTS.all().scan(keys).forEach(row -> {
-                gone.remove(keyOf(row.key()));
-                updateCache(keyOf(row.key()), row);
-            });
+            for (ObjectKey kind : cache.kinds()) {
+                ObjectTables.OBJECTS
+                        .where(kind.group(), kind.plural())
+                        .scan(keys)
+                        .forEach(row -> {
+                            gone.remove(keyOf(row.key()));
+                            updateCache(keyOf(row.key()), row);
+                        });
+            }
             gone.forEach(key -> updateCache(key, null));
             return keys.revision();
         });
+        listener.missedChanges();
         writes.reached(revision);
         return revision;
     }
@@ -87,7 +129,7 @@ final class ObjectFeed implements ChangeFeed.Listener {
     }
 
     private void updateCache(ObjectKey key, @Nullable Row<StoredKey, StoredObject> row) {
-        ObjectNode current = row == null ? null : parse(row, cache.keepsWhole(key));
+        ObjectNode current = row == null ? null : parse(row, true);
         ObjectNode old = cache.put(key, current);
         if (old == null && current == null
                 || old != null && current != null && Metadata.revision(old) == Metadata.revision(current)) {
@@ -101,13 +143,17 @@ final class ObjectFeed implements ChangeFeed.Listener {
         }
     }
 
-    private static ObjectNode parse(Row<StoredKey, StoredObject> row, boolean isWhole) {
-        ObjectNode object = keptFields(row.value().content().json().array(), isWhole);
-        Metadata.of(object).put("resourceVersion", Long.toString(row.modRevision()));
+    static ObjectNode parse(Row<StoredKey, StoredObject> row, boolean isWhole) {
+        return parse(new ObjectVersion(row.key(), row.modRevision(), row.value()), isWhole);
+    }
+
+    private static ObjectNode parse(ObjectVersion version, boolean isWhole) {
+        ObjectNode object = keptFields(version.content().json().array(), isWhole);
+        Metadata.of(object).put("resourceVersion", Long.toString(version.revision()));
         return object;
     }
 
-    /// Parses only the fields that the cache keeps, and skips the others without building trees for
+    /// Parses only the fields that reconcilers get, and skips the others without building trees for
     /// them.
     static ObjectNode keptFields(byte[] json, boolean isWhole) {
         try (JsonParser parser = ObjectJson.MAPPER.createParser(json)) {

@@ -10,12 +10,20 @@ import org.jspecify.annotations.Nullable;
 /// need no locks, and must not block.
 public interface ObjectReconciler {
     /// Is called for each change of an object of any kind, and enqueues the keys that the change
-    /// affects. The cache already contains the change. At the start of a term, each existing object
+    /// affects. The cache already contains the change. At the start of a term, each cached object
     /// is passed as a new one.
+    ///
+    /// An object of a kind that is not cached has only `apiVersion`, `kind` and this metadata: name,
+    /// namespace, `uid`, `resourceVersion`, `labels`, `ownerReferences`, `finalizers` and
+    /// `deletionTimestamp`.
     ///
     /// @param old the object before the change; null for a new object
     /// @param current the object after the change; null for a deleted object
     void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current);
+
+    /// Is called when objects that are not cached may have changed without a call of [#changed],
+    /// for example at the start of a term.
+    default void missedChanges() {}
 
     /// Does a bounded amount of work for a key. Reconciles of the same key never overlap, but those
     /// of different keys do. After a failure, the key is retried with exponential back-off.

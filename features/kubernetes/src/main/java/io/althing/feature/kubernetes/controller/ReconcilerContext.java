@@ -16,6 +16,8 @@ import io.althing.platform.controller.ControllerContext;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Gives one [ObjectReconciler] access to the cache, the API, its work queue and Events. Use it
@@ -25,6 +27,7 @@ public final class ReconcilerContext {
     private final String name;
     private final ControllerContext platform;
     private final ObjectCache cache;
+    private final StoredObjects stored;
     private final ObjectApi api;
     private final EventRecorder events;
 
@@ -32,6 +35,7 @@ public final class ReconcilerContext {
         this.name = name;
         this.platform = platform;
         this.cache = cache;
+        this.stored = new StoredObjects(platform);
         this.api = api;
         this.events = events;
     }
@@ -42,6 +46,25 @@ public final class ReconcilerContext {
 
     public ObjectCache cache() {
         return cache;
+    }
+
+    public StoredObjects stored() {
+        return stored;
+    }
+
+    /// Limits the size of the work queue. A reconciler must call this in its constructor if it
+    /// enqueues keys of kinds that are not cached.
+    ///
+    /// @param allKeys returns a lazy stream of all keys that may need work. It is called at the start
+    ///     of a term, and after keys did not fit into the queue
+    public void limitQueue(Supplier<Stream<ObjectKey>> allKeys) {
+        work.limit(platform.provided(ControllerSettings.class).queueKeysMax(), allKeys);
+    }
+
+    /// Enqueues keys until the queue is full. See [#limitQueue] for the remaining keys.
+    public void enqueueAll(Stream<ObjectKey> keys) {
+        var _ = keys.allMatch(work::add);
+        platform.wake();
     }
 
     /// Returns the API, with all permissions. A write is rejected once another member is the

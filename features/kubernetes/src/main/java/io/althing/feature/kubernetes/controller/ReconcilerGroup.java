@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs all reconcilers, with their shared cache, for one term of the leader. Use it only on the
 /// controllers' thread.
-public final class ReconcilerGroup implements Controller {
+public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
     private static final System.Logger LOG = System.getLogger(ReconcilerGroup.class.getName());
 
     /// The number of reconciles that one reconciler may start in a pass. After that, incoming
@@ -55,10 +55,20 @@ public final class ReconcilerGroup implements Controller {
             var context = new ReconcilerContext(spec.name(), platform, cache, writes, events);
             running.add(new Running(spec.name(), context, spec.create().apply(context), metrics.of(spec.name())));
         }
-        new ObjectFeed(platform, cache, writes, this::changed).start();
+        new ObjectFeed(platform, cache, writes, this).start();
     }
 
-    private void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current) {
+    @Override
+    public void missedChanges() {
+        for (Running each : running) {
+            each.context.work.sweepAgain();
+            each.reconciler.missedChanges();
+        }
+        platform.wake();
+    }
+
+    @Override
+    public void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current) {
         for (Running each : running) {
             try {
                 each.reconciler.changed(key, old, current);

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.ObjectApi;
+import io.althing.feature.kubernetes.controller.BatchCursors;
 import io.althing.feature.kubernetes.controller.ObjectReconciler;
 import io.althing.feature.kubernetes.controller.ReconcilerContext;
 import io.althing.feature.kubernetes.controller.ReconcilerSpec;
@@ -13,14 +14,14 @@ import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.feature.kubernetes.state.ObjectTables.Category;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The controller for CustomResourceDefinitions. It deletes the objects of a definition that is
@@ -38,20 +39,26 @@ public final class DefinitionReconciler implements ObjectReconciler {
 
     private final ReconcilerContext context;
 
-    /// For each definition, the last object key that was tried. The next batch starts after it, so
-    /// objects that keep failing do not block the others.
-    private final Map<ObjectKey, ObjectKey> cursors = new TreeMap<>();
+    private final BatchCursors batches;
 
     private record Failure(String message, boolean wouldLoseData) {}
 
     private DefinitionReconciler(ReconcilerContext context) {
         this.context = context;
+        this.batches = new BatchCursors(context.stored(), BATCH);
+    }
+
+    @Override
+    public void missedChanges() {
+        context.enqueueAll(context.cache().keys(ApiResource.DEFINITIONS));
     }
 
     @Override
     public void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current) {
         if (ApiResource.DEFINITIONS.isKindOf(key)) {
-            cursors.keySet().removeIf(each -> current == null && each.equals(key));
+            if (current == null) {
+                batches.reset(key);
+            }
             if (old == null
                     || current == null
                     || Metadata.generation(old) != Metadata.generation(current)
@@ -104,7 +111,8 @@ public final class DefinitionReconciler implements ObjectReconciler {
 
     private CompletionStage<?> cleanUp(ObjectKey key, ObjectNode definition) {
         ApiResource type = CustomResources.storedType(definition);
-        List<ObjectKey> left = context.cache().keys(type).toList();
+        Predicate<Category> all = categoriesOf(type);
+        List<ObjectKey> left = context.stored().find(all, null, null, 1);
         if (left.isEmpty()) {
             ObjectNode released = definition.deepCopy();
             ObjectJson.removeIf(
@@ -112,17 +120,15 @@ public final class DefinitionReconciler implements ObjectReconciler {
                     each -> each.asText().equals(CustomResources.CLEANUP_FINALIZER));
             return context.api().update(ApiResource.DEFINITIONS, released, context.options());
         }
-        List<ObjectKey> pending = left.stream()
-                .filter(each -> context.cache().get(each) instanceof ObjectNode object && !Metadata.isDeleting(object))
-                .toList();
+        List<ObjectKey> pending = batches.next(key, all.and(each -> !each.isDeleting()), null);
         if (pending.isEmpty()) {
             return report(
                     definition,
                     "Terminating",
                     "InstanceDeletionPending",
-                    left.size() + " objects wait for their finalizers, such as " + nameOf(left.getFirst()));
+                    count(all) + " objects wait for their finalizers, such as " + nameOf(left.getFirst()));
         }
-        return nextBatch(
+        return writeBatch(
                         key,
                         pending,
                         each -> context.api()
@@ -134,15 +140,22 @@ public final class DefinitionReconciler implements ObjectReconciler {
                         failure.map(Failure::message).orElse("CustomResource deletion is in progress")));
     }
 
+    private static Predicate<Category> categoriesOf(ApiResource type) {
+        return each -> each.group().equals(type.group()) && each.plural().equals(type.plural());
+    }
+
+    private long count(Predicate<Category> selected) {
+        return context.stored().counts(selected, null).values().stream()
+                .mapToLong(Integer::longValue)
+                .sum();
+    }
+
     private CompletionStage<?> migrate(ObjectKey key, ObjectNode definition) {
         ApiResource stored = CustomResources.storedType(definition);
-        List<ObjectKey> all = context.cache().keys(stored).toList();
-        List<ObjectKey> pending = all.stream()
-                .filter(each -> context.cache().get(each) instanceof ObjectNode object
-                        && !object.path("apiVersion").asText().equals(stored.apiVersion()))
-                .toList();
-        String progress =
-                (all.size() - pending.size()) + " of " + all.size() + " objects are stored as " + stored.version();
+        Predicate<Category> all = categoriesOf(stored);
+        Predicate<Category> migrated = each -> each.apiVersion().equals(stored.apiVersion());
+        List<ObjectKey> pending = batches.next(key, all.and(migrated.negate()), null);
+        String progress = count(all.and(migrated)) + " of " + count(all) + " objects are stored as " + stored.version();
         if (pending.isEmpty()) {
             return writeStatus(definition, status -> {
                         status.putArray("storedVersions").add(stored.version());
@@ -155,7 +168,7 @@ public final class DefinitionReconciler implements ObjectReconciler {
             context.enqueueAfter(key, RETRY_MILLIS);
             return report(definition, MIGRATING, "Failing", progress + "; no version is served");
         }
-        return nextBatch(
+        return writeBatch(
                         key,
                         pending,
                         each -> context.api()
@@ -174,19 +187,10 @@ public final class DefinitionReconciler implements ObjectReconciler {
                         progress + failure.map(each -> "; " + each.message).orElse("")));
     }
 
-    /// Calls `write` for the next batch of objects, and schedules the next pass. Returns the first
+    /// Calls `write` for a batch of objects, and schedules the next pass. Returns the first
     /// failure, if there is one.
-    private CompletableFuture<Optional<Failure>> nextBatch(
-            ObjectKey key, List<ObjectKey> pending, Function<ObjectKey, CompletableFuture<?>> write) {
-        ObjectKey after = cursors.remove(key);
-        List<ObjectKey> rest = pending.stream()
-                .filter(each -> after == null || each.compareTo(after) > 0)
-                .sorted()
-                .toList();
-        List<ObjectKey> batch = rest.subList(0, Math.min(BATCH, rest.size()));
-        if (rest.size() > BATCH) {
-            cursors.put(key, batch.getLast());
-        }
+    private CompletableFuture<Optional<Failure>> writeBatch(
+            ObjectKey key, List<ObjectKey> batch, Function<ObjectKey, CompletableFuture<?>> write) {
         List<CompletableFuture<Optional<Failure>>> writes = batch.stream()
                 .map(each -> write.apply(each)
                         .handle((_, failure) -> failure == null || WriteFailures.isRace(failure)
@@ -202,9 +206,9 @@ public final class DefinitionReconciler implements ObjectReconciler {
             if (failure.filter(Failure::wouldLoseData).isPresent()) {
                 // This failure lasts until a user acts. Moving on to the next batch would rewrite the condition
                 // endlessly.
-                cursors.remove(key);
+                batches.reset(key);
             }
-            context.enqueueAfter(key, failure.isPresent() && !cursors.containsKey(key) ? RETRY_MILLIS : 10);
+            context.enqueueAfter(key, failure.isPresent() && !batches.hasMore(key) ? RETRY_MILLIS : 10);
             return failure;
         });
     }

@@ -13,6 +13,7 @@ import io.althing.feature.kubernetes.controller.WriteFailures;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectKey;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// All decisions run under one work key, so that they follow the order of priority. The write for
 /// each pod runs under the pod's own key, so that a slow or failing write delays no other pod.
 public final class PodScheduler implements ObjectReconciler {
-    public static final ReconcilerSpec SPEC = new ReconcilerSpec(
-            "scheduler", List.of(ApiResource.PODS, ApiResource.NODES, ApiResource.NAMESPACES), PodScheduler::new);
+    public static final ReconcilerSpec SPEC =
+            new ReconcilerSpec("scheduler", List.of(ApiResource.PODS, ApiResource.NODES), PodScheduler::new);
 
     private static final ObjectKey DECISIONS = new ObjectKey("", "decisions", "", "");
     private static final int DECISIONS_PER_TURN = 4;
@@ -36,15 +37,36 @@ public final class PodScheduler implements ObjectReconciler {
     private static final long RETRY_INTERVAL_MILLIS = 500;
 
     private static final long REFUSAL_DELAY_MILLIS = 5_000;
+    private static final int NAMESPACES_MAX = 1_000;
 
     private final ReconcilerContext context;
     private final SchedulingQueue queue;
+
+    /// The recently used Namespaces, whose labels the affinity terms of pods can select.
+    private final LinkedHashMap<String, JsonNode> namespaces = new LinkedHashMap<>();
+
     private long nextRetryMillis;
 
     private PodScheduler(ReconcilerContext context) {
         this.context = context;
-        queue = new SchedulingQueue(name -> Objects.<JsonNode>requireNonNullElse(
-                context.cache().get(ApiResource.NAMESPACES.key("", name)), MissingNode.getInstance()));
+        queue = new SchedulingQueue(this::namespace);
+    }
+
+    private JsonNode namespace(String name) {
+        if (namespaces.size() > NAMESPACES_MAX) {
+            namespaces.pollFirstEntry();
+        }
+        return namespaces.computeIfAbsent(
+                name,
+                _ -> Objects.<JsonNode>requireNonNullElse(
+                        context.stored().metadata(ApiResource.NAMESPACES.key("", name)), MissingNode.getInstance()));
+    }
+
+    @Override
+    public void missedChanges() {
+        namespaces.clear();
+        queue.retryLater();
+        planDecisions();
     }
 
     @Override
@@ -54,6 +76,7 @@ public final class PodScheduler implements ObjectReconciler {
         } else if (ApiResource.NODES.isKindOf(key)) {
             queue.nodeChanged(key.name(), old, current);
         } else if (ApiResource.NAMESPACES.isKindOf(key)) {
+            namespaces.remove(key.name());
             queue.retryLater();
         }
         planDecisions();

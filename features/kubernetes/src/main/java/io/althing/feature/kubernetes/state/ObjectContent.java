@@ -15,7 +15,12 @@ import org.jspecify.annotations.Nullable;
 ///     for a Namespace
 /// @param claims the unique values that the object holds, such as `port/30001`
 public record ObjectContent(
-        String apiVersion, Bytes json, @Nullable Sealed sealed, boolean isDeleting, List<String> claims) {
+        String apiVersion,
+        Bytes json,
+        @Nullable Sealed sealed,
+        boolean isDeleting,
+        List<String> claims,
+        ObjectLinks links) {
     /// The JSON of a whole object, encrypted with a data key.
     ///
     /// @param masterKey the name of the master key

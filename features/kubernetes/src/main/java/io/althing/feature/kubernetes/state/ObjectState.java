@@ -39,7 +39,11 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
     private static final int EXPIRIES_PER_OPERATION = 200;
 
     private ObjectState() {
-        super(NUMBER, "kubernetes", ObjectOperation.class, List.of(OBJECTS, DELETIONS, MARKS));
+        super(
+                NUMBER,
+                "kubernetes",
+                ObjectOperation.class,
+                List.of(OBJECTS, DELETIONS, MARKS, ObjectTables.LOST_OWNERS));
     }
 
     @Override
@@ -104,6 +108,11 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
             StoredKey payer = old == null && put.owner() != null ? put.owner() : key;
             keys.runOnAccount(keys.accountOf(OBJECTS.bytesOf(payer)), () -> OBJECTS.put(keys, key, object));
         }
+        LostOwners.update(
+                keys,
+                key.namespace(),
+                old == null ? null : old.value().content().links(),
+                put.content().links());
         mark(key, !held.equals(claims), keys);
         return new ObjectOutcome.Applied(keys.nextRevision());
     }
@@ -116,6 +125,7 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
 
     private static void remove(Row<StoredKey, StoredObject> old, String user, Workspace keys) {
         OBJECTS.delete(keys, old.key());
+        LostOwners.update(keys, old.key().namespace(), old.value().content().links(), null);
         mark(old.key(), !old.value().content().claims().isEmpty(), keys);
         // Charge these rows to no user, so that a deletion frees all of the quota that the object used.
         keys.runOnAccount(0, () -> {
@@ -175,6 +185,7 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
 
     @Override
     protected void check(KeyspaceView keys) {
+        LostOwners.check(keys);
         for (StoredKey key : DELETIONS.all().keys(keys, Integer.MAX_VALUE)) {
             if (OBJECTS.contains(keys, key)) {
                 throw new IllegalStateException(key.path() + " both exists and is deleted");

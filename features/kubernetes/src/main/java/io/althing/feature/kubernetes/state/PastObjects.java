@@ -134,7 +134,7 @@ public record PastObjects(KeyspaceView keys, long compactedRevision) {
     /// Returns a version that was replaced or deleted at `endRevision`. A compacted version is
     /// refused even if it is still on disk, because members remove such versions at different times
     /// and must give the same answer.
-    private ObjectVersion version(StoredKey key, long revision, long endRevision) {
+    public ObjectVersion version(StoredKey key, long revision, long endRevision) {
         ObjectVersion version =
                 endRevision <= compactedRevision ? null : ObjectVersion.of(OBJECTS.version(keys, key, revision));
         if (version == null) {

@@ -1,7 +1,6 @@
 package io.althing.feature.kubernetes.controller;
 
 import static io.althing.feature.kubernetes.controller.ExampleObjects.object;
-import static io.althing.feature.kubernetes.object.ApiResource.CONFIG_MAPS;
 import static io.althing.feature.kubernetes.object.ApiResource.PODS;
 import static io.althing.feature.kubernetes.object.ApiResource.REPLICA_SETS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,7 +11,10 @@ import io.althing.feature.kubernetes.object.ObjectKey;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class FrameTest {
@@ -46,11 +48,33 @@ class FrameTest {
     }
 
     @Test
+    void aLimitedQueueLeavesTheKeysThatDoNotFitToASweep() {
+        var all =
+                IntStream.range(0, 100).mapToObj(i -> PODS.key("shop", "p" + i)).toList();
+        var open = new TreeSet<>(all);
+        var work = new KeyedWork();
+        work.limit(4, () -> List.copyOf(open).stream());
+        all.forEach(work::add);
+        var failedOnce = new HashSet<ObjectKey>();
+
+        for (long now = 0; now != Long.MAX_VALUE; now = Math.max(now, work.dueMillis())) {
+            assertThat(work.waiting()).isLessThanOrEqualTo(4);
+            if (work.take(now) instanceof ObjectKey key) {
+                boolean hasFailed = failedOnce.add(key);
+                open.removeIf(each -> !hasFailed && each.equals(key));
+                work.end(key, hasFailed, now);
+            }
+        }
+
+        assertThat(open).isEmpty();
+    }
+
+    @Test
     void theIndexesFollowChanges() {
         var cache = new ObjectCache(List.of(PODS));
         ObjectNode owner = object(REPLICA_SETS, "web", "");
         cache.put(REPLICA_SETS.keyOf(owner), owner);
-        cache.put(CONFIG_MAPS.key("shop2", "other"), object(CONFIG_MAPS, "other", ""));
+
         cache.put(KEY, object(PODS, "a", ""));
         assertThat(cache.withoutController(PODS, "shop")).hasSize(1).isEqualTo(cache.podsOn(""));
 
@@ -58,7 +82,6 @@ class FrameTest {
         assertThat(cache.withoutController(PODS, "shop")).isEmpty();
         assertThat(cache.podsOn("")).isEmpty();
         assertThat(cache.controlledBy(owner, PODS)).hasSize(1).isEqualTo(cache.podsOn("n1"));
-        assertThat(cache.keysIn("shop")).containsExactly(KEY, REPLICA_SETS.keyOf(owner));
 
         cache.put(KEY, null);
         assertThat(cache.dependents("web")).isEmpty();

@@ -7,11 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.WriteOptions;
 import io.althing.feature.kubernetes.custom.DefinitionReconciler;
-import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.service.SoloApi;
+import io.althing.feature.kubernetes.state.ObjectContent;
+import io.althing.feature.kubernetes.state.ObjectLinks;
+import io.althing.feature.kubernetes.state.ObjectMark;
+import io.althing.feature.kubernetes.state.ObjectOperation;
+import io.althing.feature.kubernetes.state.ObjectState;
+import io.althing.feature.kubernetes.state.StoredKey;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.controller.ControllerSpec;
+import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -46,14 +52,27 @@ class StorageMigrationTest {
             cache.put(
                     DEFINITIONS.key("", NAME),
                     solo.api.update(DEFINITIONS, created, OPTIONS).join().object());
-            var widgets = new ApiResource("example.com", "v1", "widgets", "Widget", true);
-            cache.put(widgets.key("shop", "old"), ExampleObjects.object(widgets, "old", ""));
+            var old = new StoredKey("example.com", "widgets", "default", "old");
+            var content = new ObjectContent(
+                    "example.com/v1",
+                    Bytes.utf8("{}"),
+                    null,
+                    false,
+                    List.of(),
+                    new ObjectLinks("old", false, List.of()));
             var platform = new CompletableFuture<ControllerContext>();
             solo.context.controllers().start("test", List.of(ControllerSpec.atLeader("idle", context -> {
                 platform.complete(context);
                 return _ -> Controller.next(Controller.IDLE);
             })));
 
+            long rules = platform.join().read(ObjectState.MACHINE, ObjectMark.RULES::revision);
+            platform.join()
+                    .write(
+                            ObjectState.MACHINE,
+                            new ObjectOperation.Put(
+                                    old, new ObjectOperation.Condition(0, rules, 0), "ann", content, 0, null))
+                    .join();
             DefinitionReconciler.SPEC
                     .create()
                     .apply(new ReconcilerContext("test", platform.join(), cache, solo.api, null))

@@ -16,7 +16,6 @@ import io.althing.feature.kubernetes.object.ObjectMemory;
 import io.althing.feature.kubernetes.service.storage.ObjectCodec;
 import io.althing.feature.kubernetes.state.ObjectTables;
 import io.althing.platform.read.ReadQueue;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -91,57 +90,19 @@ class MemoryLimitsTest {
     }
 
     @Test
-    void manyOwnersAndFinalizersCountAlsoWhenAnUpdateAddsThem() {
-        ObjectApi api = withHeap(1 << 20);
-        var metadata = ObjectJson.object();
-        var patch = ObjectJson.object();
-        patch.set("metadata", metadata);
-        for (int i = 0; i < 50; i++) {
-            metadata.withArray("ownerReferences")
-                    .addObject()
-                    .put("apiVersion", "x.io/v1")
-                    .put("kind", "Owner")
-                    .put("name", "n".repeat(200))
-                    .put("uid", "uid-" + i);
-        }
-        for (String name : List.of("a", "b")) {
-            api.create(MAPS, SoloApi.object(MAPS, name, "{}"), OPTIONS).join();
-        }
-        api.patch(MAPS, "default", "a", ObjectApi.PatchType.MERGE, patch, OPTIONS)
-                .join();
-        assertThat(failureOf(api.patch(MAPS, "default", "b", ObjectApi.PatchType.MERGE, patch, OPTIONS)))
-                .hasMessageContaining("exceeded quota: the owners and finalizers of this namespace");
-    }
+    void theHeapLimitsOnlyTheKindsThatAreCached() {
+        solo.create(MAPS, "first", "{}");
+        ObjectApi api = withHeap(1_000);
+        String owners = many(50, "{'apiVersion':'x.io/v1','kind':'Owner','name':'n','uid':'" + "u".repeat(500) + "#'}");
+        var owned = SoloApi.object(MAPS, "owned", "{'metadata':{'ownerReferences':[" + owners + "]}}");
 
-    @Test
-    void oneKindOfOneNamespaceLeavesTheLastObjectsToOthers() {
-        ObjectApi api = withHeap(130 * 5 * 1024);
-        for (int i = 0; i < 100; i++) {
-            api.create(MAPS, SoloApi.object(MAPS, "m" + i, "{}"), OPTIONS).join();
-        }
-        assertThat(failureOf(api.create(MAPS, SoloApi.object(MAPS, "more", "{}"), OPTIONS)))
-                .hasMessageContaining("exceeded quota");
-        var elsewhere = SoloApi.object(MAPS, "more", "{}");
-        elsewhere.withObject("metadata").put("namespace", "kube-system");
-        assertThat(api.create(MAPS, elsewhere, OPTIONS).join()).isNotNull();
-    }
-
-    @Test
-    void objectsOfOtherKindsCountAKibibyteEachAndTakeAFifthOfTheHeap() {
-        solo.api.create(MAPS, SoloApi.object(MAPS, "a", "{}"), OPTIONS).join();
-        int existing = solo.service.objects.read(ObjectTables.OBJECTS.all()::count);
-        ObjectApi api = withHeap((existing + 1L) * 5 * 1024);
-        api.create(MAPS, SoloApi.object(MAPS, "b", "{}"), OPTIONS).join();
-        assertThat(failureOf(api.create(MAPS, SoloApi.object(MAPS, "c", "{}"), OPTIONS)))
+        assertThat(api.create(MAPS, owned, OPTIONS).join()).isNotNull();
+        assertThat(api.create(ApiResource.NAMESPACES, ApiResource.NAMESPACES.newObject("", "shop"), OPTIONS)
+                        .join())
+                .isNotNull();
+        assertThat(failureOf(api.create(ApiResource.NODES, ApiResource.NODES.newObject("", "n"), OPTIONS)))
                 .hasMessageContaining("exceeded quota")
                 .hasMessageContaining("more heap");
-
-        var change = SoloApi.json("{'data':{'key':'value'}}");
-        api.patch(MAPS, "default", "a", ObjectApi.PatchType.MERGE, change, OPTIONS)
-                .join();
-        api.delete(MAPS, "default", "b", ObjectJson.object(), OPTIONS).join();
-        assertThat(api.create(MAPS, SoloApi.object(MAPS, "c", "{}"), OPTIONS).join())
-                .isNotNull();
     }
 
     @Test

@@ -37,7 +37,7 @@ public final class SoloApi implements AutoCloseable {
 
     final SoloMember member = new SoloMember(StateMachineModules.of(ObjectState.MACHINE));
     public final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
-    final ObjectService service = ObjectService.of(
+    public final ObjectService service = ObjectService.of(
             context, local -> StandardRules.of(member, local, WebhookTransport.NONE, new IgnoredFailures()));
     public final ObjectApi api = service.forUser(ADMIN);
 

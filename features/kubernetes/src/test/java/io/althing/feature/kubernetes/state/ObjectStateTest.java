@@ -52,7 +52,13 @@ class ObjectStateTest {
                 key,
                 condition,
                 "",
-                new ObjectContent("v1", Bytes.utf8("{}"), null, false, List.of(claims)),
+                new ObjectContent(
+                        "v1",
+                        Bytes.utf8("{}"),
+                        null,
+                        false,
+                        List.of(claims),
+                        new ObjectLinks(key.path(), false, List.of())),
                 lifeMillis,
                 null));
     }

@@ -6,15 +6,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.ObjectApi;
-import io.althing.feature.kubernetes.controller.ObjectCache;
 import io.althing.feature.kubernetes.controller.ObjectReconciler;
 import io.althing.feature.kubernetes.controller.ReconcilerContext;
 import io.althing.feature.kubernetes.controller.ReconcilerSpec;
+import io.althing.feature.kubernetes.controller.StoredObjects;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.ObjectKey;
 import io.althing.feature.kubernetes.resource.Resource;
+import io.althing.feature.kubernetes.state.ObjectTables;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -32,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// Deletes objects whose owners are gone, and implements the propagation policies `Foreground` and
 /// `Orphan`.
 ///
-/// The cache contains all kinds at one revision, so an owner that is missing from the cache is
-/// really gone.
+/// It reads the member's state, which has all kinds and only moves forward. So an owner that is
+/// missing after its dependent was read is really gone.
 public final class GarbageCollector implements ObjectReconciler {
     public static final ReconcilerSpec SPEC = new ReconcilerSpec("garbage-collector", List.of(), GarbageCollector::new);
 
@@ -43,11 +44,12 @@ public final class GarbageCollector implements ObjectReconciler {
     private static final long UNKNOWN_KIND_MILLIS = 60_000;
 
     private final ReconcilerContext context;
-    private final ObjectCache cache;
+    private final StoredObjects stored;
 
     private GarbageCollector(ReconcilerContext context) {
         this.context = context;
-        this.cache = context.cache();
+        this.stored = context.stored();
+        context.limitQueue(() -> Stream.concat(stored.deleting(), stored.dependentsOfLostOwners()));
     }
 
     @Override
@@ -60,21 +62,25 @@ public final class GarbageCollector implements ObjectReconciler {
             return;
         }
         if (old != null) {
-            ownersOf(old).filter(Metadata::isDeleting).forEach(this::enqueue);
+            references(old)
+                    .map(reference -> ownerOf(old, reference))
+                    .filter(owner -> owner != null && owner.isDeleting())
+                    .forEach(owner -> context.enqueue(
+                            StoredObjects.keyOf(Objects.requireNonNull(owner).key())));
         }
         ObjectNode latest = Objects.requireNonNull(current == null ? old : current);
         if (current == null || waitsFor(current, FOREGROUND)) {
-            cache.dependents(Metadata.uid(latest)).forEach(context::enqueue);
+            context.enqueueAll(stored.dependents(Metadata.uid(latest), key.namespace()));
         }
-        if (current != null
-                && (Metadata.isDeleting(current)
-                        || !Metadata.ownerReferences(current).isEmpty())) {
+        if (current != null && (Metadata.isDeleting(current) || hasLostOwner(current))) {
             context.enqueue(key);
         }
     }
 
-    private void enqueue(ObjectNode object) {
-        context.enqueue(Objects.requireNonNull(cache.keyOf(Metadata.uid(object))));
+    private boolean hasLostOwner(JsonNode object) {
+        return references(object)
+                .map(reference -> ownerOf(object, reference))
+                .anyMatch(owner -> owner == null || owner.isDeleting());
     }
 
     private static boolean waitsFor(JsonNode object, String finalizer) {
@@ -85,44 +91,39 @@ public final class GarbageCollector implements ObjectReconciler {
         return StreamSupport.stream(Metadata.ownerReferences(object).spliterator(), false);
     }
 
-    private Stream<ObjectNode> ownersOf(JsonNode object) {
-        return references(object).map(reference -> ownerOf(object, reference)).filter(Objects::nonNull);
+    /// Returns the owner that a reference names, or null if it does not exist or is in another
+    /// namespace.
+    private ObjectTables.@Nullable Identity ownerOf(JsonNode object, JsonNode reference) {
+        var owner = stored.identityOf(reference.path("uid").asText());
+        return owner != null && owner.canOwnIn(Metadata.namespace(object)) ? owner : null;
     }
 
-    /// Returns the owner that a reference names, or null if it does not exist. An owner in another
-    /// namespace is ignored, so that one tenant cannot block the deletions of another.
-    private @Nullable ObjectNode ownerOf(JsonNode object, JsonNode reference) {
-        ObjectKey key = cache.keyOf(reference.path("uid").asText());
-        return key != null && (key.namespace().isEmpty() || key.namespace().equals(Metadata.namespace(object)))
-                ? cache.get(key)
-                : null;
-    }
-
-    private Stream<ObjectNode> dependentsOf(ObjectKey key, JsonNode owner) {
-        return cache.dependents(Metadata.uid(owner)).stream()
-                .filter(each -> key.namespace().isEmpty() || key.namespace().equals(each.namespace()))
-                .map(each -> Objects.requireNonNull(cache.get(each)));
+    /// Returns the metadata of an owner that is being deleted in the foreground, and otherwise null.
+    private @Nullable ObjectNode inForeground(ObjectTables.@Nullable Identity owner) {
+        ObjectNode object =
+                owner != null && owner.isDeleting() ? stored.metadata(StoredObjects.keyOf(owner.key())) : null;
+        return object != null && waitsFor(object, FOREGROUND) ? object : null;
     }
 
     @Override
     public CompletionStage<?> reconcile(ObjectKey key) {
-        ObjectNode object = cache.get(key);
+        ObjectNode object = stored.metadata(key);
         if (object == null) {
             return completedFuture(null);
-        } else if (waitsFor(object, ORPHAN)) {
-            var released = dependentsOf(key, object)
+        }
+        String uid = Metadata.uid(object);
+        if (waitsFor(object, ORPHAN)) {
+            var released = stored.dependents(uid, key.namespace())
                     .limit(ORPHANS_MAX)
-                    .map(each -> release(each, Set.of(Metadata.uid(object))))
+                    .map(each -> stored.metadata(each) instanceof ObjectNode dependent
+                            ? release(each, dependent, Set.of(uid))
+                            : completedFuture(null))
                     .toArray(CompletableFuture<?>[]::new);
-            return released.length == 0 ? finish(object, ORPHAN) : CompletableFuture.allOf(released);
+            return released.length == 0 ? finish(key, object, ORPHAN) : CompletableFuture.allOf(released);
         } else if (waitsFor(object, FOREGROUND)) {
-            Set<String> waiting = waitingOwners(object);
-            boolean isBlocked = dependentsOf(key, object)
-                    .anyMatch(each -> !waiting.contains(Metadata.uid(each))
-                            && references(each)
-                                    .anyMatch(reference -> isBlocking(reference)
-                                            && reference.path("uid").asText().equals(Metadata.uid(object))));
-            return isBlocked ? completedFuture(null) : finish(object, FOREGROUND);
+            Set<ObjectKey> waiting = waitingOwners(object);
+            boolean isBlocked = !stored.blockers(uid, key.namespace()).allMatch(waiting::contains);
+            return isBlocked ? completedFuture(null) : finish(key, object, FOREGROUND);
         }
         return Metadata.isDeleting(object) ? completedFuture(null) : collect(key, object);
     }
@@ -131,10 +132,10 @@ public final class GarbageCollector implements ObjectReconciler {
         return reference.path("blockOwnerDeletion").asBoolean();
     }
 
-    /// Returns the uids of all direct and indirect owners whose foreground deletion waits for this
+    /// Returns the keys of all direct and indirect owners whose foreground deletion waits for this
     /// object. The object must not wait for one of them in turn, because that would be a deadlock.
-    private Set<String> waitingOwners(ObjectNode object) {
-        Set<String> uids = new HashSet<>();
+    private Set<ObjectKey> waitingOwners(ObjectNode object) {
+        Set<ObjectKey> keys = new HashSet<>();
         Set<String> seen = new HashSet<>();
         Deque<ObjectNode> open = new ArrayDeque<>(List.of(object));
         while (open.poll() instanceof ObjectNode next) {
@@ -142,13 +143,15 @@ public final class GarbageCollector implements ObjectReconciler {
                 boolean isNew = isBlocking(reference)
                         && seen.add(Metadata.namespace(next) + "/"
                                 + reference.path("uid").asText());
-                ObjectNode owner = isNew ? ownerOf(next, reference) : null;
-                if (owner != null && waitsFor(owner, FOREGROUND) && uids.add(Metadata.uid(owner))) {
+                var identity = isNew ? ownerOf(next, reference) : null;
+                if (identity != null
+                        && inForeground(identity) instanceof ObjectNode owner
+                        && keys.add(StoredObjects.keyOf(identity.key()))) {
                     open.add(owner);
                 }
             }
         }
-        return uids;
+        return keys;
     }
 
     private CompletableFuture<?> collect(ObjectKey key, ObjectNode object) {
@@ -156,8 +159,8 @@ public final class GarbageCollector implements ObjectReconciler {
         boolean isKept = false;
         boolean isAwaited = false;
         for (JsonNode reference : Metadata.ownerReferences(object)) {
-            ObjectNode owner = ownerOf(object, reference);
-            if (owner == null ? isValidOwnerReference(key, object, reference) : waitsFor(owner, FOREGROUND)) {
+            var owner = ownerOf(object, reference);
+            if (owner == null ? isValidOwnerReference(key, object, reference) : inForeground(owner) != null) {
                 leaving.add(reference.path("uid").asText());
                 isAwaited |= owner != null;
             } else {
@@ -167,13 +170,16 @@ public final class GarbageCollector implements ObjectReconciler {
         if (leaving.isEmpty()) {
             return completedFuture(null);
         } else if (isKept) {
-            return release(object, leaving);
+            return release(key, object, leaving);
         }
         // Always pass a policy, chosen by the object's finalizers. The default policy for a Job would orphan its
         // pods.
         List<String> finalizers = Metadata.finalizers(object);
-        boolean isForeground =
-                isAwaited && dependentsOf(key, object).findAny().isPresent() || finalizers.contains(FOREGROUND);
+        boolean isForeground = isAwaited
+                        && stored.dependents(Metadata.uid(object), key.namespace())
+                                .findAny()
+                                .isPresent()
+                || finalizers.contains(FOREGROUND);
         String policy = isForeground ? "Foreground" : finalizers.contains(ORPHAN) ? "Orphan" : "Background";
         return context.delete(context.typeOf(key), object, ObjectJson.object().put("propagationPolicy", policy));
     }
@@ -203,25 +209,26 @@ public final class GarbageCollector implements ObjectReconciler {
         return true;
     }
 
-    private CompletableFuture<?> release(ObjectNode object, Set<String> ownerUids) {
+    private CompletableFuture<?> release(ObjectKey key, ObjectNode object, Set<String> ownerUids) {
         ArrayNode references = Metadata.ownerReferences(object).deepCopy();
         return patch(
+                key,
                 object,
                 "ownerReferences",
                 ObjectJson.removeIf(
                         references, each -> ownerUids.contains(each.path("uid").asText())));
     }
 
-    private CompletableFuture<?> finish(ObjectNode object, String finalizer) {
+    private CompletableFuture<?> finish(ObjectKey key, ObjectNode object, String finalizer) {
         ArrayNode finalizers = object.path("metadata").path("finalizers").deepCopy();
         return patch(
+                key,
                 object,
                 "finalizers",
                 ObjectJson.removeIf(finalizers, each -> each.asText().equals(finalizer)));
     }
 
-    private CompletableFuture<?> patch(ObjectNode object, String field, ArrayNode value) {
-        ObjectKey key = Objects.requireNonNull(cache.keyOf(Metadata.uid(object)));
+    private CompletableFuture<?> patch(ObjectKey key, ObjectNode object, String field, ArrayNode value) {
         ObjectNode patch = ObjectJson.object();
         Metadata.of(patch)
                 .put("resourceVersion", Long.toString(Metadata.revision(object)))

@@ -4,23 +4,19 @@ import static io.althing.feature.kubernetes.object.ApiResource.NAMESPACES;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.althing.feature.kubernetes.controller.ObjectCache;
+import io.althing.feature.kubernetes.controller.BatchCursors;
 import io.althing.feature.kubernetes.controller.ObjectReconciler;
 import io.althing.feature.kubernetes.controller.ReconcilerContext;
 import io.althing.feature.kubernetes.controller.ReconcilerSpec;
 import io.althing.feature.kubernetes.controller.StatusConditions;
+import io.althing.feature.kubernetes.controller.StoredObjects;
 import io.althing.feature.kubernetes.controller.WriteFailures;
 import io.althing.feature.kubernetes.controller.WritePlan;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.ObjectKey;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,56 +27,52 @@ import org.jspecify.annotations.Nullable;
 /// the namespace's conditions, and removes the finalizer when the namespace is empty. The store
 /// rejects new objects in such a namespace.
 public final class NamespaceCleaner implements ObjectReconciler {
-    public static final ReconcilerSpec SPEC =
-            new ReconcilerSpec("namespace", List.of(NAMESPACES), NamespaceCleaner::new);
+    public static final ReconcilerSpec SPEC = new ReconcilerSpec("namespace", List.of(), NamespaceCleaner::new);
 
     private static final String FINALIZER = "kubernetes";
     private static final int DELETIONS_MAX = 64;
 
+    /// The condition about finalizers counts those of at most this many objects.
+    private static final int EXAMINED_MAX = 256;
+
     private final ReconcilerContext context;
-    private final Set<String> terminating = new HashSet<>();
+    private final StoredObjects stored;
+    private final BatchCursors batches;
 
     private NamespaceCleaner(ReconcilerContext context) {
         this.context = context;
+        this.stored = context.stored();
+        this.batches = new BatchCursors(stored, DELETIONS_MAX);
+        context.limitQueue(() -> stored.namespaces(true));
     }
 
     @Override
     public void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current) {
         if (!NAMESPACES.isKindOf(key)) {
-            if (terminating.contains(key.namespace())) {
+            if (!key.namespace().isEmpty() && stored.isTerminating(key.namespace())) {
                 context.enqueue(NAMESPACES.key("", key.namespace()));
             }
         } else if (current != null && Metadata.isDeleting(current)) {
-            terminating.add(key.name());
             context.enqueue(key);
-        } else {
-            terminating.remove(key.name());
         }
     }
 
     @Override
     public CompletionStage<?> reconcile(ObjectKey key) {
-        ObjectCache cache = context.cache();
-        ObjectNode namespace = cache.get(key);
+        ObjectNode namespace = stored.get(key);
         if (namespace == null
                 || !Metadata.isDeleting(namespace)
                 || !ObjectJson.texts(namespace.at("/spec/finalizers")).contains(FINALIZER)) {
             return completedFuture(null);
         }
-        List<ObjectKey> contents = cache.keysIn(key.name());
-        if (contents.isEmpty()) {
+        if (stored.find(_ -> true, key.name(), null, 1).isEmpty()) {
             ObjectNode finalized = namespace.deepCopy();
             ObjectJson.removeIf(
                     finalized.withArray("/spec/finalizers"),
                     each -> each.asText().equals(FINALIZER));
             return context.api().update(NAMESPACES, finalized, context.options().of("finalize"));
         }
-        // Choose at random, so that objects whose deletion is rejected cannot block the others.
-        List<ObjectKey> shuffled = new ArrayList<>(contents);
-        Collections.shuffle(shuffled, context.platform().random());
-        var deletions = shuffled.stream()
-                .filter(each -> !Metadata.isDeleting(Objects.requireNonNull(cache.get(each))))
-                .limit(DELETIONS_MAX)
+        var deletions = batches.next(key, category -> !category.isDeleting(), key.name()).stream()
                 .map(this::delete)
                 .toArray(CompletableFuture<?>[]::new);
         if (deletions.length == 0) {
@@ -110,10 +102,12 @@ public final class NamespaceCleaner implements ObjectReconciler {
     private CompletableFuture<?> report(ObjectKey key, ObjectNode namespace, String refusal) {
         Map<String, Integer> resources = new TreeMap<>();
         Map<String, Integer> finalizers = new TreeMap<>();
-        for (ObjectKey each : context.cache().keysIn(key.name())) {
-            resources.merge(each.plural() + "." + each.group(), 1, Integer::sum);
-            Metadata.finalizers(Objects.requireNonNull(context.cache().get(each)))
-                    .forEach(name -> finalizers.merge(name, 1, Integer::sum));
+        stored.counts(_ -> true, key.name())
+                .forEach((each, count) -> resources.merge(each.plural() + "." + each.group(), count, Integer::sum));
+        for (ObjectKey each : stored.find(_ -> true, key.name(), null, EXAMINED_MAX)) {
+            if (stored.metadata(each) instanceof ObjectNode object) {
+                Metadata.finalizers(object).forEach(name -> finalizers.merge(name, 1, Integer::sum));
+            }
         }
         ObjectNode status = StatusConditions.statusOf(namespace);
         long nowMillis = context.nowMillis();

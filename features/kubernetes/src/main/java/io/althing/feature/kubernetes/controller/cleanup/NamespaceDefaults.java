@@ -16,12 +16,13 @@ import io.althing.feature.kubernetes.object.ObjectKey;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the ServiceAccount `default` and the ConfigMap `kube-root-ca.crt` in each namespace.
 public final class NamespaceDefaults implements ObjectReconciler {
     public static final ReconcilerSpec SPEC =
-            new ReconcilerSpec("namespace-defaults", List.of(NAMESPACES), NamespaceDefaults::new);
+            new ReconcilerSpec("namespace-defaults", List.of(), NamespaceDefaults::new);
 
     private static final String ACCOUNT = "default";
     private static final String ROOT_CERTIFICATE = "kube-root-ca.crt";
@@ -30,13 +31,18 @@ public final class NamespaceDefaults implements ObjectReconciler {
 
     private NamespaceDefaults(ReconcilerContext context) {
         this.context = context;
+        context.limitQueue(() -> context.stored().namespaces(false).flatMap(NamespaceDefaults::defaultsOf));
+    }
+
+    private static Stream<ObjectKey> defaultsOf(ObjectKey namespace) {
+        return Stream.of(
+                SERVICE_ACCOUNTS.key(namespace.name(), ACCOUNT), CONFIG_MAPS.key(namespace.name(), ROOT_CERTIFICATE));
     }
 
     @Override
     public void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current) {
         if (NAMESPACES.isKindOf(key)) {
-            context.enqueue(SERVICE_ACCOUNTS.key(key.name(), ACCOUNT));
-            context.enqueue(CONFIG_MAPS.key(key.name(), ROOT_CERTIFICATE));
+            context.enqueueAll(defaultsOf(key));
         } else if (SERVICE_ACCOUNTS.isKindOf(key) && key.name().equals(ACCOUNT)
                 || CONFIG_MAPS.isKindOf(key) && key.name().equals(ROOT_CERTIFICATE)) {
             context.enqueue(key);
@@ -45,11 +51,11 @@ public final class NamespaceDefaults implements ObjectReconciler {
 
     @Override
     public CompletionStage<?> reconcile(ObjectKey key) {
-        ObjectNode namespace = context.cache().get(NAMESPACES.key("", key.namespace()));
+        ObjectNode namespace = context.stored().metadata(NAMESPACES.key("", key.namespace()));
         if (namespace == null || Metadata.isDeleting(namespace)) {
             return completedFuture(null);
         }
-        boolean isAbsent = context.cache().get(key) == null;
+        boolean isAbsent = context.stored().metadata(key) == null;
         if (SERVICE_ACCOUNTS.isKindOf(key)) {
             return isAbsent
                     ? context.api()
@@ -67,8 +73,7 @@ public final class NamespaceDefaults implements ObjectReconciler {
     private CompletableFuture<ObjectApi.Written> publish(ObjectKey key, String pem, boolean isAbsent) {
         ObjectNode map = CONFIG_MAPS.newObject(key.namespace(), ROOT_CERTIFICATE);
         map.putObject("data").put("ca.crt", pem);
-        // Always patch, because the cache does not keep the data of ConfigMaps. A patch that changes nothing causes
-        // no write.
+        // Patch without comparing first, because a patch that changes nothing causes no write.
         return isAbsent
                 ? context.api().create(CONFIG_MAPS, map, context.options())
                 : context.api()

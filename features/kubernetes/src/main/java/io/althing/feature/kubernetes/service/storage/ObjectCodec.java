@@ -1,5 +1,6 @@
 package io.althing.feature.kubernetes.service.storage;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.EncodedObject;
 import io.althing.feature.kubernetes.object.ApiResource;
@@ -9,6 +10,7 @@ import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.ObjectMemory;
 import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.feature.kubernetes.state.ObjectContent;
+import io.althing.feature.kubernetes.state.ObjectLinks;
 import io.althing.feature.kubernetes.state.ObjectVersion;
 import io.althing.feature.kubernetes.state.StoredKey;
 import io.althing.store.data.Bytes;
@@ -17,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -95,7 +98,28 @@ public final class ObjectCodec {
             }
         }
         return new ObjectContent(
-                object.path("apiVersion").asText(), Bytes.wrap(json), sealed, Metadata.isDeleting(object), claims);
+                object.path("apiVersion").asText(),
+                Bytes.wrap(json),
+                sealed,
+                Metadata.isDeleting(object),
+                claims,
+                linksOf(object));
+    }
+
+    private static ObjectLinks linksOf(ObjectNode object) {
+        var blockedByUid = new TreeMap<String, Boolean>();
+        for (JsonNode reference : Metadata.ownerReferences(object)) {
+            blockedByUid.merge(
+                    ObjectLinks.shorten(reference.path("uid").asText()),
+                    reference.path("blockOwnerDeletion").asBoolean(),
+                    Boolean::logicalOr);
+        }
+        return new ObjectLinks(
+                Metadata.uid(object),
+                Metadata.isDeleting(object),
+                blockedByUid.entrySet().stream()
+                        .map(each -> new ObjectLinks.Owner(each.getKey(), each.getValue()))
+                        .toList());
     }
 
     /// Estimates the bytes of heap that a stored object needs as a parsed tree.

@@ -334,7 +334,13 @@ record WriteSteps(
         boolean grows = target.version() instanceof ObjectVersion version
                 && content.sizeBytes() > version.content().sizeBytes();
         return content.isDeleting() && grows && !target.type().equals(ApiResource.NAMESPACES)
-                ? new ObjectContent(content.apiVersion(), content.json(), content.sealed(), false, content.claims())
+                ? new ObjectContent(
+                        content.apiVersion(),
+                        content.json(),
+                        content.sealed(),
+                        false,
+                        content.claims(),
+                        content.links())
                 : content;
     }
 

@@ -177,7 +177,11 @@ final class ControllerCheck {
 
     private void removed(ObjectKey key, ObjectNode object) {
         if (NAMESPACES.isKindOf(key)) {
-            require(objects.keysIn(key.name()).isEmpty(), key, "a namespace is gone before its contents");
+            require(
+                    objects.allKeys().stream()
+                            .noneMatch(each -> each.namespace().equals(key.name())),
+                    key,
+                    "a namespace is gone before its contents");
         }
         List<String> finalizers = Metadata.finalizers(object);
         for (ObjectKey each : objects.dependents(Metadata.uid(object))) {
