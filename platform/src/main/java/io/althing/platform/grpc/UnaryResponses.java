@@ -19,8 +19,11 @@ import java.util.function.Supplier;
 public final class UnaryResponses {
     private UnaryResponses() {}
 
-    /// Returns a callback for a write that completes the call. On success it converts the result,
-    /// which must have the given type, with `answer`. Otherwise it fails the call.
+    /// Returns a callback to pass to [Member#write]. When the write has succeeded, the callback
+    /// sends the response of the gRPC call. When the write has failed, it sends the error.
+    ///
+    /// @param type the class of the result that a successful write returns
+    /// @param answer converts that result into the response
     public static <R extends CommandResult, A> Consumer<Outcome<CommandResult>> respondWith(
             StreamObserver<A> call, Class<R> type, Function<R, A> answer) {
         return onSuccess(

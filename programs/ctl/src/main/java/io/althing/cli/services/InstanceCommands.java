@@ -111,7 +111,8 @@ final class InstanceCommands {
             arguments.name(
                     "drain",
                     "Take an instance out of use, and wait until all subscribers know it. Then it can stop"
-                            + " without a failed call. `set-state SERVICE INSTANCE up` reverts this.");
+                            + " without a failed call, if another instance is available."
+                            + " `set-state SERVICE INSTANCE up` reverts this.");
             arguments.option(
                     "--wait",
                     "SECONDS",

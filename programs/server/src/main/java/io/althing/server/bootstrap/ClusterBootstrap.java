@@ -152,9 +152,10 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
                 clusterInfo.clusterId(), self.id(), new BootstrapInfo(false, initialMembers, founder));
     }
 
-    /// Returns the cluster id and member id of this initial member, which is being replaced. The
-    /// replacement stores them, because it keeps the old member's flags and must recognize them at
-    /// later starts.
+    /// Returns the cluster id and member id of this founding member, for the member that replaces
+    /// it. A replacement gets a new id, but is still started with the founder's flags, from which
+    /// the founder's ids are computed. So the replacement stores the founder's ids, to check at
+    /// later starts that the flags belong to its data directory.
     BootstrapInfo.ReplacedMember asFounder() {
         return new BootstrapInfo.ReplacedMember(clusterId, self);
     }

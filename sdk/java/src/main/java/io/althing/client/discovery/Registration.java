@@ -254,7 +254,8 @@ public final class Registration implements AutoCloseable {
         return rpc.call(ServicesGrpc.getSetStateMethod(), request, RetryMode.DEDUPLICATED, answer -> true);
     }
 
-    /// Reports this instance's own view of its health. Subscribers do not pick a CRITICAL instance.
+    /// Reports this instance's own view of its health. Subscribers do not pick a CRITICAL instance,
+    /// as long as another instance is available.
     ///
     /// @param reason an explanation that operators see
     public Answer<Boolean> report(ServiceInstance.Health health, String reason) {
@@ -279,6 +280,9 @@ public final class Registration implements AutoCloseable {
     /// Sets the state to DRAINING, so that subscribers stop calling the instance. Completes 500 ms
     /// after all subscribers have confirmed the change, which leaves time for calls that they were
     /// about to send. The instance stays registered.
+    ///
+    /// If this is the service's last available instance, subscribers confirm the change but keep
+    /// calling it, because a [ServiceView] never becomes empty.
     ///
     /// @param atMost how long to wait for the confirmations. If a member is down, the drain takes
     ///     this long.

@@ -14,8 +14,10 @@ import java.util.TreeMap;
 /// @param dataKey the data key, if the client has encrypted the text
 /// @param betaIps comma-separated addresses. If set, only clients with these addresses receive the
 ///     file
-/// @param tag if set, only clients with this tag receive the file
-/// @param casMd5 if set, the file is published only if its current text has this MD5 sum
+/// @param tag if set, only clients with this tag receive the file. It is ignored if `betaIps` is
+///     set
+/// @param casMd5 if set, the file is published only if its current text has this MD5 sum. A request
+///     that also sets `betaIps` or `tag` is rejected
 /// @param reason a description of the change for human readers
 public record Publication(
         String text,

@@ -185,9 +185,14 @@ public final class Participants implements ParticipantCaller {
     /// call is ignored.
     ///
     /// A client may respond on a different connection than the one on which it was called. It may
-    /// even respond after a restart of this member, when call ids are reused. So the response must
-    /// match the branch, and the connection must be allowed to finish it. Seata's client registers
-    /// all of its resources on each connection that it opens.
+    /// even respond after a restart of this member, when call ids are reused. So a response
+    /// completes a call only if all of these conditions hold:
+    ///
+    /// - The response has the id of the call.
+    /// - The response names the call's transaction and branch. A failure is exempt, because it
+    ///   names neither.
+    /// - The connection is one that could have received the call. Seata's client registers all of
+    ///   its resources on each connection that it opens.
     void responded(ClientConnectionHandler connection, int id, AbstractBranchEndResponse response) {
         var call = calls.get(id);
         if (call == null

@@ -75,7 +75,8 @@ public final class OpenWatches {
         return all.size();
     }
 
-    /// Returns the served object for each wanted version, from the cache where possible.
+    /// Converts stored versions of objects into the encoded objects that watch events carry, in the
+    /// order of `wanted`. Many watches need the same recent versions, so the results are cached.
     CompletionStage<List<EncodedObject>> serve(ObjectCodec codec, Resource resource, List<Shown> wanted) {
         var objects = new EncodedObject[wanted.size()];
         var missing = new ArrayList<Integer>();
