@@ -2,6 +2,7 @@ package io.althing.node;
 
 import io.althing.journal.JournalOptions;
 import io.althing.raft.membership.MemberId;
+import io.althing.store.index.StoreOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +46,7 @@ public record MemberOptions(
         long flushEntries,
         long catchUpEntries,
         JournalOptions journal,
+        StoreOptions store,
         int commandMaxBytes,
         long snapshotBytesPerSecond,
         StorageQuota storageQuota,

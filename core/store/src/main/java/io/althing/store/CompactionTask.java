@@ -27,13 +27,11 @@ final class CompactionTask {
     private static final int STEP_CHANGES = 10_000;
 
     private final Engine engine;
-    private final IndexCheckpoint copy;
     private final AtomicLong compactedVersions = new AtomicLong();
     private long completedRevision;
 
-    CompactionTask(Engine engine, IndexCheckpoint copy) {
+    CompactionTask(Engine engine) {
         this.engine = engine;
-        this.copy = copy;
         this.completedRevision = completedRevision(engine);
     }
 
@@ -98,7 +96,6 @@ final class CompactionTask {
         }
         if (change.isDelete() && revision < compactedRevision) {
             batch.delete(Column.CHANGES, row);
-            copy.recordCompactedDeletion(batch, row);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.althing.store.command.CommandResult;
 import io.althing.store.data.UnreadableDataException;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.engine.EngineClosedException;
+import io.althing.store.index.MissingPageException;
 import io.althing.store.module.ApplySupervisor;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
@@ -42,8 +43,7 @@ final class FailureContainment {
     }
 
     private CommandResult apply(Command command, BiFunction<Command, Runnable, CommandResult> applier) {
-        // A savepoint is costly: after it, the index copies each node that it changes. A put needs no savepoint,
-        // because it changes only one key, as its last step.
+        // A put needs no savepoint, because it changes only one key, as its last step.
         Runnable undo = command.unwrap() instanceof Command.Put ? () -> {} : pendingState.savepoint();
         long writes = pendingState.engineWrites();
         try {
@@ -78,6 +78,7 @@ final class FailureContainment {
     private static boolean isDeterministic(RuntimeException failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof UnreadableDataException
+                    || cause instanceof MissingPageException
                     || cause instanceof EngineClosedException
                     || cause instanceof IOException
                     || cause instanceof Error) {

@@ -71,7 +71,7 @@ final class ModuleApplier implements ModulePermissions {
     /// the command in the pending state.
     CommandResult apply(Command.ModuleRequest moduleRequest) {
         var workspace = workspace(moduleRequest.module());
-        long quota = workspace.module.keyspaceOptions().quotaBytes();
+        long quota = workspace.module.quotaBytes();
         if (quota == 0) {
             var response = workspace.module.apply(moduleRequest, workspace);
             return new CommandResult.ModuleResult(pendingState.readRevision(), response);

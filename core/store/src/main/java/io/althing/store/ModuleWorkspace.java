@@ -179,7 +179,7 @@ final class ModuleWorkspace implements Workspace {
     @Override
     public long accountOf(Bytes key) {
         var entry = keyspace.entry(key);
-        return entry == null ? 0 : entry.account();
+        return entry == null ? 0 : entry.account;
     }
 
     @Override

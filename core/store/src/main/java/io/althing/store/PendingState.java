@@ -14,6 +14,7 @@ import io.althing.store.encoding.MetaRows;
 import io.althing.store.encoding.RollingHash;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
+import io.althing.store.index.StoreIndex;
 import io.althing.store.keyspace.KeyspaceState;
 import io.althing.store.keyspace.LeaseEntry;
 import io.althing.store.keyspace.PastVersionReader;
@@ -27,6 +28,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -76,15 +78,21 @@ final class PendingState {
     /// Continues from a published state.
     ///
     /// @param versionReaders returns the reader for the keyspace with the given number
-    PendingState(Engine engine, IntFunction<VersionReader> versionReaders, PublishedState start) {
+    PendingState(
+            Engine engine, StoreIndex storeIndex, IntFunction<VersionReader> versionReaders, PublishedState start) {
         var applied = start.applied();
         this.engine = engine;
-        this.accounts = new PendingAccounts(start.accounts());
-        this.leases = new PendingLeases(start.leases(), start.attachments(), accounts, budget);
-        this.clients = pending(start.clients(), versionReaders, applied.revision());
-        this.modules = start.modules().stream()
-                .map(state -> pending(state, versionReaders, applied.revision()))
-                .toList();
+        this.accounts = storeIndex.accounts();
+        this.leases = new PendingLeases(start.leases(), storeIndex.attachments(), accounts, budget);
+        Function<KeyspaceState, PendingKeyspace> pending = state -> new PendingKeyspace(
+                storeIndex.keyspace(state.number()),
+                versionReaders.apply(state.number()),
+                leases,
+                accounts,
+                budget,
+                applied.revision());
+        this.clients = pending.apply(start.clients());
+        this.modules = start.modules().stream().map(pending).toList();
         this.publishedModules = start.modules();
         this.source = new PendingSource(clients, new PastVersionReader(engine), this::readRevision);
         this.audit = AuditLogWriter.load(engine);
@@ -98,10 +106,6 @@ final class PendingState {
         this.configuration = applied.configuration();
         this.compactedRevision = start.compactedRevision();
         this.timeMillis = applied.timeMillis();
-    }
-
-    private PendingKeyspace pending(KeyspaceState start, IntFunction<VersionReader> versionReaders, long ofRevision) {
-        return new PendingKeyspace(start, versionReaders.apply(start.number()), leases, accounts, budget, ofRevision);
     }
 
     void beginEntry(long entryTerm, long entryIndex) {
@@ -237,7 +241,6 @@ final class PendingState {
     }
 
     /// Returns the accounts that track how many bytes each user stores.
-
     PendingAccounts accounts() {
         return accounts;
     }

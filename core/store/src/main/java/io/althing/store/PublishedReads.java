@@ -11,6 +11,8 @@ import io.althing.store.command.RangeQuery;
 import io.althing.store.data.StoreInvariant;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.engine.Engine;
+import io.althing.store.index.MissingPageException;
+import io.althing.store.index.StoreIndex;
 import io.althing.store.keyspace.PastIndexCache;
 import io.althing.store.keyspace.PastVersionReader;
 import io.althing.store.keyspace.PublishedSource;
@@ -18,27 +20,69 @@ import io.althing.store.keyspace.RangeReader;
 import io.althing.store.keyspace.VersionReader;
 import io.althing.store.module.VersionCompactedException;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Serves reads from the last published state, while the apply thread goes on with later entries.
 /// Thread-safe.
 final class PublishedReads {
+    private final Engine engine;
+    private final StoreIndex index;
     private final Supplier<PublishedState> view;
     private final VersionReader versionReader;
     private final PastVersionReader pastVersionReader;
     private final PastIndexCache pastIndexCache;
 
-    PublishedReads(Engine engine, VersionReader versionReader, Supplier<PublishedState> view) {
+    PublishedReads(Engine engine, StoreIndex index, VersionReader versionReader, Supplier<PublishedState> view) {
+        this.engine = engine;
+        this.index = index;
         this.view = view;
         this.versionReader = versionReader;
         this.pastVersionReader = new PastVersionReader(engine);
         this.pastIndexCache = new PastIndexCache(engine);
     }
 
-    PublishedSource source(PublishedState of) {
+    /// Runs a read on the latest state. If a version or a page that it needs is deleted meanwhile,
+    /// the read is repeated on a later state.
+    <T> T ofLatest(Function<PublishedState, T> read) {
+        return ofLatest((state, _) -> read.apply(state));
+    }
+
+    private <T> T ofLatest(BiFunction<PublishedState, PastIndexCache, T> read) {
+        try {
+            return read.apply(view.get(), pastIndexCache);
+        } catch (VersionCompactedException _) {
+            pastIndexCache.clear();
+            // Pages are kept for the repetition, so that even a read that takes very long can finish.
+            return index.whilePagesAreKept(() -> repeat(read));
+        }
+    }
+
+    private <T> T repeat(BiFunction<PublishedState, PastIndexCache, T> read) {
+        while (true) {
+            PublishedState before = view.get();
+            try {
+                // The shared cache is not used, because other readers can fill it from older states.
+                return read.apply(before, new PastIndexCache(engine));
+            } catch (MissingPageException e) {
+                throw e.asDamage();
+            } catch (VersionCompactedException _) {
+                StoreInvariant.check(
+                        view.get().applied().index() > before.applied().index(),
+                        "the versions of the latest state are in the engine");
+            }
+        }
+    }
+
+    private PublishedSource source(PublishedState of, PastIndexCache pastIndexes) {
         return new PublishedSource(
-                of.keys(), of.applied().revision(), versionReader, pastVersionReader, pastIndexCache, WorkBudget.NONE);
+                of.keys(), of.applied().revision(), versionReader, pastVersionReader, pastIndexes, WorkBudget.NONE);
+    }
+
+    CommandResult.Range rangeUnchecked(RangeQuery query) {
+        return ofLatest(
+                (state, pastIndexes) -> RangeReader.read(source(state, pastIndexes), query, MemoryBudget.UNBOUNDED));
     }
 
     CommandResult range(Caller caller, RangeQuery query, MemoryBudget memoryBudget) {
@@ -66,8 +110,7 @@ final class PublishedReads {
                 planned -> planned.transactionResult(memoryBudget));
     }
 
-    /// Checks the caller's permissions and executes a read. If a compaction deletes a needed
-    /// version meanwhile, the read is repeated on a later state.
+    /// Checks the caller's permissions and executes a read.
     ///
     /// @param plan chooses the queries to run on a state
     /// @param result runs the chosen queries
@@ -76,14 +119,13 @@ final class PublishedReads {
             KeyOperation asked,
             Function<PublishedSource, ReadPlan> plan,
             Function<ReadPlan, CommandResult> result) {
-        while (true) {
-            PublishedState before = view.get();
+        return ofLatest((before, pastIndexes) -> {
             var refusal = Authorizer.forReads(before.authState()).check(caller, asked);
             if (refusal != null) {
                 return new CommandResult.Failed(before.applied().revision(), refusal);
             }
             try {
-                var planned = plan.apply(source(before));
+                var planned = plan.apply(source(before, pastIndexes));
                 var failure = planned.check(before);
                 if (failure != null) {
                     return failure;
@@ -96,12 +138,8 @@ final class PublishedReads {
                 return new CommandResult.Failed(before.applied().revision(), e.failure());
             } catch (WorkBudget.Exceeded e) {
                 return new CommandResult.Failed(before.applied().revision(), CommandResult.Failure.of(e.excess()));
-            } catch (VersionCompactedException _) {
-                StoreInvariant.check(
-                        view.get().applied().index() > before.applied().index(),
-                        "the versions of the latest state are in the engine");
             }
-        }
+        });
     }
 
     void published(long revision) {

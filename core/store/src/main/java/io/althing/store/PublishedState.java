@@ -1,7 +1,6 @@
 package io.althing.store;
 
 import io.althing.store.account.AccountEntry;
-import io.althing.store.account.PendingAccounts;
 import io.althing.store.auth.AuthState;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.MembershipState;
@@ -45,15 +44,6 @@ record PublishedState(
         long sum = clients.liveBytes();
         for (KeyspaceState module : modules) {
             sum += module.liveBytes();
-        }
-        return sum;
-    }
-
-    /// Estimates how many bytes of heap all keyspaces and leases need.
-    long memoryBytes() {
-        long sum = clients.memoryBytes() + PendingAccounts.LEASE_BYTES * leases.size();
-        for (KeyspaceState module : modules) {
-            sum += module.memoryBytes();
         }
         return sum;
     }

@@ -1,6 +1,7 @@
 package io.althing.store;
 
 import io.althing.store.account.AccountEntry;
+import io.althing.store.account.PendingAccounts;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.MemberAlarm;
@@ -20,10 +21,14 @@ import io.althing.store.data.StoreSize;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.encoding.MetaRows;
 import io.althing.store.engine.Engine;
+import io.althing.store.index.CacheUsage;
+import io.althing.store.index.MissingPageException;
+import io.althing.store.index.StoreIndex;
+import io.althing.store.index.StoreOptions;
 import io.althing.store.keyspace.LeaseAttachment;
 import io.althing.store.keyspace.LeaseEntry;
-import io.althing.store.keyspace.RangeReader;
 import io.althing.store.keyspace.ResultSizeEstimator;
+import io.althing.store.keyspace.VersionCache;
 import io.althing.store.module.ApplySupervisor;
 import io.althing.store.module.EntryTime;
 import io.althing.store.module.KeyspaceView;
@@ -53,7 +58,9 @@ public final class Store implements StoreView, AutoCloseable {
     private final StoreKeyspaces keyspaces;
     private final PendingState pendingState;
     private final CommandApplier commandApplier;
-    private final IndexCheckpoint indexCheckpoint;
+    private final StoreOptions options;
+    private final StoreIndex storeIndex;
+    private final VersionCache versionCache;
     private final CompactionTask compactionTask;
     private volatile PublishedState publishedState;
     private boolean hasUnpublished;
@@ -61,42 +68,51 @@ public final class Store implements StoreView, AutoCloseable {
     /// Loads the store from the engine.
     ///
     /// @param watches the watchers to take over from an earlier store, by keyspace number
-    private Store(Engine engine, StateMachineModules modules, SortedMap<Integer, WatchHub> watches) {
-        var start = StoreLoader.load(engine, modules);
+    private Store(
+            Engine engine, StateMachineModules modules, StoreOptions options, SortedMap<Integer, WatchHub> watches) {
+        var position = StoreLoader.loadPosition(engine);
         this.engine = engine;
         this.modules = modules;
+        this.options = options;
+        this.storeIndex = new StoreIndex(engine, options);
+        var start = StoreLoader.load(engine, position, storeIndex, modules);
         this.publishedState = start;
-        this.keyspaces = new StoreKeyspaces(engine, modules, watches, () -> publishedState);
-        this.reads = new PublishedReads(engine, keyspaces.clients().versionReader(), () -> publishedState);
-        this.pendingState =
-                new PendingState(engine, number -> keyspaces.get(number).versionReader(), start);
+        this.versionCache = new VersionCache(options.valueCacheBytes());
+        this.keyspaces = new StoreKeyspaces(engine, versionCache, modules, watches, () -> publishedState);
+        this.reads = new PublishedReads(engine, storeIndex, keyspaces.clients().versionReader(), () -> publishedState);
+        this.pendingState = new PendingState(
+                engine, storeIndex, number -> keyspaces.get(number).versionReader(), start);
         this.commandApplier = new CommandApplier(pendingState, modules);
-        this.indexCheckpoint = new IndexCheckpoint(engine);
-        this.compactionTask = new CompactionTask(engine, indexCheckpoint);
+        this.compactionTask = new CompactionTask(engine);
     }
 
-    /// Opens the store in this engine, without state machine modules, and rebuilds the index.
+    /// Opens the store in this engine, without state machine modules.
     public static Store open(Engine engine) {
         return open(engine, StateMachineModules.NONE);
     }
 
-    /// Opens the store in this engine and rebuilds the index.
+    /// Opens the store in this engine, with the default options.
+    public static Store open(Engine engine, StateMachineModules modules) {
+        return open(engine, modules, StoreOptions.DEFAULT);
+    }
+
+    /// Opens the store in this engine. The time that this takes does not grow with the keys.
     ///
     /// @throws IllegalArgumentException if the engine has data of a module that is not in `modules`
-    public static Store open(Engine engine, StateMachineModules modules) {
-        return new Store(engine, modules, new TreeMap<>());
+    public static Store open(Engine engine, StateMachineModules modules, StoreOptions options) {
+        return new Store(engine, modules, options, new TreeMap<>());
     }
 
     /// Opens a store without modules, and uses the given hub for watches on the keys of clients.
-    static Store open(Engine engine, WatchHub watches) {
-        return new Store(engine, StateMachineModules.NONE, StoreKeyspaces.watches(watches));
+    static Store open(Engine engine, WatchHub watches, StoreOptions options) {
+        return new Store(engine, StateMachineModules.NONE, options, StoreKeyspaces.watches(watches));
     }
 
     /// Opens a store on another engine to replace this store. The new store takes over the modules
     /// and the watchers, and each watcher continues at its own next revision. Close this store
     /// first.
     public Store reopenWith(Engine other) {
-        return new Store(other, modules, keyspaces.watches());
+        return new Store(other, modules, options, keyspaces.watches());
     }
 
     /// Applies one log entry that carries no timestamp.
@@ -121,7 +137,11 @@ public final class Store implements StoreView, AutoCloseable {
         pendingState.beginEntry(term, index);
         pendingState.advanceTime(time);
         hasUnpublished = true;
-        return commandApplier.applyEntry(commands, supervisor);
+        try {
+            return commandApplier.applyEntry(commands, supervisor);
+        } catch (MissingPageException e) {
+            throw e.asDamage();
+        }
     }
 
     /// Returns how many bytes of memory the results and the changes of the last applied entry
@@ -164,6 +184,10 @@ public final class Store implements StoreView, AutoCloseable {
         publishedState = pendingState.publish();
         reads.published(publishedState.applied().revision());
         keyspaces.publish(pendingState);
+        if (storeIndex.hasWrittenEarly()) {
+            // The checkpoint is overdue, and only a checkpoint finds the pages that are no longer needed.
+            checkpointIndex();
+        }
     }
 
     @Override
@@ -172,21 +196,48 @@ public final class Store implements StoreView, AutoCloseable {
     }
 
     /// Deletes a bounded number of compacted versions, and returns whether more are left. Call it
-    /// on the apply thread.
+    /// on the apply thread, when all applied entries are published.
     public boolean compactStep() {
-        return compactionTask.step(publishedState.compactedRevision());
+        long compactedRevision = publishedState.compactedRevision();
+        if (storeIndex.checkpointRevision() < compactedRevision) {
+            // A start reads the changes after the last checkpoint, so none of them may be deleted.
+            checkpointIndex();
+        }
+        return compactionTask.step(compactedRevision);
     }
 
-    /// Returns whether [#checkpointIndex] should be called now. A checkpoint is due sooner if the
-    /// member is idle. Call it on the apply thread.
-    public boolean isIndexCheckpointDue(boolean isIdle) {
-        return indexCheckpoint.isDue(publishedState, isIdle);
+    /// Returns whether [#maintainIndex] has work. A checkpoint is due sooner if the member is idle.
+    /// Call it on the apply thread.
+    public boolean isIndexMaintenanceDue(boolean isIdle) {
+        return storeIndex.isCheckpointDue(isIdle)
+                || storeIndex.hasPagesToDelete(applied().timeMillis());
     }
 
-    /// Writes the next part of a copy of the index, which makes the next start fast. Returns
-    /// whether more parts are left. Call it on the apply thread.
-    public boolean checkpointIndex() {
-        return indexCheckpoint.step(publishedState);
+    /// Writes a checkpoint of the index if one is due, or else deletes some of its unused pages.
+    /// Call it on the apply thread, when all applied entries are published.
+    public void maintainIndex(boolean isIdle) {
+        if (storeIndex.isCheckpointDue(isIdle)) {
+            checkpointIndex();
+        } else {
+            storeIndex.deleteSomePages(applied().timeMillis());
+        }
+    }
+
+    /// Writes the changed pages of the index now. Call it on the apply thread, when all applied
+    /// entries are published.
+    public void checkpointIndex() {
+        StoreInvariant.check(!hasUnpublished, "a checkpoint has only changes that are in the engine");
+        storeIndex.checkpoint(revision(), applied().timeMillis());
+    }
+
+    /// Checks the structure of the index; see [StoreIndex#verify]. Call it on the apply thread.
+    public void verifyIndex() {
+        storeIndex.verify();
+    }
+
+    @Override
+    public CacheUsage cacheUsage() {
+        return storeIndex.cacheUsage(versionCache.usedBytes());
     }
 
     @Override
@@ -229,7 +280,7 @@ public final class Store implements StoreView, AutoCloseable {
 
     @Override
     public CommandResult.Range rangeUnchecked(RangeQuery query) {
-        return RangeReader.read(reads.source(publishedState), query, MemoryBudget.UNBOUNDED);
+        return reads.rangeUnchecked(query);
     }
 
     /// Reads one page of a range. Thread-safe.
@@ -264,7 +315,7 @@ public final class Store implements StoreView, AutoCloseable {
 
     @Override
     public long estimateResultBytes(KeyOperation keyOperation) {
-        return ResultSizeEstimator.of(publishedState.keys(), keyOperation);
+        return reads.ofLatest(state -> ResultSizeEstimator.of(state.keys(), keyOperation));
     }
 
     @Override
@@ -300,7 +351,7 @@ public final class Store implements StoreView, AutoCloseable {
 
     @Override
     public List<Bytes> leaseKeys(long id) {
-        return LeaseAttachment.keysOf(publishedState.attachments(), id, KeyspaceId.CLIENTS);
+        return reads.ofLatest(state -> LeaseAttachment.keysOf(state.attachments(), id, KeyspaceId.CLIENTS));
     }
 
     @Override
@@ -339,14 +390,12 @@ public final class Store implements StoreView, AutoCloseable {
 
     @Override
     public KeyspaceView keys(int module) {
-        return keyspaces.view(module);
+        return keyspaces.view(module, publishedState);
     }
 
-    /// Runs a query on the keyspace of a state machine module. Use this method if the module's
-    /// values are not kept in memory: when a compaction deletes a version that the query needs, the
-    /// query is run again on a later state.
+    @Override
     public <T> T read(int module, Function<KeyspaceView, T> query) {
-        return keyspaces.read(module, query);
+        return reads.ofLatest(state -> query.apply(keyspaces.view(module, state)));
     }
 
     /// Returns the ids of the leases that modules have granted or ended since the last call. Call
@@ -362,7 +411,7 @@ public final class Store implements StoreView, AutoCloseable {
 
     @Override
     public long memoryBytes() {
-        return publishedState.memoryBytes();
+        return PendingAccounts.LEASE_BYTES * leaseCount();
     }
 
     @Override
@@ -375,6 +424,10 @@ public final class Store implements StoreView, AutoCloseable {
         PublishedState now = publishedState;
         long ownBytes = MetaRows.State.BYTES + now.applied().configuration().length;
         return new StoreSize(now.keys().size(), now.liveBytes(), now.liveBytes() + ownBytes, engine.sizeBytes());
+    }
+
+    PublishedState publishedState() {
+        return publishedState;
     }
 
     public Engine engine() {

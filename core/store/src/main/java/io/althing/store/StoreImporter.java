@@ -15,6 +15,8 @@ import io.althing.store.encoding.MetaRows;
 import io.althing.store.encoding.RollingHash;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
+import io.althing.store.index.StoreIndex;
+import io.althing.store.index.StoreOptions;
 import io.althing.store.keyspace.KeyspaceImporter;
 import io.althing.store.watch.KeyChange;
 import java.util.Collection;
@@ -31,6 +33,7 @@ public final class StoreImporter {
     private static final int BATCH_BYTES = 4 << 20;
 
     private final Engine engine;
+    private final StoreIndex storeIndex;
     private final RollingHash hash = new RollingHash(0);
     private final ByteWriter scratch = new ByteWriter(1024);
 
@@ -41,9 +44,14 @@ public final class StoreImporter {
     private long batchBytes;
 
     public StoreImporter(Engine engine) {
+        this(engine, StoreOptions.DEFAULT);
+    }
+
+    public StoreImporter(Engine engine, StoreOptions options) {
         StoreInvariant.check(
                 engine.get(Column.META, MetaRows.stateKey()) == null, "a state is imported into an empty engine only");
         this.engine = engine;
+        this.storeIndex = new StoreIndex(engine, options);
         this.batch = engine.newBatch();
     }
 
@@ -66,8 +74,22 @@ public final class StoreImporter {
     /// @param account the user's [io.althing.store.auth.User#account], or 0 for none
     public void version(int keyspace, KeyValue pair, boolean isDelete, long account) {
         keyspaces
-                .computeIfAbsent(keyspace, number -> new KeyspaceImporter(number, hash, this::write))
+                .computeIfAbsent(
+                        keyspace, number -> new KeyspaceImporter(storeIndex.keyspace(number), hash, this::write))
                 .version(pair, isDelete, account);
+        if (storeIndex.isCheckpointDue(false)) {
+            // This checkpoint only frees pages. Its revision is never read, because `finish` replaces it.
+            checkpointIndex(0);
+        }
+    }
+
+    /// Writes a checkpoint, and deletes the replaced pages at once, because an import has no
+    /// readers.
+    private void checkpointIndex(long revision) {
+        storeIndex.checkpoint(revision, 0);
+        while (storeIndex.hasPagesToDelete(Long.MAX_VALUE)) {
+            storeIndex.deleteSomePages(Long.MAX_VALUE);
+        }
     }
 
     private void write(int keyspace, KeyChange keyChange, int place, long milestone) {
@@ -125,6 +147,7 @@ public final class StoreImporter {
         }
         StoreInvariant.check(present >= newest, "no version is newer than the state");
         StoreInvariant.check(compactedRevision <= present, "no future revision is compacted");
+        checkpointIndex(present);
         hash.add(present);
         hash.add(compactedRevision);
         hash.add(index);

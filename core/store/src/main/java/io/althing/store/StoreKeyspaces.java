@@ -8,14 +8,13 @@ import io.althing.store.keyspace.KeyspaceHistory;
 import io.althing.store.keyspace.KeyspaceState;
 import io.althing.store.keyspace.PendingKeyspace;
 import io.althing.store.keyspace.PublishedKeyspaceView;
+import io.althing.store.keyspace.VersionCache;
 import io.althing.store.keyspace.VersionReader;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModules;
-import io.althing.store.module.VersionCompactedException;
 import io.althing.store.watch.WatchHub;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Holds the keyspaces of a store: one for the keys of clients, and one for each state machine
@@ -23,6 +22,7 @@ import java.util.function.Supplier;
 final class StoreKeyspaces {
     private final SortedMap<Integer, Keyspace> all = new TreeMap<>();
     private final Supplier<PublishedState> published;
+    private final VersionCache cache;
     private final Keyspace clients;
 
     /// Opens all keyspaces.
@@ -30,10 +30,12 @@ final class StoreKeyspaces {
     /// @param watches the watchers to take over from an earlier store, by keyspace number
     StoreKeyspaces(
             Engine engine,
+            VersionCache cache,
             StateMachineModules modules,
             SortedMap<Integer, WatchHub> watches,
             Supplier<PublishedState> published) {
         this.published = published;
+        this.cache = cache;
         this.clients = open(engine, KeyspaceId.CLIENTS, watches.getOrDefault(KeyspaceId.CLIENTS, new WatchHub()));
         for (int module : modules.numbers()) {
             open(engine, module, watches.getOrDefault(module, WatchHub.forModule()));
@@ -41,7 +43,7 @@ final class StoreKeyspaces {
     }
 
     private Keyspace open(Engine engine, int number, WatchHub watches) {
-        var versionReader = new VersionReader(engine, number);
+        var versionReader = new VersionReader(engine, number, cache);
         var history = new KeyspaceHistory(
                 engine,
                 versionReader,
@@ -69,9 +71,8 @@ final class StoreKeyspaces {
         return keyspace;
     }
 
-    KeyspaceView view(int module) {
+    KeyspaceView view(int module, PublishedState now) {
         var versionReader = get(module).versionReader();
-        PublishedState now = published.get();
         for (KeyspaceState state : now.modules()) {
             if (state.number() == module) {
                 return new PublishedKeyspaceView(
@@ -113,17 +114,5 @@ final class StoreKeyspaces {
 
     void detachWatches() {
         all.values().forEach(keyspace -> keyspace.watches().detach(keyspace.history()));
-    }
-
-    /// Runs a query on a module's keyspace, and repeats it if a compaction interferes. See
-    /// [Store#read(int, Function)].
-    <T> T read(int module, Function<KeyspaceView, T> query) {
-        while (true) {
-            try {
-                return query.apply(view(module));
-            } catch (VersionCompactedException _) {
-                // Try again: a newer published state no longer refers to the deleted version.
-            }
-        }
     }
 }

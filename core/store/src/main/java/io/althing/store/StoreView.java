@@ -11,10 +11,12 @@ import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.StoreSize;
+import io.althing.store.index.CacheUsage;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.watch.WatchHub;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Read-only access to the published state of a member's store. Thread-safe. Each call sees the
@@ -49,9 +51,12 @@ public interface StoreView {
     /// cheap.
     long liveBytes();
 
-    /// Estimates how many bytes of heap the keys, the values that are kept in memory, and the
-    /// leases need.
+    /// Estimates how many bytes of heap the leases need. Keys and values need none beyond the
+    /// cache.
     long memoryBytes();
+
+    /// Returns how much of its cache the store uses. The call is cheap.
+    CacheUsage cacheUsage();
 
     /// Returns the stored bytes and the leases of the user with this
     /// [io.althing.store.auth.User#account].
@@ -89,6 +94,10 @@ public interface StoreView {
     ///
     /// @param module the number of the module
     KeyspaceView keys(int module);
+
+    /// Runs a query on the keyspace of a state machine module. If data that the query needs is
+    /// deleted meanwhile, the query is run again on a later state, so it must have no side effects.
+    <T> T read(int module, Function<KeyspaceView, T> query);
 
     /// Returns the hub for watching the keyspace of a state machine module. The hub's revision lags
     /// behind [#revision] while nothing changes in that keyspace.

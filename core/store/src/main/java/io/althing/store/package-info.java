@@ -4,8 +4,8 @@
 /// **Data.** Keys live in *keyspaces*. One keyspace holds the keys of clients, as etcd's API shows
 /// them. Each *state machine module* (the replicated part of a feature) has a further keyspace. A
 /// command that changes keys creates one new *revision*; all keyspaces share this counter. Every
-/// version of a key is a row in the storage engine until it is *compacted*, and an in-memory index
-/// points to the current versions.
+/// version of a key is a row in the storage engine until it is *compacted*, and an index, which is
+/// stored in pages, points to the current versions. The heap only caches pages and values.
 ///
 /// **Writes.** One thread, the apply thread, passes each committed log entry to [Store#apply]. The
 /// commands change the *pending state*, which only that thread sees. [Store#publish] then writes

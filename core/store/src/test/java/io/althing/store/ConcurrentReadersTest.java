@@ -12,6 +12,8 @@ import io.althing.store.data.KeyValue;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.engine.RocksDbDirectory;
+import io.althing.store.index.StoreOptions;
+import io.althing.store.module.StateMachineModules;
 import io.althing.store.watch.KeyEvent;
 import io.althing.store.watch.StoreWatcher;
 import io.althing.store.watch.StoreWatcher.PollResult;
@@ -37,7 +39,7 @@ class ConcurrentReadersTest {
     }
 
     private static void run(Engine engine) throws Exception {
-        try (var store = Store.open(engine);
+        try (var store = Store.open(engine, StateMachineModules.NONE, StoreOptions.TINY);
                 var threads = Executors.newFixedThreadPool(3)) {
             store.apply(1, 1, allKeys());
             store.publish();

@@ -12,6 +12,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.engine.CrashableDirectory;
+import io.althing.store.index.StoreOptions;
 import io.althing.store.watch.WatchHub;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,6 +39,7 @@ final class DifferentialRun {
     private final TreeMap<Long, Long> hashes = new TreeMap<>();
     private final TreeMap<Long, Long> revisions = new TreeMap<>();
     private final List<ReferenceWatcher> watchers = new ArrayList<>();
+    private final StoreOptions options;
     private Store store;
     private WatchHub hub = new WatchHub();
     private long term = 1;
@@ -45,13 +47,15 @@ final class DifferentialRun {
 
     DifferentialRun(CrashableDirectory home, long seed, long batchingSeed, int operations) {
         this.home = home;
+        // Results and hashes must not depend on the cache, so the runs differ in it.
+        this.options = batchingSeed % 4 == 1 ? StoreOptions.DEFAULT : StoreOptions.TINY;
         this.name = "seed " + seed + ", batching seed " + batchingSeed;
         this.operations = operations;
         this.commandRandom = new Random(seed);
         this.random = new Random(batchingSeed);
         this.commands = new RandomCommands(commandRandom, referenceStore);
         this.reads = new RandomCommands(random, referenceStore);
-        this.store = Store.open(home.open(), hub);
+        this.store = Store.open(home.open(), hub, options);
     }
 
     long run() {
@@ -67,6 +71,7 @@ final class DifferentialRun {
                 // To the end.
             }
             checkPublished();
+            store.verifyIndex();
             return store.applied().stateHash();
         } catch (Throwable e) {
             throw new AssertionError(name + " at index " + index, e);
@@ -110,7 +115,7 @@ final class DifferentialRun {
             var flushed = store.flush();
             log.headMap(flushed.index(), true).clear();
         }
-        int chance = random.nextInt(2_000);
+        int chance = random.nextInt(400);
         if (chance == 0) {
             crash();
         } else if (chance == 1) {
@@ -184,7 +189,8 @@ final class DifferentialRun {
     private void crash() {
         home.crash(random);
         hub = new WatchHub();
-        store = Store.open(home.open(), hub);
+        store = Store.open(home.open(), hub, options);
+        store.verifyIndex();
         long from = store.applied().index();
         assertThat(from).isLessThanOrEqualTo(index);
         assertThat(log.isEmpty() || log.firstKey() <= from + 1).isTrue();
@@ -209,7 +215,7 @@ final class DifferentialRun {
     private void replaceUnderWatchers() {
         store.close();
         watchers.removeIf(watcher -> watcher.pollOnceWithoutStore(100));
-        store = Store.open(home.open(), hub);
+        store = Store.open(home.open(), hub, options);
         checkPublished();
     }
 

@@ -16,7 +16,6 @@ import io.althing.store.data.StoreInvariant;
 import io.althing.store.engine.EngineClosedException;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.module.EntryTime;
-import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.ScriptModule;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
@@ -30,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 class FailureContainmentTest {
-    private static final ScriptModule SCRIPT = new ScriptModule(9, "script", KeyspaceOptions.ON_DISK);
+    private static final ScriptModule SCRIPT = new ScriptModule(9, "script", 0);
     private static final Command.ModuleRequest FAULTY_REQUEST =
             new Command.ModuleRequest(7, List.of(), true, Bytes.EMPTY);
     private static final List<Runnable> NOT_DETERMINISTIC = List.of(

@@ -17,7 +17,7 @@ import io.althing.store.encoding.MetaRows;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.MemoryDirectory;
-import io.althing.store.module.KeyspaceOptions;
+import io.althing.store.index.StoreOptions;
 import io.althing.store.module.ScriptModule;
 import io.althing.store.module.StateMachineModules;
 import io.althing.store.module.VersionCompactedException;
@@ -33,17 +33,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/// Keyspaces of state machine modules beside clients' keys: one on disk, one resident.
+/// Keyspaces of state machine modules beside clients' keys.
 class ModuleKeyspaceTest {
     private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
-    private static final ScriptModule ON_DISK = new ScriptModule(7, "on-disk", KeyspaceOptions.ON_DISK);
-    private static final ScriptModule RESIDENT = new ScriptModule(9, "resident", KeyspaceOptions.RESIDENT);
-    private static final ScriptModule SMALL = new ScriptModule(11, "small", KeyspaceOptions.ON_DISK.withQuota(20));
-    private static final StateMachineModules MODULES = StateMachineModules.of(ON_DISK, RESIDENT, SMALL);
-    private static final List<ScriptModule> BOTH = List.of(ON_DISK, RESIDENT);
+    private static final ScriptModule FIRST = new ScriptModule(7, "first", 0);
+    private static final ScriptModule SECOND = new ScriptModule(9, "second", 0);
+    private static final ScriptModule SMALL = new ScriptModule(11, "small", 20);
+    private static final StateMachineModules MODULES = StateMachineModules.of(FIRST, SECOND, SMALL);
+    private static final List<ScriptModule> BOTH = List.of(FIRST, SECOND);
 
     private final MemoryDirectory home = new MemoryDirectory();
-    private Store store = Store.open(home.open(), MODULES);
+    private Store store = Store.open(home.open(), MODULES, StoreOptions.TINY);
     private long index;
 
     private CommandResult apply(Command command) {
@@ -55,7 +55,7 @@ class ModuleKeyspaceTest {
     private void restart() {
         store.flush();
         store.close();
-        store = Store.open(home.open(), MODULES);
+        store = Store.open(home.open(), MODULES, StoreOptions.TINY);
     }
 
     private void compact(long revision) {
@@ -89,28 +89,14 @@ class ModuleKeyspaceTest {
         assertThat(pairs(module)).containsExactly("a=1", "b=2", "c=3", "d=4");
     }
 
-    /// The alarm NOSPACE depends on this estimate.
-    @ParameterizedTest
-    @FieldSource("BOTH")
-    void keysCountAsMemoryAndTheirValuesIfTheyAreResident(ScriptModule module) {
-        apply(module.request("put a " + "x".repeat(10_000)));
-        long counted = store.memoryBytes();
-        long valueBytes = module.keyspaceOptions().isResident() ? 10_000 : 0;
-        assertThat(counted - valueBytes).isBetween(1L, 1_000L);
-        restart();
-        assertThat(store.memoryBytes()).isEqualTo(counted);
-        apply(module.request("delete a"));
-        assertThat(store.memoryBytes()).isZero();
-    }
-
     @Test
     void modulesSeeTheTimeOfTheLogWhichNeverGoesBack() {
-        apply(ON_DISK.request("time t"));
-        assertThat(pairs(ON_DISK)).as("the log has no time yet").containsExactly("t=0");
+        apply(FIRST.request("time t"));
+        assertThat(pairs(FIRST)).as("the log has no time yet").containsExactly("t=0");
         for (long timeMillis : List.of(1_000, 900, 0)) {
-            store.apply(1, ++index, timeMillis, List.of(ON_DISK.request("time t")));
+            store.apply(1, ++index, timeMillis, List.of(FIRST.request("time t")));
             store.publish();
-            assertThat(pairs(ON_DISK)).containsExactly("t=1000");
+            assertThat(pairs(FIRST)).containsExactly("t=1000");
             restart();
         }
         assertThat(store.applied().timeMillis()).isEqualTo(1_000);
@@ -131,9 +117,7 @@ class ModuleKeyspaceTest {
         assertThat(store.keys(module.number()).count(ALL)).isEqualTo(2);
         restart();
         assertThat(store.keys(module.number()).range(ALL, 100)).isEqualTo(before);
-        while (store.checkpointIndex()) {
-            // To the end.
-        }
+        store.checkpointIndex();
         apply(module.request("delete c; put e 7"));
         compact(store.revision());
         restart();
@@ -158,11 +142,11 @@ class ModuleKeyspaceTest {
     void oneLeaseEndsItsKeysOfAllKeyspacesInOneRevision() {
         apply(new Command.GrantLease(5, Duration.ofMillis(1_500)));
         apply(new Command.Put(Bytes.utf8("client"), Bytes.EMPTY, 5, false, false, false));
-        apply(ON_DISK.request("attach a 1 5; put b 2"));
-        apply(RESIDENT.request("attach c 3 5"));
+        apply(FIRST.request("attach a 1 5; put b 2"));
+        apply(SECOND.request("attach c 3 5"));
         restart();
         assertThat(store.lease(5)).isEqualTo(new Store.Lease(5, Duration.ofMillis(1_500), ""));
-        assertThat(store.keys(ON_DISK.number()).leaseKeys(5)).containsExactly(Bytes.utf8("a"));
+        assertThat(store.keys(FIRST.number()).leaseKeys(5)).containsExactly(Bytes.utf8("a"));
         long before = store.revision();
 
         apply(new Command.ExpireLeases(1, List.of(5L)));
@@ -172,16 +156,16 @@ class ModuleKeyspaceTest {
                 .isInstanceOfSatisfying(
                         CommandResult.Range.class,
                         range -> assertThat(range.pairs()).isEmpty());
-        assertThat(pairs(ON_DISK)).containsExactly("b=2", "ended=expired [a]");
-        assertThat(pairs(RESIDENT)).containsExactly("ended=expired [c]");
+        assertThat(pairs(FIRST)).containsExactly("b=2", "ended=expired [a]");
+        assertThat(pairs(SECOND)).containsExactly("ended=expired [c]");
     }
 
     @Test
     void clientsCannotUseTheLeaseOfAModule() {
-        apply(RESIDENT.request("timer late 1000"));
+        apply(SECOND.request("timer late 1000"));
         apply(Command.GrantLease.ofSeconds(7, 60));
         for (int run = 0; run < 2; run++) {
-            var keys = store.keys(RESIDENT.number());
+            var keys = store.keys(SECOND.number());
             var timers = keys.range(ALL, 2);
             long late = Long.parseLong(timers.getLast().value().toString());
             assertThat(keys.hasLease(late)).isTrue();
@@ -196,41 +180,41 @@ class ModuleKeyspaceTest {
 
     @Test
     void aModuleEndsALeaseThatOthersUse() {
-        apply(RESIDENT.request("timer mine 2500"));
+        apply(SECOND.request("timer mine 2500"));
         long timer = store.takeModuleLeases().getFirst();
         assertThat(store.lease(timer)).isEqualTo(new Store.Lease(timer, Duration.ofMillis(2_500), "root"));
-        apply(ON_DISK.request("attach a 1 " + timer));
+        apply(FIRST.request("attach a 1 " + timer));
 
-        apply(RESIDENT.request("end " + timer));
+        apply(SECOND.request("end " + timer));
 
         assertThat(store.lease(timer)).isNull();
         assertThat(store.takeModuleLeases()).containsExactly(timer);
-        assertThat(pairs(ON_DISK)).containsExactly("ended=revoked [a]");
+        assertThat(pairs(FIRST)).containsExactly("ended=revoked [a]");
     }
 
     @Test
     void aBatchIsOneRevision() {
         apply(new Command.GrantLease(5, Duration.ofSeconds(9)));
-        var result = (CommandResult.Batch) apply(new Command.Batch(List.of(
-                putOf("x", "1"), ON_DISK.request("put a 1"), RESIDENT.request("attach b 2 5"), putOf("x", "2"))));
+        var result = (CommandResult.Batch) apply(new Command.Batch(
+                List.of(putOf("x", "1"), FIRST.request("put a 1"), SECOND.request("attach b 2 5"), putOf("x", "2"))));
 
         assertThat(result.isRefusal()).isFalse();
         assertThat(result.commandResults()).hasSize(4);
         assertThat(result.revision()).isEqualTo(store.revision()).isEqualTo(2);
-        assertThat(pairs(ON_DISK)).containsExactly("a=1");
-        assertThat(pairs(RESIDENT)).containsExactly("b=2");
+        assertThat(pairs(FIRST)).containsExactly("a=1");
+        assertThat(pairs(SECOND)).containsExactly("b=2");
         restart();
-        assertThat(pairs(RESIDENT)).containsExactly("b=2");
+        assertThat(pairs(SECOND)).containsExactly("b=2");
     }
 
     @Test
     void aBatchWithARefusalChangesNothing() {
         apply(new Command.GrantLease(5, Duration.ofSeconds(9)));
-        apply(ON_DISK.request("attach a 1 5"));
+        apply(FIRST.request("attach a 1 5"));
         apply(putOf("x", "1"));
         var twin = twin();
         var refusing = List.of(
-                RESIDENT.request("refuse"),
+                SECOND.request("refuse"),
                 new Command.Put(Bytes.utf8("x"), Bytes.EMPTY, 99, false, false, false),
                 new Command.Transaction(
                         List.of(new KeyCondition(
@@ -243,7 +227,7 @@ class ModuleKeyspaceTest {
                         List.of()));
         for (Command refused : refusing) {
             var commands = new ArrayList<Command>(
-                    List.of(putOf("x", "2"), putOf("y", "2"), ON_DISK.request("end 5; timer t 10; put b 2")));
+                    List.of(putOf("x", "2"), putOf("y", "2"), FIRST.request("end 5; timer t 10; put b 2")));
             commands.add(refused);
             commands.add(putOf("z", "2"));
 
@@ -257,17 +241,17 @@ class ModuleKeyspaceTest {
         assertThat(store.applied()).usingRecursiveComparison().isEqualTo(twin.applied());
         assertThat(store.leases()).isEqualTo(twin.leases());
         assertThat(store.takeModuleLeases()).isEmpty();
-        assertThat(pairs(ON_DISK)).containsExactly("a=1");
+        assertThat(pairs(FIRST)).containsExactly("a=1");
         assertThat(store.liveBytes()).isEqualTo(twin.liveBytes());
         apply(new Command.RevokeLease(5));
-        assertThat(pairs(ON_DISK)).containsExactly("ended=revoked [a]");
+        assertThat(pairs(FIRST)).containsExactly("ended=revoked [a]");
     }
 
     /// Returns a store with the same log so far.
     private Store twin() {
         var other = Store.open(new MemoryDirectory().open(), MODULES);
         other.apply(1, 1, List.of(new Command.GrantLease(5, Duration.ofSeconds(9))));
-        other.apply(1, 2, List.of(ON_DISK.request("attach a 1 5")));
+        other.apply(1, 2, List.of(FIRST.request("attach a 1 5")));
         other.apply(1, 3, List.of(putOf("x", "1")));
         other.publish();
         assertThat(other.stateHash()).isEqualTo(store.stateHash());
@@ -276,7 +260,7 @@ class ModuleKeyspaceTest {
 
     @Test
     void aBatchHasOneRequestToAModule() {
-        assertThatThrownBy(() -> new Command.Batch(List.of(ON_DISK.request("put a 1"), ON_DISK.request("put b 1"))))
+        assertThatThrownBy(() -> new Command.Batch(List.of(FIRST.request("put a 1"), FIRST.request("put b 1"))))
                 .hasMessageContaining("two requests to state machine module 7");
         assertThatThrownBy(() -> new Command.Batch(List.of(new Command.RevokeLease(5))))
                 .isInstanceOf(IllegalArgumentException.class);
@@ -299,25 +283,25 @@ class ModuleKeyspaceTest {
                         .response()
                         .isRefusal())
                 .isFalse();
-        apply(RESIDENT.request("put b 123456789012345678901234567890"));
-        assertThat(pairs(RESIDENT)).hasSize(1);
+        apply(SECOND.request("put b 123456789012345678901234567890"));
+        assertThat(pairs(SECOND)).hasSize(1);
     }
 
     @Test
     void watchesBeginAtAnyRevision() {
-        apply(ON_DISK.request("put a 1"));
-        apply(RESIDENT.request("put a 2"));
-        apply(ON_DISK.request("delete a; put b 3"));
+        apply(FIRST.request("put a 1"));
+        apply(SECOND.request("put a 2"));
+        apply(FIRST.request("delete a; put b 3"));
         restart();
 
-        var watcher = store.watches(ON_DISK.number()).open(ALL, 1, true, true, true, () -> {});
+        var watcher = store.watches(FIRST.number()).open(ALL, 1, true, true, true, () -> {});
 
         assertThat(events(watcher)).containsExactly("2 a=1", "4 a=null", "4 b=3");
-        apply(RESIDENT.request("put c 4"));
-        apply(ON_DISK.request("put b 5"));
+        apply(SECOND.request("put c 4"));
+        apply(FIRST.request("put b 5"));
         assertThat(events(watcher)).containsExactly("6 b=5");
         compact(store.revision());
-        var late = store.watches(ON_DISK.number()).open(ALL, 2, true, true, true, () -> {});
+        var late = store.watches(FIRST.number()).open(ALL, 2, true, true, true, () -> {});
         assertThat(late.poll(1_000)).isInstanceOf(StoreWatcher.PollResult.Compacted.class);
     }
 
@@ -334,66 +318,66 @@ class ModuleKeyspaceTest {
 
     @Test
     void aSnapshotBringsModulesWithTheirHistory() throws Exception {
-        apply(ON_DISK.request("put a 1; put b 1"));
+        apply(FIRST.request("put a 1; put b 1"));
         apply(putOf("x", "1"));
-        apply(ON_DISK.request("put a 2; delete b"));
+        apply(FIRST.request("put a 2; delete b"));
         var engine = new MemoryDirectory().open();
         var importer = new StoreImporter(engine);
         try (var snapshot = store.snapshot()) {
             assertThat(snapshot.modules()).containsExactly(7, 9, 11);
             snapshot.versions(importer::version);
-            snapshot.versions(ON_DISK.number(), (pair, isDelete) -> importer.version(ON_DISK.number(), pair, isDelete));
+            snapshot.versions(FIRST.number(), (pair, isDelete) -> importer.version(FIRST.number(), pair, isDelete));
             importer.finish(1, index, store.revision(), -1, new byte[0]);
         }
 
         try (var copy = Store.open(engine, MODULES)) {
-            assertThat(copy.keys(ON_DISK.number()).range(ALL, 9))
-                    .isEqualTo(store.keys(ON_DISK.number()).range(ALL, 9));
+            assertThat(copy.keys(FIRST.number()).range(ALL, 9))
+                    .isEqualTo(store.keys(FIRST.number()).range(ALL, 9));
             assertThat(copy.hash(0)).isEqualTo(store.hash(0));
-            assertThat(events(copy.watches(ON_DISK.number()).open(ALL, 1, true, true, false, () -> {})))
+            assertThat(events(copy.watches(FIRST.number()).open(ALL, 1, true, true, false, () -> {})))
                     .containsExactly("2 a=1", "2 b=1", "4 a=2", "4 b=null");
         }
     }
 
     @Test
     void aViewOnDiskIsReplacedOnceItsVersionsAreCompacted() {
-        apply(ON_DISK.request("put a 1"));
+        apply(FIRST.request("put a 1"));
         // Empties the cache of versions.
         restart();
-        var old = store.keys(ON_DISK.number());
-        apply(ON_DISK.request("put a 2"));
+        var old = store.keys(FIRST.number());
+        apply(FIRST.request("put a 2"));
         compact(store.revision());
 
         assertThatThrownBy(() -> old.get(Bytes.utf8("a"))).isInstanceOf(VersionCompactedException.class);
-        List<String> pairs = store.read(ON_DISK.number(), keys -> texts(keys.range(ALL, 1)));
+        List<String> pairs = store.read(FIRST.number(), keys -> texts(keys.range(ALL, 1)));
         assertThat(pairs).containsExactly("a=2");
     }
 
     @Test
     void dataOfAMissingModuleIsNotIgnored() {
-        apply(ON_DISK.request("put a 1"));
+        apply(FIRST.request("put a 1"));
         store.flush();
         store.close();
 
-        assertThatThrownBy(() -> Store.open(home.open(), StateMachineModules.of(RESIDENT)))
+        assertThatThrownBy(() -> Store.open(home.open(), StateMachineModules.of(SECOND)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("state machine module 7")
                 .hasMessageContaining("class path");
-        store = Store.open(home.open(), MODULES);
+        store = Store.open(home.open(), MODULES, StoreOptions.TINY);
         assertThatThrownBy(() -> store.keys(8)).hasMessageContaining("state machine module 8");
     }
 
     @Test
     void timersGetTheFreeIdsInOrder() {
-        apply(RESIDENT.request("timer t 1000"));
-        long first = Long.parseLong(pairs(RESIDENT).getFirst().substring("t=".length())) + 1024;
+        apply(SECOND.request("timer t 1000"));
+        long first = Long.parseLong(pairs(SECOND).getFirst().substring("t=".length())) + 1024;
         var taken = List.of(first + 1, first + 2, first + 40);
         taken.forEach(id -> apply(Command.GrantLease.ofSeconds(id, 10)));
 
-        apply(RESIDENT.request(
+        apply(SECOND.request(
                 IntStream.range(10, 60).mapToObj(i -> "timer a" + i + " 1000").collect(Collectors.joining(";"))));
 
-        assertThat(store.keys(RESIDENT.number()).range(ALL, 50))
+        assertThat(store.keys(SECOND.number()).range(ALL, 50))
                 .extracting(pair -> Long.valueOf(pair.value().toString()))
                 .isEqualTo(LongStream.range(first, first + 53)
                         .boxed()
@@ -403,7 +387,7 @@ class ModuleKeyspaceTest {
 
     @Test
     void aStoreOfAnEarlierBuildIsRefused() {
-        apply(ON_DISK.request("put a 1"));
+        apply(FIRST.request("put a 1"));
         store.flush();
         store.close();
         try (Engine engine = home.open()) {

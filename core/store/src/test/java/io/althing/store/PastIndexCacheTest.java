@@ -21,7 +21,6 @@ import io.althing.store.engine.Engine;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.engine.RocksDbDirectory;
 import io.althing.store.keyspace.PastIndexCache;
-import io.althing.store.module.StateMachineModules;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,7 +121,7 @@ class PastIndexCacheTest {
         long past = storeFixture.store.revision();
         storeFixture.put(key(1), "second");
         storeFixture.delete(key(2));
-        PublishedState state = StoreLoader.load(storeFixture.store.engine(), StateMachineModules.NONE);
+        PublishedState state = storeFixture.store.publishedState();
         var keys = new PastIndexCache(storeFixture.store.engine());
         var few = new KeyRange(Bytes.utf8(key(3)), Bytes.utf8(key(4)));
 
@@ -130,7 +129,7 @@ class PastIndexCacheTest {
                 .isNull();
         var made = keys.at(state.keys(), state.applied().revision(), all(), past, MemoryBudget.UNBOUNDED);
         assertThat(made).isNotNull();
-        made.verify();
+        made.verify(_ -> {});
         assertThat(made.size()).isEqualTo(KEYS);
         assertThat(keys.at(state.keys(), state.applied().revision(), few, past, MemoryBudget.UNBOUNDED))
                 .isSameAs(made);
@@ -155,7 +154,7 @@ class PastIndexCacheTest {
         var few = always(putOf("few1", ""), putOf("few2", ""), putOf("few3", ""));
         storeFixture.store.apply(1, 2, List.of(new Command.DeleteRange(all(), false), few));
         storeFixture.store.publish();
-        PublishedState state = StoreLoader.load(storeFixture.store.engine(), StateMachineModules.NONE);
+        PublishedState state = storeFixture.store.publishedState();
         var keys = new PastIndexCache(storeFixture.store.engine());
 
         assertThat(state.applied().revision()).isEqualTo(past + 2);

@@ -16,7 +16,9 @@ import io.althing.store.data.KeyValue;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.index.StoreOptions;
 import io.althing.store.keyspace.KeyspaceHistory;
+import io.althing.store.keyspace.VersionCache;
 import io.althing.store.keyspace.VersionReader;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,7 +32,7 @@ class StoreImporterTest {
     /// Copies a store as snapshots do.
     private static Store copy(Store original) throws IOException {
         Engine engine = new MemoryDirectory().open();
-        StoreImporter target = new StoreImporter(engine);
+        StoreImporter target = new StoreImporter(engine, StoreOptions.TINY);
         Store.Applied applied;
         try (StoreSnapshot storeSnapshot = original.snapshot()) {
             storeSnapshot.versions(target::version);
@@ -40,6 +42,7 @@ class StoreImporterTest {
                     1, 100, storeSnapshot.applied().revision(), storeSnapshot.compactedRevision(), new byte[] {7});
         }
         Store copy = Store.open(engine);
+        copy.verifyIndex();
         assertThat(copy.applied().stateHash()).isEqualTo(applied.stateHash());
         return copy;
     }
@@ -64,7 +67,7 @@ class StoreImporterTest {
     private static List<String> events(Store store) {
         var history = new KeyspaceHistory(
                 store.engine(),
-                new VersionReader(store.engine(), KeyspaceId.CLIENTS),
+                new VersionReader(store.engine(), KeyspaceId.CLIENTS, new VersionCache(0)),
                 KeyspaceId.CLIENTS,
                 store::revision,
                 store::compactedRevision);

@@ -12,9 +12,10 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.encoding.KeyspaceId;
+import io.althing.store.index.StoreOptions;
 import io.althing.store.keyspace.KeyspaceHistory;
+import io.althing.store.keyspace.VersionCache;
 import io.althing.store.keyspace.VersionReader;
-import io.althing.store.module.StateMachineModules;
 import io.althing.store.watch.KeyEvent;
 import io.althing.store.watch.StoreWatcher;
 import io.althing.store.watch.StoreWatcher.PollResult;
@@ -119,10 +120,10 @@ class StoreWatchTest {
         storeFixture.apply(new Command.Compact(3));
         storeFixture.sweep();
         var engine = storeFixture.store.engine();
-        var publishedState = StoreLoader.load(engine, StateMachineModules.NONE);
+        var publishedState = storeFixture.store.publishedState();
         var history = new KeyspaceHistory(
                 engine,
-                new VersionReader(engine, KeyspaceId.CLIENTS),
+                new VersionReader(engine, KeyspaceId.CLIENTS, new VersionCache(0)),
                 KeyspaceId.CLIENTS,
                 () -> publishedState.applied().revision(),
                 publishedState::compactedRevision);
@@ -199,7 +200,7 @@ class StoreWatchTest {
         storeFixture.store.close();
         assertThat(live.poll(PLENTY)).isInstanceOf(PollResult.NoEvents.class);
         leader.store.close();
-        var next = Store.open(leader.home.open(), hub);
+        var next = Store.open(leader.home.open(), hub, StoreOptions.DEFAULT);
         assertThat(told(live)).containsExactly("put a=2@3", "put a=3@4");
         assertThat(idle.poll(PLENTY)).isEqualTo(new PollResult.NoEvents(4));
         assertThat(next.watches()).isSameAs(hub);
@@ -219,7 +220,7 @@ class StoreWatchTest {
         leader.apply(new Command.Compact(4));
         storeFixture.store.close();
         leader.store.close();
-        leader.store = Store.open(leader.home.open(), hub);
+        leader.store = Store.open(leader.home.open(), hub, StoreOptions.DEFAULT);
         assertThat(future.poll(PLENTY)).isInstanceOf(PollResult.NoEvents.class);
         assertThat(future.isSynced()).as("no progress is told either").isFalse();
         leader.put("a", "5");

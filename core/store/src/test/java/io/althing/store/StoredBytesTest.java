@@ -16,7 +16,7 @@ import io.althing.store.command.KeyOperation;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.engine.MemoryDirectory;
-import io.althing.store.module.KeyspaceOptions;
+import io.althing.store.index.StoreOptions;
 import io.althing.store.module.ScriptModule;
 import io.althing.store.module.StateMachineModules;
 import java.util.ArrayList;
@@ -31,16 +31,16 @@ import org.junit.jupiter.api.Test;
 /// What is charged to users, and their limit of stored bytes.
 class StoredBytesTest {
     private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
-    private static final ScriptModule ON_DISK = new ScriptModule(7, "on-disk", KeyspaceOptions.ON_DISK);
-    private static final ScriptModule RESIDENT = new ScriptModule(9, "resident", KeyspaceOptions.RESIDENT);
-    private static final StateMachineModules MODULES = StateMachineModules.of(ON_DISK, RESIDENT);
-    /// The memory that counts for each key, and once more for a value that is kept in memory.
+    private static final ScriptModule FIRST = new ScriptModule(7, "first", 0);
+    private static final ScriptModule SECOND = new ScriptModule(9, "second", 0);
+    private static final StateMachineModules MODULES = StateMachineModules.of(FIRST, SECOND);
+    /// The memory that counts for each key besides its content.
     private static final int KEY = 96;
 
     private static final List<String> USERS = List.of("ann", "bob");
 
     private final MemoryDirectory home = new MemoryDirectory();
-    private Store store = Store.open(home.open(), MODULES);
+    private Store store = Store.open(home.open(), MODULES, StoreOptions.TINY);
     private long index;
 
     @BeforeEach
@@ -76,7 +76,7 @@ class StoredBytesTest {
     private void restart() {
         store.flush();
         store.close();
-        store = Store.open(home.open(), MODULES);
+        store = Store.open(home.open(), MODULES, StoreOptions.TINY);
     }
 
     private long stored(String user) {
@@ -90,9 +90,9 @@ class StoredBytesTest {
     @Test
     void aCommandBeyondTheLimitChangesNothingInAnyKeyspace() {
 
-        limit("ann", 10 + 3 * KEY);
+        limit("ann", 10 + 2 * KEY);
         assertThat(as("ann", putOf("a", "1234"))).isNull();
-        assertThat(as("ann", RESIDENT.request("put b 1234")))
+        assertThat(as("ann", SECOND.request("put b 1234")))
                 .as("exactly the limit")
                 .isNull();
         long revision = store.revision();
@@ -100,9 +100,9 @@ class StoredBytesTest {
         for (Command each : List.of(
                 putOf("c", ""),
                 putOf("a", "12345"),
-                ON_DISK.request("put c 1; timer t 1000"),
+                FIRST.request("put c 1; timer t 1000"),
                 new Command.Transaction(List.of(), List.of(deleteOf("a"), putOf("c", "12345")), List.of()),
-                new Command.Batch(List.of(deleteOf("a"), RESIDENT.request("put c 12345"))))) {
+                new Command.Batch(List.of(deleteOf("a"), SECOND.request("put c 12345"))))) {
             assertThat(as("ann", each)).as("%s", each).isEqualTo(Failure.STORED_BYTES_LIMIT);
         }
 
@@ -135,7 +135,7 @@ class StoredBytesTest {
 
         as("ann", Command.GrantLease.ofSeconds(5, 60));
         as("ann", new Command.Put(Bytes.utf8("a"), Bytes.utf8("1"), 5, false, false, false));
-        as("ann", ON_DISK.request("attach b 2 5"));
+        as("ann", FIRST.request("attach b 2 5"));
         assertThat(stored("ann")).isGreaterThan(4 + 2 * KEY + 256);
 
         apply(new Command.ExpireLeases(1, List.of(5L)));
@@ -183,7 +183,7 @@ class StoredBytesTest {
             String key = "k" + random.nextInt(8);
             String value = "v".repeat(1 + random.nextInt(9));
             int keyspace = random.nextInt(3);
-            ScriptModule module = keyspace == 1 ? ON_DISK : RESIDENT;
+            ScriptModule module = keyspace == 1 ? FIRST : SECOND;
             if (random.nextInt(4) == 0) {
                 as(user, keyspace == 0 ? deleteOf(key) : module.request("delete " + key));
                 model.remove(keyspace + key);
@@ -191,9 +191,7 @@ class StoredBytesTest {
                 String script = "put %s x; save; put other 1; delete %1$s; undo; put %1$s %s".formatted(key, value);
                 as(user, keyspace == 0 ? putOf(key, value) : module.request(script));
                 String payer = user.equals("root") ? model.getOrDefault(keyspace + key, new Charge("", 0)).user : user;
-                model.put(
-                        keyspace + key,
-                        new Charge(payer, key.length() + value.length() + KEY + (keyspace == 2 ? KEY : 0)));
+                model.put(keyspace + key, new Charge(payer, key.length() + value.length() + KEY));
             }
             disturb(random.nextInt(60));
             for (String each : USERS) {
@@ -210,9 +208,7 @@ class StoredBytesTest {
 
     private void disturb(int choice) {
         if (choice == 0) {
-            while (store.checkpointIndex()) {
-                // To the end.
-            }
+            store.checkpointIndex();
         } else if (choice == 1) {
             apply(new Command.Compact(store.revision()));
             while (store.compactStep()) {
@@ -248,7 +244,7 @@ class StoredBytesTest {
         for (int i = 2; i < 200; i++) {
             as("ann", Command.GrantLease.ofSeconds(i, 60));
             as("ann", new Command.Put(Bytes.utf8("k" + i), Bytes.EMPTY, 2, false, false, false));
-            as("ann", RESIDENT.request("put r" + i + " 1; attach t" + i + " 1 2"));
+            as("ann", SECOND.request("put r" + i + " 1; attach t" + i + " 1 2"));
             as("ann", putOf("k" + i, ""));
         }
 

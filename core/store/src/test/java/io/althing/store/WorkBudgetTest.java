@@ -14,7 +14,6 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.engine.MemoryDirectory;
-import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
@@ -49,11 +48,6 @@ class WorkBudgetTest {
         @Override
         public String name() {
             return "scripted";
-        }
-
-        @Override
-        public KeyspaceOptions keyspaceOptions() {
-            return KeyspaceOptions.RESIDENT;
         }
 
         @Override

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.store.account.AccountEntry;
+import io.althing.store.account.PendingAccounts;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
 import io.althing.store.data.Bytes;
-import io.althing.store.tree.Tree;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,8 +24,8 @@ class UserMetersTest {
     private AuthState auth =
             AuthState.OFF.enabled(Bytes.utf8("key")).with(user("ann")).with(user("bob"));
     private long now = -5 * SECOND;
-    private final UserMeters meters =
-            new UserMeters(() -> auth, account -> AccountEntry.find(Tree.empty(), account), () -> now);
+    private final UserMeters meters = new UserMeters(
+            () -> auth, account -> AccountEntry.find(new PendingAccounts().publish(), account), () -> now);
     private final ClientMeter connection = meters.connect();
 
     private static User user(String name) {

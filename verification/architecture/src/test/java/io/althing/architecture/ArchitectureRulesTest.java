@@ -58,6 +58,7 @@ class ArchitectureRulesTest {
         "io.althing.store.command..",
         "io.althing.store.data..",
         "io.althing.store.encoding..",
+        "io.althing.store.index..",
         "io.althing.store.keyspace..",
         "io.althing.store.module..",
         "io.althing.store.tree..",
@@ -66,8 +67,8 @@ class ArchitectureRulesTest {
         "io.althing.feature.*.state.."
     };
 
-    /// Leaves out generated classes, which are half of the code. Their small interfaces are enough to
-    /// define the layer.
+    /// Leaves out generated classes, which are half of the code. Their small interfaces are enough
+    /// to define the layer.
     private static boolean isWritten(Location location) {
         return !(location.contains("/io/althing/api/") || location.contains("/todo/api/"))
                 || location.contains("OrBuilder.class");

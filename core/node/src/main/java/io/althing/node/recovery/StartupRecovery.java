@@ -50,7 +50,7 @@ public final class StartupRecovery {
                     engine.close();
                     throw new MemberStartException(refusal);
                 }
-                return Store.open(engine, environment.modules());
+                return Store.open(engine, environment.modules(), options.store());
             } catch (IllegalArgumentException e) {
                 engine.close();
                 throw new MemberStartException(
@@ -196,8 +196,8 @@ public final class StartupRecovery {
         return new LoggedTime(applied.term(), EntryTime.of(applied.timeMillis()));
     }
 
-    /// Reads entries for a peer or for apply; empty if they were compacted meanwhile. Damage found here stops
-    /// the member.
+    /// Reads entries for a peer or for apply; empty if they were compacted meanwhile. Damage found
+    /// here stops the member.
     public static List<LogEntry> fetch(Journal journal, long fromIndex, int maxBytes) {
         try {
             return journal.read(fromIndex, maxBytes);

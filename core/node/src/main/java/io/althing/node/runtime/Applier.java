@@ -314,7 +314,7 @@ final class Applier {
         unpublished = 0;
         unpublishedBytes = 0;
         unpublishedHeldBytes = 0;
-        if (store.isIndexCheckpointDue(false)) {
+        if (store.isIndexMaintenanceDue(false)) {
             startMaintenance();
         }
     }
@@ -332,8 +332,8 @@ final class Applier {
         batch.record(reply.index, timestamps);
     }
 
-    /// Schedules the store's maintenance, which deletes compacted versions and copies the index. It
-    /// runs in small steps between entries.
+    /// Schedules the store's maintenance, which writes checkpoints of the index and deletes
+    /// compacted versions. It runs in small steps between entries.
     void startMaintenance() {
         if (!isMaintenanceScheduled) {
             isMaintenanceScheduled = true;
@@ -344,8 +344,10 @@ final class Applier {
     private void maintain() {
         isMaintenanceScheduled = false;
         monitor.otherWorkBegins();
-        if (unpublished == 0
-                && (store.compactStep() || store.isIndexCheckpointDue(isIdle) && store.checkpointIndex())) {
+        if (unpublished == 0 && store.isIndexMaintenanceDue(isIdle)) {
+            store.maintainIndex(isIdle);
+            startMaintenance();
+        } else if (unpublished == 0 && store.compactStep()) {
             startMaintenance();
         } else if (isIdle) {
             isIdle = false;

@@ -14,6 +14,7 @@ import io.althing.node.environment.PeerNetwork;
 import io.althing.raft.RaftRole;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.index.StoreOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -75,6 +76,7 @@ class ClusterMembershipTest {
                 1000,
                 5,
                 JournalOptions.DEFAULT,
+                StoreOptions.DEFAULT,
                 1 << 20,
                 0,
                 StorageQuota.NONE,

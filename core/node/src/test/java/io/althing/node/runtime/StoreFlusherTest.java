@@ -22,6 +22,7 @@ import io.althing.raft.membership.MemberId;
 import io.althing.store.Store;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.index.StoreOptions;
 import io.althing.store.module.StateMachineModules;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,6 +83,7 @@ class StoreFlusherTest {
                 FLUSH_ENTRIES,
                 catchUpEntries,
                 new JournalOptions(SEGMENT_BYTES, SEGMENT_BYTES),
+                StoreOptions.DEFAULT,
                 SEGMENT_BYTES,
                 0,
                 StorageQuota.NONE,

@@ -24,6 +24,7 @@ import io.althing.store.data.KeyRange;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.index.StoreOptions;
 import io.althing.store.module.StateMachineModules;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -135,6 +136,7 @@ final class VirtualCluster {
                 flushEntries,
                 5,
                 new JournalOptions(1 << 20, 16 << 20),
+                StoreOptions.DEFAULT,
                 1 << 20,
                 0,
                 StorageQuota.NONE,

@@ -1,5 +1,6 @@
 package io.althing.store.account;
 
+import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.tree.Tree;
 import io.althing.store.tree.TreeEntry;
@@ -24,6 +25,16 @@ public final class AccountEntry extends TreeEntry {
         this.storedBytes = storedBytes;
 
         this.refusals = refusals;
+    }
+
+    static AccountEntry decode(byte[] key, ByteReader fields) {
+        return new AccountEntry(
+                new ByteReader(key).readLong(), fields.readVarint(), fields.readVarint(), (int) fields.readVarint());
+    }
+
+    @Override
+    protected void writeFields(ByteWriter out) {
+        out.writeVarint(storedBytes).writeVarint(refusals).writeVarint(leases);
     }
 
     /// Returns the entry of an account, or an entry with all counts 0 if the account has none.

@@ -1,19 +1,21 @@
 package io.althing.store.account;
 
 import io.althing.store.auth.User;
+import io.althing.store.data.ByteReader;
 import io.althing.store.tree.Tree;
 import io.althing.store.tree.TreeEditor;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// Sums up the bytes of current keys and values for each user. The sums are not written to disk:
-/// each key records its account, and the sums are computed again when the store is opened. Used on
-/// the apply thread only.
+/// Sums up the bytes of current keys, values and leases for each user. Used on the apply thread
+/// only.
 public final class PendingAccounts {
     /// The estimated memory of one lease, including its timer on the leader. This number decides
     /// which commands are refused, so it may change only with a new feature level.
     public static final long LEASE_BYTES = 256;
 
-    private final TreeEditor<AccountEntry> accounts;
+    private final TreeEditor<AccountEntry> accounts = new TreeEditor<>(Tree.inHeap(AccountEntry::decode));
 
     /// The sum of all charges, including those that belong to no account. Only the difference
     /// between two readings is meaningful.
@@ -21,10 +23,6 @@ public final class PendingAccounts {
 
     /// The account of the current command's user, or 0 if there is none.
     long writer;
-
-    public PendingAccounts(Tree<AccountEntry> start) {
-        this.accounts = new TreeEditor<>(start);
-    }
 
     /// Returns the account to charge for a key that is being put. A key is charged to the user who
     /// wrote it last. Writes by root, by controllers and by lease expiry keep the key's previous
@@ -75,6 +73,19 @@ public final class PendingAccounts {
         }
     }
 
+    /// Returns what each account is charged for its keys, which a checkpoint of the index stores.
+    /// The charges for leases are left out, because a start counts the leases again.
+    public SortedMap<Long, Long> keyBytes() {
+        var bytesByAccount = new TreeMap<Long, Long>();
+        for (var cursor = accounts.current().ascending(0); cursor.next(); ) {
+            long bytes = cursor.entry().storedBytes - LEASE_BYTES * cursor.entry().leases;
+            if (bytes != 0) {
+                bytesByAccount.put(new ByteReader(cursor.entry().key()).readLong(), bytes);
+            }
+        }
+        return bytesByAccount;
+    }
+
     AccountEntry get(long account) {
         return AccountEntry.find(accounts.current(), account);
     }
@@ -87,7 +98,7 @@ public final class PendingAccounts {
     /// Creates a savepoint. Running the returned action rolls back all later changes of the
     /// accounts.
     public Runnable savepoint() {
-        var saved = accounts.publish();
+        var saved = accounts.current();
         long savedBytes = totalBytes;
         return () -> {
             accounts.restore(saved);
@@ -96,6 +107,6 @@ public final class PendingAccounts {
     }
 
     public Tree<AccountEntry> publish() {
-        return accounts.publish();
+        return accounts.current();
     }
 }

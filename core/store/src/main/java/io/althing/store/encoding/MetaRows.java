@@ -8,13 +8,13 @@ import io.althing.store.data.Flags;
 /// Encodes rows of the engine's meta column. The first byte of each row key says which kind of row
 /// it is.
 public final class MetaRows {
-    /// Version of all encodings in this package, and of the keys and values of state machine modules.
-    public static final int FORMAT = 3;
+    /// Version of all encodings in this package, and of the keys and values of state machine
+    /// modules.
+    public static final int FORMAT = 4;
 
     private static final byte STATE = 'A';
     private static final byte CONFIGURATION = 'C';
     private static final byte COMPACTION = 'S';
-    private static final byte INDEX_CHECKPOINT = 'I';
     private static final byte LEASE = 'L';
     private static final byte ALARM = 'W';
     private static final byte AUDIT = 'J';
@@ -86,10 +86,6 @@ public final class MetaRows {
 
     public static byte[] compactionKey() {
         return new byte[] {COMPACTION};
-    }
-
-    public static byte[] indexCheckpointKey() {
-        return new byte[] {INDEX_CHECKPOINT};
     }
 
     public static byte[] leaseKey(long id) {

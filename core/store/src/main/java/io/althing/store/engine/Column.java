@@ -8,7 +8,7 @@ public enum Column {
     /// Maps (key, revision of a deletion) to the revision of the key's last version before the
     /// deletion. A read at a past revision starts here for keys that are no longer in the index.
     DELETIONS,
-    /// Holds a copy of the in-memory index, which a start reads instead of replaying all changes.
+    /// Holds the pages of the index, its last checkpoint, and the lists of unused pages.
     INDEX,
     /// Everything else: applied index, revisions, leases, members, state hash.
     META

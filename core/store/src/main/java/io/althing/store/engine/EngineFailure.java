@@ -1,5 +1,6 @@
 package io.althing.store.engine;
 
+import io.althing.store.data.UnreadableDataException;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -13,6 +14,9 @@ public final class EngineFailure extends Error {
 
     /// Returns whether the engine's files are damaged or missing, so that a restart would not help.
     public boolean isDamage() {
+        if (getCause() instanceof UnreadableDataException) {
+            return true;
+        }
         Status status = getCause() instanceof RocksDBException e ? e.getStatus() : null;
         return status != null && (status.getCode() == Status.Code.Corruption || isFileMissing(status));
     }

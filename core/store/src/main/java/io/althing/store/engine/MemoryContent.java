@@ -3,7 +3,6 @@ package io.althing.store.engine;
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.tree.Tree;
-import io.althing.store.tree.TreeBuilder;
 import io.althing.store.tree.TreeEditor;
 import io.althing.store.tree.TreeEntry;
 import java.util.ArrayList;
@@ -22,13 +21,22 @@ record MemoryContent(long number, List<Tree<Row>> columns, long sizeBytes) {
             this.value = value;
         }
 
+        static Row decode(byte[] key, ByteReader fields) {
+            return new Row(key, fields.readBytes().array());
+        }
+
+        @Override
+        protected void writeFields(ByteWriter out) {
+            out.writeVarint(value.length).writeRaw(value);
+        }
+
         long sizeBytes() {
             return (long) key().length + value.length;
         }
     }
 
     static MemoryContent empty() {
-        return new MemoryContent(0, Collections.nCopies(Column.values().length, Tree.empty()), 0);
+        return new MemoryContent(0, Collections.nCopies(Column.values().length, Tree.inHeap(Row::decode)), 0);
     }
 
     Tree<Row> column(Column column) {
@@ -54,14 +62,14 @@ record MemoryContent(long number, List<Tree<Row>> columns, long sizeBytes) {
         var columns = new ArrayList<Tree<Row>>();
         long sizeBytes = 0;
         for (int i = 0; i < Column.values().length; i++) {
-            var rows = new TreeBuilder<Row>();
+            var rows = new TreeEditor<>(Tree.inHeap(Row::decode));
             int count = in.readCount();
             for (int j = 0; j < count; j++) {
                 var row = new Row(in.readBytes().array(), in.readBytes().array());
-                rows.add(row);
+                rows.put(row);
                 sizeBytes += row.sizeBytes();
             }
-            columns.add(rows.build());
+            columns.add(rows.current());
         }
         in.requireEnd();
         return new MemoryContent(0, List.copyOf(columns), sizeBytes);
@@ -86,8 +94,10 @@ record MemoryContent(long number, List<Tree<Row>> columns, long sizeBytes) {
         }
 
         void delete(Column column, byte[] key) {
-            var removed = columns.get(column.ordinal()).remove(key);
+            var rows = columns.get(column.ordinal());
+            var removed = rows.get(key);
             if (removed != null) {
+                rows.remove(key);
                 sizeBytes -= removed.sizeBytes();
             }
         }
@@ -104,7 +114,7 @@ record MemoryContent(long number, List<Tree<Row>> columns, long sizeBytes) {
 
         MemoryContent publish() {
             return new MemoryContent(
-                    ++number, columns.stream().map(TreeEditor::publish).toList(), sizeBytes);
+                    ++number, columns.stream().map(TreeEditor::current).toList(), sizeBytes);
         }
     }
 }

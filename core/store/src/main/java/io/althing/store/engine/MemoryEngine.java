@@ -22,6 +22,7 @@ final class MemoryEngine implements Engine {
 
     @Override
     public byte @Nullable [] get(Column column, byte[] key) {
+        CacheOnly.beforeRead();
         var row = content().column(column).get(key);
         return row == null ? null : row.value;
     }
@@ -37,6 +38,7 @@ final class MemoryEngine implements Engine {
 
     @Override
     public Cursor scan(Column column, byte[] from, byte @Nullable [] to) {
+        CacheOnly.beforeRead();
         var rows = content().column(column);
         return new MemoryCursor(rows.ascending(rows.rank(from)), to);
     }

@@ -52,7 +52,9 @@ final class RocksDbEngine implements Engine {
         var descriptors = new ArrayList<ColumnFamilyDescriptor>();
         descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options.column));
         for (var column : Column.values()) {
-            descriptors.add(new ColumnFamilyDescriptor(column.name().getBytes(StandardCharsets.UTF_8), options.column));
+            descriptors.add(new ColumnFamilyDescriptor(
+                    column.name().getBytes(StandardCharsets.UTF_8),
+                    column == Column.INDEX ? options.index : options.column));
         }
         this.families = new ArrayList<>();
         this.database = RocksDB.open(options.database, directory.toString(), descriptors, families);
@@ -91,6 +93,7 @@ final class RocksDbEngine implements Engine {
 
     @Override
     public byte @Nullable [] get(Column column, byte[] key) {
+        CacheOnly.beforeRead();
         closeLock.enter();
         try {
             return database.get(family(column), reads, key);
@@ -103,6 +106,7 @@ final class RocksDbEngine implements Engine {
 
     @Override
     public List<byte @Nullable []> getAll(Column column, List<byte[]> keys) {
+        CacheOnly.beforeRead();
         closeLock.enter();
         try {
             var columns = Collections.nCopies(keys.size(), family(column));
@@ -116,6 +120,7 @@ final class RocksDbEngine implements Engine {
 
     @Override
     public Cursor scan(Column column, byte[] from, byte @Nullable [] to) {
+        CacheOnly.beforeRead();
         closeLock.enter();
         return new RocksDbCursor(database, family(column), from, to, closeLock);
     }

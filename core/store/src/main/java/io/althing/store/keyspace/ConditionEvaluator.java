@@ -9,8 +9,7 @@ import java.util.List;
 
 /// Evaluates the conditions of transactions on one state.
 public final class ConditionEvaluator {
-    private static final KeyEntry MISSING =
-            new KeyEntry(new byte[0], new KeyValue(Bytes.EMPTY, 0, 0, 0, Bytes.EMPTY, 0), 0, 0);
+    private static final KeyEntry MISSING = new KeyEntry(new KeyValue(Bytes.EMPTY, 0, 0, 0, Bytes.EMPTY, 0), 0, 0, 0);
 
     private final RangeReader.Source source;
 

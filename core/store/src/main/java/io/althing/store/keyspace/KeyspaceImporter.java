@@ -4,8 +4,6 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.StoreInvariant;
 import io.althing.store.encoding.RollingHash;
-import io.althing.store.tree.Tree;
-import io.althing.store.tree.TreeEditor;
 import io.althing.store.watch.KeyChange;
 import java.util.LinkedHashMap;
 
@@ -25,15 +23,16 @@ public final class KeyspaceImporter {
     private final int number;
     private final RollingHash hash;
     private final ChangeWriter out;
-    private final TreeEditor<KeyEntry> keys = new TreeEditor<>(Tree.empty());
+    private final KeyspaceIndex index;
 
     /// The last change of each key in the current revision, in the order of these changes.
     private final LinkedHashMap<Bytes, KeyChange> keyChanges = new LinkedHashMap<>();
 
     private long revision;
 
-    public KeyspaceImporter(int number, RollingHash hash, ChangeWriter out) {
-        this.number = number;
+    public KeyspaceImporter(KeyspaceIndex index, RollingHash hash, ChangeWriter out) {
+        this.index = index;
+        this.number = index.state().number();
         this.hash = hash;
         this.out = out;
     }
@@ -55,16 +54,12 @@ public final class KeyspaceImporter {
             revision = at;
         }
         var key = pair.key();
-        var old = keys.get(key.array());
+        var old = index.keys().get(key.array());
         var before = keyChanges.remove(key);
         long previous = before != null ? before.previousRevision() : old == null ? 0 : old.modRevision;
         var keyChange = isDelete ? KeyChange.delete(key, at, previous) : new KeyChange(false, pair, previous, account);
         keyChanges.put(key, keyChange);
-        if (isDelete) {
-            keys.remove(key.array());
-        } else {
-            keys.put(new KeyEntry(key.array(), pair, pair.value().length(), KeyEntry.milestoneAfter(old, at)));
-        }
+        index.replay(pair, isDelete, pair.value().length(), account);
         hash.addRevision(number, at);
         hash.add(keyChange);
     }
@@ -74,8 +69,9 @@ public final class KeyspaceImporter {
         int place = 0;
         for (KeyChange keyChange : keyChanges.values()) {
             var pair = keyChange.pair();
-            KeyEntry entry =
-                    KeyEntry.isMilestone(pair.version()) ? keys.get(pair.key().array()) : null;
+            KeyEntry entry = KeyEntry.isMilestone(pair.version())
+                    ? index.keys().get(pair.key().array())
+                    : null;
             out.write(number, keyChange, place++, entry == null ? 0 : entry.milestone);
         }
         keyChanges.clear();

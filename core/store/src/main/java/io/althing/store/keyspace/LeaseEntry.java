@@ -1,5 +1,6 @@
 package io.althing.store.keyspace;
 
+import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.tree.TreeEntry;
 
@@ -24,6 +25,19 @@ public final class LeaseEntry extends TreeEntry {
         this.grantIndex = grantIndex;
         this.isOfModule = isOfModule;
         this.owner = owner;
+    }
+
+    public static LeaseEntry decode(byte[] key, ByteReader fields) {
+        long id = new ByteReader(key).readLong();
+        return new LeaseEntry(id, fields.readVarint(), fields.readVarint(), fields.readByte() != 0, fields.readText());
+    }
+
+    @Override
+    protected void writeFields(ByteWriter out) {
+        out.writeVarint(ttlMillis)
+                .writeVarint(grantIndex)
+                .writeByte(isOfModule ? 1 : 0)
+                .writeText(owner);
     }
 
     public static byte[] keyOf(long id) {

@@ -31,6 +31,9 @@ public final class PastIndexCache {
     /// about 5 us.
     private static final long UNDONE_CHANGES_MAX = 16_384;
 
+    /// The limit for the heap of the pages that one past index does not share with the current one.
+    private static final long CHANGED_BYTES_MAX = 4 << 20;
+
     /// A cached index is dropped when it is this many revisions old, because it then shares little
     /// with the current index.
     private static final long BEHIND_MAX = 32_768;
@@ -96,7 +99,7 @@ public final class PastIndexCache {
                 if (ChangeKey.keyspace(row) != KeyspaceId.CLIENTS || !seen.add(Bytes.wrap(ChangeKey.userKey(row)))) {
                     continue;
                 }
-                if (seen.size() > UNDONE_CHANGES_MAX) {
+                if (seen.size() > UNDONE_CHANGES_MAX || keys.dirtyBytes() > CHANGED_BYTES_MAX) {
                     return null;
                 }
                 if (seen.size() % CANCEL_CHECK_EVERY == 0) {
@@ -106,7 +109,7 @@ public final class PastIndexCache {
                 undoChange(keys, ChangeKey.userKey(row), first.previousRevision());
             }
         }
-        return keys.publish();
+        return keys.current();
     }
 
     private void undoChange(TreeEditor<KeyEntry> keys, byte[] key, long before) {
@@ -120,7 +123,12 @@ public final class PastIndexCache {
         }
         var change = ChangeRecord.decodeHead(record);
         // The entry needs no milestone, because reads at this revision never look for older versions.
-        keys.put(new KeyEntry(key, change.withoutValue(Bytes.wrap(key), before), change.valueBytes(), 0));
+        keys.put(new KeyEntry(change.withoutValue(Bytes.wrap(key), before), change.valueBytes(), 0, 0));
+    }
+
+    /// Drops all indexes, because one of them may refer to pages that were deleted.
+    public void clear() {
+        held = List.of();
     }
 
     /// Drops the indexes that are far behind the newly published revision, because they keep

@@ -12,7 +12,6 @@ import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.encoding.RollingHash;
 import io.althing.store.engine.Engine;
 import io.althing.store.tree.Tree;
-import io.althing.store.tree.TreeEditor;
 import io.althing.store.watch.KeyChange;
 import io.althing.store.watch.RevisionChanges;
 import java.util.ArrayList;
@@ -32,19 +31,16 @@ public final class PendingKeyspace {
     private static final int SMALL_ROW_BYTES = 1 << 10;
 
     private final int number;
-    private final boolean isResident;
     private final VersionReader versionReader;
     private final PendingLeases leases;
     private final PendingAccounts accounts;
     private final PendingPairs pendingPairs = new PendingPairs();
     private final WorkBudget budget;
-    private final TreeEditor<KeyEntry> keys;
+    private final KeyspaceIndex index;
 
     private KeyspaceState published;
     private long publishedRevision;
     private boolean isPublished = true;
-    private long liveBytes;
-    private long memoryBytes;
     private List<RevisionChanges> pending = new ArrayList<>();
     private List<KeyChange> current = new ArrayList<>();
     private boolean hasRepeats;
@@ -54,27 +50,24 @@ public final class PendingKeyspace {
     /// most commands do not touch most keyspaces.
     private @Nullable Runnable unchanged;
 
-    /// Continues from a published state.
+    /// Continues from the current state of an index.
     ///
-    /// @param revision the revision of the state `start`
+    /// @param revision the revision that the index shows
     public PendingKeyspace(
-            KeyspaceState start,
+            KeyspaceIndex index,
             VersionReader versionReader,
             PendingLeases leases,
             PendingAccounts accounts,
             WorkBudget budget,
             long revision) {
-        this.budget = budget;
-        this.number = start.number();
-        this.isResident = start.isResident();
+        this.index = index;
+        this.published = index.state();
+        this.number = published.number();
         this.versionReader = versionReader;
         this.leases = leases;
         this.accounts = accounts;
-        this.keys = new TreeEditor<>(start.keys());
-        this.published = start;
+        this.budget = budget;
         this.publishedRevision = revision;
-        this.liveBytes = start.liveBytes();
-        this.memoryBytes = start.memoryBytes();
     }
 
     public int number() {
@@ -82,12 +75,12 @@ public final class PendingKeyspace {
     }
 
     public Tree<KeyEntry> keys() {
-        return keys.current();
+        return index.keys();
     }
 
     public @Nullable KeyEntry entry(Bytes key) {
         budget.lookUp(key.length());
-        return keys.get(key.array());
+        return index.keys().get(key.array());
     }
 
     public WorkBudget budget() {
@@ -96,7 +89,7 @@ public final class PendingKeyspace {
 
     /// Returns the total size in bytes of the current keys and values.
     public long liveBytes() {
-        return liveBytes;
+        return index.liveBytes();
     }
 
     /// Writes the value of a key.
@@ -105,25 +98,17 @@ public final class PendingKeyspace {
     public void put(Bytes key, Bytes value, long lease, long at) {
         budget.put();
         unchanged = null;
-        var place = keys.place(key.array());
-        KeyEntry old = place.entry();
+        KeyEntry old = index.keys().get(key.array());
         if (lease != 0 && budget.isEnforced()) {
             checkLeaseSize(lease, old, (long) key.length() + value.length());
         }
         long create = old == null ? at : old.createRevision;
         var pair = new KeyValue(key, create, at, versionAfter(old, at), value, lease);
-        var entry = newEntry(old, pair);
-        place.put(entry);
-        if (old != null) {
-            old.charge(accounts, number, -1);
-        }
-        entry.charge(accounts, number, 1);
+        long account = accounts.accountAfter(old == null ? 0 : old.account);
+        index.put(old, new KeyEntry(pair, value.length(), KeyEntry.milestoneAfter(old, at), account));
         isPublished = false;
-        liveBytes += entry.sizeBytes() - (old == null ? 0 : old.sizeBytes());
-        memoryBytes += entry.memoryBytes() - (old == null ? 0 : old.memoryBytes());
-        moveLease(key, old == null ? 0 : old.lease, lease);
         hasRepeats |= old == null ? hasDeletes : old.modRevision == at;
-        current.add(new KeyChange(false, pair, old == null ? 0 : old.modRevision, entry.account()));
+        current.add(new KeyChange(false, pair, old == null ? 0 : old.modRevision, account));
     }
 
     /// Refuses a put that would attach too many keys or bytes to a lease. Ending a lease happens in
@@ -135,7 +120,7 @@ public final class PendingKeyspace {
         boolean mayBeTooLarge = number != KeyspaceId.CLIENTS
                 && rowBytes > SMALL_ROW_BYTES
                 && addedBytes > 0
-                && liveBytes + rowBytes > WorkBudget.LEASE_BYTES_MAX;
+                && liveBytes() + rowBytes > WorkBudget.LEASE_BYTES_MAX;
         if ((!isAttached && leases.isFull(lease))
                 || (mayBeTooLarge && attachedBytes(lease) + addedBytes > WorkBudget.LEASE_BYTES_MAX)) {
             throw budget.exceeded(WorkBudget.Excess.LEASE);
@@ -158,35 +143,15 @@ public final class PendingKeyspace {
         return number != KeyspaceId.CLIENTS && old.modRevision == at ? old.version : old.version + 1;
     }
 
-    private KeyEntry newEntry(@Nullable KeyEntry old, KeyValue pair) {
-        long milestone = KeyEntry.milestoneAfter(old, pair.modRevision());
-        long account = accounts.accountAfter(old == null ? 0 : old.account());
-        if (isResident) {
-            return new ResidentKeyEntry(pair, milestone, account);
-        }
-        byte[] key = old == null ? pair.key().array() : old.key();
-        return KeyEntry.of(key, pair, pair.value().length(), milestone, account);
-    }
-
     /// Deletes a key that exists.
     public void delete(KeyEntry old, long at) {
         var key = Bytes.wrap(old.key());
         unchanged = null;
-        keys.remove(old.key());
-        old.charge(accounts, number, -1);
+        index.remove(old);
         isPublished = false;
-        liveBytes -= old.sizeBytes();
-        memoryBytes -= old.memoryBytes();
-        moveLease(key, old.lease, 0);
         hasRepeats |= old.modRevision == at;
         hasDeletes = true;
         current.add(KeyChange.delete(key, at, old.modRevision));
-    }
-
-    private void moveLease(Bytes key, long from, long to) {
-        if (from != to) {
-            leases.moveKey(number, key, from, to);
-        }
     }
 
     /// Returns at most `limit` pairs of a range, in key order.
@@ -195,7 +160,7 @@ public final class PendingKeyspace {
     }
 
     public List<KeyValue> rangeWithoutValues(KeyRange range, int limit) {
-        return IndexRanges.pairs(keys(), range, limit, budget, KeyEntry::pairInMemory);
+        return IndexRanges.pairs(keys(), range, limit, budget, KeyEntry::withoutValue);
     }
 
     public int count(KeyRange range) {
@@ -217,8 +182,8 @@ public final class PendingKeyspace {
 
     /// Reads a current pair with its value, published or not.
     public KeyValue pair(KeyEntry entry) {
-        budget.load(entry.valueBytes, !isResident);
-        return isResident ? entry.pairInMemory() : pair(Bytes.wrap(entry.key()), entry.modRevision);
+        budget.load(entry.valueBytes, true);
+        return entry.valueBytes == 0 ? entry.withoutValue() : pair(Bytes.wrap(entry.key()), entry.modRevision);
     }
 
     /// Reads a version that must exist and must not be a deletion. The caller is responsible for
@@ -283,7 +248,7 @@ public final class PendingKeyspace {
         for (KeyChange keyChange : keyChanges) {
             ChangeRows.write(out, number, keyChange, place++, milestoneBefore(keyChange), scratch);
             hash.add(keyChange);
-            if (number != KeyspaceId.CLIENTS && !isResident) {
+            if (number != KeyspaceId.CLIENTS) {
                 versionReader.written(keyChange.pair());
             }
         }
@@ -296,7 +261,7 @@ public final class PendingKeyspace {
     private long milestoneBefore(KeyChange keyChange) {
         var pair = keyChange.pair();
         KeyEntry entry = !keyChange.isDelete() && KeyEntry.isMilestone(pair.version())
-                ? keys.get(pair.key().array())
+                ? index.keys().get(pair.key().array())
                 : null;
         return entry == null ? 0 : entry.milestone;
     }
@@ -314,20 +279,16 @@ public final class PendingKeyspace {
     }
 
     private Runnable newSavepoint() {
-        var savedKeys = keys.publish();
+        var savedState = index.state();
         // Within a command the list only grows or is replaced, so it needs no copy.
         var savedChanges = current;
         int savedCount = current.size();
-        long savedBytes = liveBytes;
-        long savedMemory = memoryBytes;
         boolean hadRepeats = hasRepeats;
         boolean hadDeletes = hasDeletes;
         return () -> {
             unchanged = null;
-            keys.restore(savedKeys);
+            index.restore(savedState);
             current = new ArrayList<>(savedChanges.subList(0, savedCount));
-            liveBytes = savedBytes;
-            memoryBytes = savedMemory;
             hasRepeats = hadRepeats;
             hasDeletes = hadDeletes;
         };
@@ -355,7 +316,7 @@ public final class PendingKeyspace {
         pendingPairs.clear();
         publishedRevision = revision;
         if (!isPublished) {
-            published = new KeyspaceState(number, isResident, keys.publish(), liveBytes, memoryBytes);
+            published = index.state();
             isPublished = true;
         }
         return published;

@@ -36,11 +36,14 @@ public final class PendingLeases {
     private List<Long> changedByModules = new ArrayList<>();
 
     public PendingLeases(
-            Tree<LeaseEntry> leases, Tree<LeaseAttachment> attachments, PendingAccounts accounts, WorkBudget budget) {
+            Tree<LeaseEntry> leases,
+            TreeEditor<LeaseAttachment> attachments,
+            PendingAccounts accounts,
+            WorkBudget budget) {
         this.accounts = accounts;
         this.budget = budget;
         this.leases = new TreeEditor<>(leases);
-        this.attachments = new TreeEditor<>(attachments);
+        this.attachments = attachments;
     }
 
     public @Nullable LeaseEntry get(long id) {
@@ -107,19 +110,6 @@ public final class PendingLeases {
                 && LeaseAttachment.count(all, lease) >= WorkBudget.LEASE_KEYS_MAX;
     }
 
-    /// Moves a key from one lease to another.
-    ///
-    /// @param from the lease that the key was attached to, or 0
-    /// @param to the lease that the key is now attached to, or 0
-    void moveKey(int keyspace, Bytes key, long from, long to) {
-        if (from != 0) {
-            attachments.remove(LeaseAttachment.keyOf(from, keyspace, key));
-        }
-        if (to != 0) {
-            attachments.put(new LeaseAttachment(to, keyspace, key));
-        }
-    }
-
     public boolean hasChanges() {
         return !current.isEmpty();
     }
@@ -147,8 +137,8 @@ public final class PendingLeases {
     /// Creates a savepoint. Running the returned action rolls back all lease changes that the
     /// current command makes after this call.
     public Runnable savepoint() {
-        var savedLeases = leases.publish();
-        var savedAttachments = attachments.publish();
+        var savedLeases = leases.current();
+        var savedAttachments = attachments.current();
         var saved = current;
         int savedCount = current.size();
         return () -> {
@@ -159,11 +149,11 @@ public final class PendingLeases {
     }
 
     public Tree<LeaseEntry> publishLeases() {
-        return leases.publish();
+        return leases.current();
     }
 
     public Tree<LeaseAttachment> publishAttachments() {
-        return attachments.publish();
+        return attachments.current();
     }
 
     /// Returns the ids of the leases that modules have granted or ended since the last call.

@@ -8,6 +8,7 @@ import io.althing.store.data.WorkBudget;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.VersionCompactedException;
 import io.althing.store.tree.Tree;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +36,12 @@ public record PublishedKeyspaceView(
         if (entry == null) {
             return null;
         }
-        budget.load(entry.valueBytes, !state.isResident());
-        return state.isResident()
-                ? entry.pairInMemory()
-                : withValues(List.of(entry.withoutValue())).getFirst();
+        budget.load(entry.valueBytes, true);
+        KeyValue pair = entry.valueBytes == 0 ? entry.withoutValue() : versionReader.pair(key, entry.modRevision);
+        if (pair == null) {
+            throw new VersionCompactedException();
+        }
+        return pair;
     }
 
     @Override
@@ -50,16 +53,28 @@ public record PublishedKeyspaceView(
 
     @Override
     public List<KeyValue> range(KeyRange range, int limit) {
+        var stored = new ArrayList<KeyValue>();
         var pairs = IndexRanges.pairs(state.keys(), range, limit, budget, entry -> {
-            budget.load(entry.valueBytes, !state.isResident());
-            return entry.pairInMemory();
+            budget.load(entry.valueBytes, true);
+            KeyValue bare = entry.withoutValue();
+            if (entry.valueBytes > 0) {
+                stored.add(bare);
+            }
+            return bare;
         });
-        return state.isResident() ? pairs : withValues(pairs);
+        // Many rows, such as those of indexes, have empty values, which need not be read.
+        List<KeyValue> loaded = withValues(stored);
+        for (int i = 0, next = 0; next < loaded.size(); i++) {
+            if (pairs.get(i).key().equals(stored.get(next).key())) {
+                pairs.set(i, loaded.get(next++));
+            }
+        }
+        return pairs;
     }
 
     @Override
     public List<KeyValue> rangeWithoutValues(KeyRange range, int limit) {
-        return IndexRanges.pairs(state.keys(), range, limit, budget, KeyEntry::pairInMemory);
+        return IndexRanges.pairs(state.keys(), range, limit, budget, KeyEntry::withoutValue);
     }
 
     private List<KeyValue> withValues(List<KeyValue> bare) {

@@ -7,103 +7,127 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/// Caches recently read versions with their values, so that the next read need not go to the
-/// engine.
+/// Caches recently used versions of all keyspaces with their values, so that the next read need not
+/// go to the engine.
 ///
-/// A version never changes, so an entry cannot become stale. After a key is overwritten, its old
-/// version is no longer read and is eventually evicted. Thread-safe; if two threads store entries
-/// at the same time, one may be lost and is simply read again.
-final class VersionCache {
-    /// Larger values are not cached, because each would evict many small ones.
-    private static final int VALUE_BYTES_MAX = 4 << 10;
-
+/// A version never changes, so an entry cannot become stale. A newer version of a key takes the
+/// slot of the older one, so a key that is written often does not evict others. Thread-safe; if two
+/// threads store entries at the same time, one may be lost and is simply read again.
+public final class VersionCache {
     /// Heap that a version takes besides its key and value.
-    private static final int OVERHEAD_BYTES = 112;
+    private static final int OVERHEAD_BYTES = 160;
 
-    private static final long CLIENTS_BYTES_MAX =
-            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
-
-    private static final long MODULE_BYTES_MAX = CLIENTS_BYTES_MAX / 8;
-
-    /// The number of adjacent slots in which a version can be stored (the associativity of the
-    /// cache).
+    /// The number of adjacent slots in which a key can be stored (the cache's associativity).
     private static final int WAYS = 4;
 
-    /// The cache for clients' keys has 2^18 slots. With values of 256 bytes, the byte limit is
-    /// reached before all slots are used.
-    private static final int CLIENTS_PLACES_LOG2 = 18;
+    /// A value is cached only if this many of its size would fit, because it evicts small ones.
+    private static final int VALUES_MIN = 256;
 
-    private static final int MODULE_PLACES_LOG2 = 14;
+    private static final int BYTES_PER_SLOT = 192;
+    private static final int SLOTS_MAX = 1 << 22;
 
-    private final int placesLog2;
+    private static final class Cached {
+        final int keyspace;
+        final KeyValue version;
+
+        /// Whether the version was read since eviction last passed it. A lost update is harmless.
+        boolean isUsed;
+
+        Cached(int keyspace, KeyValue version) {
+            this.keyspace = keyspace;
+            this.version = version;
+        }
+
+        boolean isOf(int otherKeyspace, Bytes key) {
+            return keyspace == otherKeyspace && version.key().equals(key);
+        }
+    }
+
     private final long bytesMax;
-    private final AtomicReferenceArray<@Nullable KeyValue> places;
+    private final AtomicReferenceArray<@Nullable Cached> slots;
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicInteger hand = new AtomicInteger();
 
-    private VersionCache(int placesLog2, long bytesMax) {
-        this.placesLog2 = placesLog2;
+    public VersionCache(long bytesMax) {
         this.bytesMax = bytesMax;
-        this.places = new AtomicReferenceArray<>(1 << placesLog2);
+        this.slots = new AtomicReferenceArray<>(
+                Integer.highestOneBit(Math.clamp(bytesMax / BYTES_PER_SLOT, WAYS, SLOTS_MAX)));
     }
 
-    static VersionCache forClients() {
-        return new VersionCache(CLIENTS_PLACES_LOG2, CLIENTS_BYTES_MAX);
-    }
-
-    static VersionCache forModule() {
-        return new VersionCache(MODULE_PLACES_LOG2, MODULE_BYTES_MAX);
+    public long usedBytes() {
+        return bytes.get();
     }
 
     /// Returns the version of the key with this revision, or null if it is not cached.
     @Nullable
-    KeyValue find(Bytes key, long modRevision) {
-        int first = firstPlace(key, modRevision);
-        for (int place = first; place < first + WAYS; place++) {
-            KeyValue there = places.get(place);
-            if (there != null
-                    && there.modRevision() == modRevision
-                    && there.key().equals(key)) {
-                return there;
+    KeyValue find(int keyspace, Bytes key, long modRevision) {
+        int first = firstSlot(keyspace, key);
+        for (int slot = first; slot < first + WAYS; slot++) {
+            Cached there = slots.get(slot);
+            if (there != null && there.version.modRevision() == modRevision && there.isOf(keyspace, key)) {
+                there.isUsed = true;
+                return there.version;
             }
         }
         return null;
     }
 
-    void keep(KeyValue version) {
-        if (version.value().length() > VALUE_BYTES_MAX) {
+    void keep(int keyspace, KeyValue version) {
+        if (version.key().length() + version.value().length() > bytesMax / VALUES_MIN) {
             return;
         }
-        int first = firstPlace(version.key(), version.modRevision());
-        int place = first;
-        while (place < first + WAYS && places.get(place) != null) {
-            place++;
+        int first = firstSlot(keyspace, version.key());
+        int chosen = first + (int) (version.modRevision() & WAYS - 1);
+        boolean isFree = false;
+        for (int slot = first; slot < first + WAYS; slot++) {
+            Cached there = slots.get(slot);
+            if (there != null && there.isOf(keyspace, version.key())) {
+                if (there.version.modRevision() >= version.modRevision()) {
+                    return;
+                }
+                chosen = slot;
+                break;
+            }
+            if (!isFree && (there == null || !there.isUsed)) {
+                chosen = slot;
+                isFree = there == null;
+            }
         }
-        if (place == first + WAYS) {
-            place = first + (hand.get() & WAYS - 1);
-        }
-        put(place, version);
-        while (bytes.get() > bytesMax) {
-            put(hand.getAndIncrement() & places.length() - 1, null);
+        put(chosen, new Cached(keyspace, version));
+        evictExcess();
+    }
+
+    /// Evicts with the CLOCK algorithm: a version that was read since its last turn stays once
+    /// more.
+    private void evictExcess() {
+        for (int chances = slots.length(); bytes.get() > bytesMax; chances--) {
+            int slot = hand.getAndIncrement() & slots.length() - 1;
+            Cached there = slots.get(slot);
+            if (there != null && there.isUsed && chances > 0) {
+                there.isUsed = false;
+            } else if (there != null) {
+                put(slot, null);
+            }
         }
     }
 
-    private void put(int place, @Nullable KeyValue version) {
-        KeyValue before = places.getAndSet(place, version);
-        bytes.addAndGet(bytes(version) - bytes(before));
+    private void put(int slot, @Nullable Cached cached) {
+        Cached before = slots.getAndSet(slot, cached);
+        bytes.addAndGet(bytes(cached) - bytes(before));
     }
 
-    private static long bytes(@Nullable KeyValue version) {
-        return version == null
+    private static long bytes(@Nullable Cached cached) {
+        return cached == null
                 ? 0
-                : OVERHEAD_BYTES + version.key().length() + version.value().length();
+                : OVERHEAD_BYTES
+                        + cached.version.key().length()
+                        + cached.version.value().length();
     }
 
-    /// Returns the first slot in which a version can be stored. Revisions are consecutive, and the
-    /// keys of one transaction share a revision, so a multiplicative hash spreads them to keep them
-    /// from evicting each other.
-    private int firstPlace(Bytes key, long modRevision) {
-        long version = modRevision + ((long) key.hashCode() << 20);
-        return (int) ((version * 0x9E3779B97F4A7C15L) >>> Long.SIZE - placesLog2) & -WAYS;
+    /// Returns the first slot in which a key can be stored. The multiplication spreads similar
+    /// keys.
+    private int firstSlot(int keyspace, Bytes key) {
+        long hash = (key.hashCode() + ((long) keyspace << Integer.SIZE)) * 0x9E3779B97F4A7C15L;
+        return (int) (hash >>> 40) & slots.length() - WAYS;
     }
 }

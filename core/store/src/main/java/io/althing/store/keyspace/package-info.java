@@ -1,8 +1,7 @@
-/// Implements a keyspace: the in-memory index of its current keys, the versions on disk, the
-/// changes that are not yet published, and reads at a past revision.
+/// Implements a keyspace: the index of its current keys, the versions on disk, the changes that are
+/// not yet published, and reads at a past revision.
 ///
-/// A *resident* keyspace also keeps the values of its current keys in memory. In this package, a
-/// *bare* pair is a key with its metadata but without its value.
+/// In this package, a *bare* pair is a key with its metadata but without its value.
 @NullMarked
 package io.althing.store.keyspace;
 

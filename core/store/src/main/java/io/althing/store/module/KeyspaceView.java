@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Read access to the keyspace of a state machine module, in one state of the store.
 ///
-/// Do not keep a published view of a keyspace whose values are on disk. Once a compaction has
-/// deleted a version that the view refers to, reading that version throws
+/// Any read may wait for the disk. Do not keep a published view: old versions are compacted, and
+/// old pages of the index are deleted after some seconds. A read that needs one of them throws
 /// [VersionCompactedException], and you must get a newer view.
 public interface KeyspaceView {
     /// Returns the store's revision in this state. Inside a command that has already changed a key,
@@ -33,7 +33,7 @@ public interface KeyspaceView {
     /// Returns at most `limit` pairs of a range, in key order.
     List<KeyValue> range(KeyRange range, int limit);
 
-    /// Returns at most `limit` pairs like [#range], but reads nothing from disk. The values may
+    /// Returns at most `limit` pairs like [#range], but reads only the index. The values may
     /// therefore be empty.
     default List<KeyValue> rangeWithoutValues(KeyRange range, int limit) {
         return range(range, limit);

@@ -1,127 +1,149 @@
 package io.althing.store.tree;
 
+import io.althing.store.data.ByteReader;
+import io.althing.store.data.ByteWriter;
 import java.util.Arrays;
 
+/// A node above the leaves. It has one key less than children: key `i` is above all keys of child
+/// `i`, and not above any key of child `i + 1`.
 final class InnerNode extends TreeNode {
-    final TreeNode[] children;
+    /// The heap for one child: its [PageRef], and its slots in both arrays.
+    private static final int CHILD_BYTES = 40;
 
-    /// `lowKeys[i]` is the lower bound of the keys in child `i`, and separates that child from the
-    /// previous one. `lowKeys[0]` is the lower bound of the whole node.
-    final byte[][] lowKeys;
+    final PageRef[] children;
 
-    /// The number of entries in each child, so that counting does not read the children.
+    /// The number of entries below each child, so that counting does not read the children.
     final int[] counts;
 
-    @SuppressWarnings("NullAway") // Slots from `size` on are null and never read.
-    InnerNode(EditToken editToken) {
-        super(editToken);
-        this.children = new TreeNode[CAPACITY];
-        this.lowKeys = new byte[CAPACITY][];
-        this.counts = new int[CAPACITY];
+    private final int height;
+    private final int count;
+
+    private InnerNode(int height, PackedBytes keys, PageRef[] children, int[] counts, int count) {
+        super(keys);
+        this.height = height;
+        this.children = children;
+        this.counts = counts;
+        this.count = count;
     }
 
-    /// Returns one less than the number of children: a search ignores the first lower bound,
-    /// because every key below the second child belongs to the first child.
-    @Override
-    int keyCount() {
-        return Math.max(0, size - 1);
+    private static InnerNode of(int height, PackedBytes keys, PageRef[] children, int[] counts) {
+        int sum = 0;
+        for (int each : counts) {
+            sum = Math.addExact(sum, each);
+        }
+        return new InnerNode(height, keys, children, counts, sum);
+    }
+
+    static InnerNode above(TreeNode only) {
+        return of(only.height() + 1, PackedBytes.EMPTY, new PageRef[] {new PageRef(only)}, new int[] {only.count()});
+    }
+
+    static InnerNode above(TreeNode left, byte[] separator, TreeNode right) {
+        PageRef[] both = {new PageRef(left), new PageRef(right)};
+        return of(left.height() + 1, PackedBytes.of(separator), both, new int[] {left.count(), right.count()});
+    }
+
+    /// Returns the position of the only child that can contain the key.
+    int childOf(byte[] key) {
+        int found = keys.search(key);
+        return found >= 0 ? found + 1 : -found - 1;
+    }
+
+    InnerNode withChild(int position, TreeNode child) {
+        PageRef[] newChildren = children.clone();
+        newChildren[position] = new PageRef(child);
+        int growth = child.count() - counts[position];
+        int[] newCounts = counts;
+        if (growth != 0) {
+            newCounts = counts.clone();
+            newCounts[position] += growth;
+        }
+        return new InnerNode(height, keys, newChildren, newCounts, Math.addExact(count, growth));
+    }
+
+    /// Returns a node in which the children of `middle` replace the children from `from`
+    /// (inclusive) to `to` (exclusive).
+    InnerNode splice(int from, int to, InnerNode middle) {
+        return splice(from, to, middle, keys.splice(from, to - 1, middle.keys));
+    }
+
+    private InnerNode splice(int from, int to, InnerNode middle, PackedBytes newKeys) {
+        int rest = from + middle.size();
+        PageRef[] newChildren = Arrays.copyOf(children, rest + size() - to);
+        System.arraycopy(middle.children, 0, newChildren, from, middle.size());
+        System.arraycopy(children, to, newChildren, rest, size() - to);
+        int[] newCounts = Arrays.copyOf(counts, newChildren.length);
+        System.arraycopy(middle.counts, 0, newCounts, from, middle.size());
+        System.arraycopy(counts, to, newCounts, rest, size() - to);
+        return of(height, newKeys, newChildren, newCounts);
     }
 
     @Override
-    byte[] key(int position) {
-        return lowKeys[position + 1];
+    int size() {
+        return children.length;
+    }
+
+    @Override
+    int sizeMin() {
+        return 2;
     }
 
     @Override
     int count() {
-        int sum = 0;
-        for (int i = 0; i < size; i++) {
-            sum += counts[i];
+        return count;
+    }
+
+    @Override
+    int height() {
+        return height;
+    }
+
+    @Override
+    int dataBytes() {
+        return keys.dataBytes();
+    }
+
+    @Override
+    int heapBytes() {
+        return keys.heapBytes() + CHILD_BYTES * (children.length + 2);
+    }
+
+    @Override
+    InnerNode split(int position) {
+        return above(slice(0, position), keys.get(position - 1), slice(position, size()));
+    }
+
+    private InnerNode slice(int from, int to) {
+        return of(
+                height,
+                keys.slice(from, to - 1),
+                Arrays.copyOfRange(children, from, to),
+                Arrays.copyOfRange(counts, from, to));
+    }
+
+    @Override
+    TreeNode merge(byte[] separator, TreeNode right) {
+        PackedBytes allKeys = keys.append(PackedBytes.of(separator)).append(right.keys);
+        return splice(size(), size(), (InnerNode) right, allKeys);
+    }
+
+    @Override
+    void write(ByteWriter out) {
+        out.writeByte(height);
+        keys.write(out);
+        for (int i = 0; i < children.length; i++) {
+            out.writeVarint(children[i].pageId).writeVarint(counts[i]);
         }
-        return sum;
     }
 
-    @Override
-    byte[] lowKey() {
-        return lowKeys[0];
-    }
-
-    @Override
-    InnerNode editable(EditToken editor) {
-        if (editToken == editor) {
-            return this;
+    static InnerNode readInner(int height, ByteReader in) {
+        PackedBytes keys = PackedBytes.read(in);
+        var children = new PageRef[keys.size() + 1];
+        int[] counts = new int[children.length];
+        for (int i = 0; i < children.length; i++) {
+            children[i] = new PageRef(in.readVarint());
+            counts[i] = (int) in.readVarint();
         }
-        var copy = new InnerNode(editor);
-        System.arraycopy(children, 0, copy.children, 0, size);
-        System.arraycopy(lowKeys, 0, copy.lowKeys, 0, size);
-        System.arraycopy(counts, 0, copy.counts, 0, size);
-        copy.size = size;
-        copy.sameKeysAs(this);
-        return copy;
-    }
-
-    /// Returns the only child that can contain the key.
-    int childOf(byte[] key) {
-        int found = search(key);
-        return found >= 0 ? found + 1 : -found - 1;
-    }
-
-    void insertChild(int position, TreeNode child, byte[] lowKey) {
-        System.arraycopy(children, position, children, position + 1, size - position);
-        System.arraycopy(lowKeys, position, lowKeys, position + 1, size - position);
-        System.arraycopy(counts, position, counts, position + 1, size - position);
-        children[position] = child;
-        lowKeys[position] = lowKey;
-        counts[position] = child.count();
-        size++;
-        if (position == 0) {
-            keysMoved();
-        } else {
-            keyInserted(position - 1);
-        }
-    }
-
-    void replaceChild(int position, TreeNode child) {
-        children[position] = child;
-        lowKeys[position] = child.lowKey();
-        counts[position] = child.count();
-        keysMoved();
-    }
-
-    @SuppressWarnings("NullAway") // Clears the slots that fall out of use.
-    void removeChild(int position) {
-        System.arraycopy(children, position + 1, children, position, size - position - 1);
-        System.arraycopy(lowKeys, position + 1, lowKeys, position, size - position - 1);
-        System.arraycopy(counts, position + 1, counts, position, size - position - 1);
-        size--;
-        children[size] = null;
-        lowKeys[size] = null;
-        keysMoved();
-    }
-
-    @Override
-    @SuppressWarnings("NullAway") // Clears the slots that fall out of use.
-    InnerNode splitOff(int from, EditToken editor) {
-        var right = new InnerNode(editor);
-        right.size = size - from;
-        System.arraycopy(children, from, right.children, 0, right.size);
-        System.arraycopy(lowKeys, from, right.lowKeys, 0, right.size);
-        System.arraycopy(counts, from, right.counts, 0, right.size);
-        Arrays.fill(children, from, size, null);
-        Arrays.fill(lowKeys, from, size, null);
-        size = from;
-        keysMoved();
-        return right;
-    }
-
-    @Override
-    void append(TreeNode right, byte[] lowKey) {
-        var innerNode = (InnerNode) right;
-        System.arraycopy(innerNode.children, 0, children, size, innerNode.size);
-        System.arraycopy(innerNode.lowKeys, 0, lowKeys, size, innerNode.size);
-        System.arraycopy(innerNode.counts, 0, counts, size, innerNode.size);
-        lowKeys[size] = lowKey;
-        size += innerNode.size;
-        keysMoved();
+        return of(height, keys, children, counts);
     }
 }

@@ -1,79 +1,97 @@
 package io.althing.store.tree;
 
+import io.althing.store.data.ByteReader;
+import io.althing.store.data.ByteWriter;
 import java.util.Arrays;
 
+/// A node that holds entries: their keys and, at the same positions, their other fields.
 final class LeafNode extends TreeNode {
-    final TreeEntry[] entries;
+    static final LeafNode EMPTY = new LeafNode(PackedBytes.EMPTY, PackedBytes.EMPTY);
 
-    @SuppressWarnings("NullAway") // Slots from `size` on are null and never read.
-    LeafNode(EditToken editToken) {
-        super(editToken);
-        this.entries = new TreeEntry[CAPACITY];
+    final PackedBytes fields;
+
+    private LeafNode(PackedBytes keys, PackedBytes fields) {
+        super(keys);
+        this.fields = fields;
+    }
+
+    /// Returns a leaf in which the entry is added, or replaces the entry with the same key.
+    LeafNode with(byte[] key, byte[] entryFields) {
+        int found = keys.search(key);
+        if (found >= 0) {
+            return new LeafNode(keys, fields.splice(found, found + 1, PackedBytes.of(entryFields)));
+        }
+        int position = -found - 1;
+        return new LeafNode(
+                keys.splice(position, position, PackedBytes.of(key)),
+                fields.splice(position, position, PackedBytes.of(entryFields)));
+    }
+
+    /// Returns a leaf without the key, or this leaf if it does not have the key.
+    LeafNode without(byte[] key) {
+        int found = keys.search(key);
+        if (found < 0) {
+            return this;
+        }
+        return new LeafNode(
+                keys.splice(found, found + 1, PackedBytes.EMPTY), fields.splice(found, found + 1, PackedBytes.EMPTY));
     }
 
     @Override
-    int keyCount() {
-        return size;
+    int size() {
+        return keys.size();
     }
 
     @Override
-    byte[] key(int position) {
-        return entries[position].key;
+    int sizeMin() {
+        return 1;
     }
 
     @Override
     int count() {
-        return size;
+        return keys.size();
     }
 
     @Override
-    byte[] lowKey() {
-        return entries[0].key;
+    int height() {
+        return 0;
     }
 
     @Override
-    LeafNode editable(EditToken editor) {
-        if (editToken == editor) {
-            return this;
-        }
-        var copy = new LeafNode(editor);
-        System.arraycopy(entries, 0, copy.entries, 0, size);
-        copy.size = size;
-        copy.sameKeysAs(this);
-        return copy;
-    }
-
-    void insert(int position, TreeEntry entry) {
-        System.arraycopy(entries, position, entries, position + 1, size - position);
-        entries[position] = entry;
-        size++;
-        keyInserted(position);
-    }
-
-    @SuppressWarnings("NullAway") // Clears the slot that falls out of use, for the garbage collector.
-    void remove(int position) {
-        System.arraycopy(entries, position + 1, entries, position, size - position - 1);
-        entries[--size] = null;
-        keysMoved();
+    int dataBytes() {
+        return keys.dataBytes() + fields.dataBytes();
     }
 
     @Override
-    @SuppressWarnings("NullAway") // Clears the slots that fall out of use.
-    LeafNode splitOff(int from, EditToken editor) {
-        var right = new LeafNode(editor);
-        right.size = size - from;
-        System.arraycopy(entries, from, right.entries, 0, right.size);
-        Arrays.fill(entries, from, size, null);
-        size = from;
-        keysMoved();
-        return right;
+    int heapBytes() {
+        return keys.heapBytes() + fields.heapBytes();
     }
 
     @Override
-    void append(TreeNode right, byte[] lowKey) {
-        var leafNode = (LeafNode) right;
-        System.arraycopy(leafNode.entries, 0, entries, size, leafNode.size);
-        size += leafNode.size;
-        keysMoved();
+    InnerNode split(int position) {
+        // The separator is the shortest prefix of the right part's first key that is above the left part.
+        byte[] first = keys.get(position);
+        byte[] separator = Arrays.copyOf(first, Arrays.mismatch(keys.get(position - 1), first) + 1);
+        return InnerNode.above(slice(0, position), separator, slice(position, size()));
+    }
+
+    private LeafNode slice(int from, int to) {
+        return new LeafNode(keys.slice(from, to), fields.slice(from, to));
+    }
+
+    @Override
+    TreeNode merge(byte[] separator, TreeNode right) {
+        return new LeafNode(keys.append(right.keys), fields.append(((LeafNode) right).fields));
+    }
+
+    @Override
+    void write(ByteWriter out) {
+        out.writeByte(height());
+        keys.write(out);
+        fields.write(out);
+    }
+
+    static LeafNode readLeaf(ByteReader in) {
+        return new LeafNode(PackedBytes.read(in), PackedBytes.read(in));
     }
 }

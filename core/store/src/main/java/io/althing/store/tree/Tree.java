@@ -1,101 +1,121 @@
 package io.althing.store.tree;
 
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// One version of a sorted map. Immutable, unless it was returned by [TreeEditor#current].
+/// One immutable version of a sorted map. Thread-safe. Any method but [#size] may read pages.
 public final class Tree<E extends TreeEntry> {
-    final TreeNode root;
-
-    Tree(TreeNode root) {
-        this.root = root;
+    /// What must be stored to open a written tree again.
+    ///
+    /// @param pageId the page of the root node; meaningless if the tree is empty
+    /// @param size the number of entries
+    public record Root(long pageId, int size) {
+        public static final Root EMPTY = new Root(PageRef.DIRTY, 0);
     }
 
-    public static <E extends TreeEntry> Tree<E> empty() {
-        return new Tree<>(new LeafNode(EditToken.FROZEN));
+    final Pager pager;
+    final EntryDecoder<E> decoder;
+    final PageRef root;
+    private final int size;
+
+    private Tree(Pager pager, EntryDecoder<E> decoder, PageRef root, int size) {
+        this.pager = pager;
+        this.decoder = decoder;
+        this.root = root;
+        this.size = size;
+    }
+
+    /// Returns an empty tree whose versions stay in the heap.
+    public static <E extends TreeEntry> Tree<E> inHeap(EntryDecoder<E> decoder) {
+        return open(Pager.NONE, decoder, Root.EMPTY);
+    }
+
+    /// Opens a tree that was written earlier, without reading a page.
+    public static <E extends TreeEntry> Tree<E> open(Pager pager, EntryDecoder<E> decoder, Root root) {
+        PageRef ref = root.size == 0 ? new PageRef(LeafNode.EMPTY) : new PageRef(root.pageId);
+        return new Tree<>(pager, decoder, ref, root.size);
+    }
+
+    Tree<E> withRoot(TreeNode node) {
+        return new Tree<>(pager, decoder, new PageRef(node), node.count());
     }
 
     public int size() {
-        return root.count();
+        return size;
     }
 
-    @SuppressWarnings("unchecked") // Only entries of type E get in.
+    /// Returns the entry with this key, or null if there is none. The entry refers to `key`, which
+    /// must not be changed afterwards.
     public @Nullable E get(byte[] key) {
-        var leafNode = leafOf(root, key);
-        int position = leafNode.search(key);
-        return position >= 0 ? (E) leafNode.entries[position] : null;
+        TreeNode node = pager.node(root);
+        while (node instanceof InnerNode inner) {
+            node = pager.node(inner.children[inner.childOf(key)]);
+        }
+        int position = node.keys.search(key);
+        return position >= 0 ? decoder.decode(key, ((LeafNode) node).fields.reader(position)) : null;
     }
 
     /// Returns the rank of a key: the number of keys in the tree that sort before it.
     public int rank(byte[] key) {
         int rank = 0;
-        TreeNode treeNode = root;
-        while (treeNode instanceof InnerNode innerNode) {
-            int child = innerNode.childOf(key);
+        TreeNode node = pager.node(root);
+        while (node instanceof InnerNode inner) {
+            int child = inner.childOf(key);
             for (int i = 0; i < child; i++) {
-                rank += innerNode.counts[i];
+                rank += inner.counts[i];
             }
-            treeNode = innerNode.children[child];
+            node = pager.node(inner.children[child]);
         }
-        int position = ((LeafNode) treeNode).search(key);
+        int position = node.keys.search(key);
         return rank + (position >= 0 ? position : -position - 1);
     }
 
     /// Iterates in ascending order from the entry that has `rank` entries below it.
     public TreeCursor<E> ascending(int rank) {
-        return new TreeCursor<>(root, rank, 1);
+        return new TreeCursor<>(this, rank, 1);
     }
 
     /// Iterates in descending order from the entry that has `rank` entries below it.
     public TreeCursor<E> descending(int rank) {
-        return new TreeCursor<>(root, rank, -1);
+        return new TreeCursor<>(this, rank, -1);
     }
 
-    static LeafNode leafOf(TreeNode root, byte[] key) {
-        TreeNode treeNode = root;
-        while (treeNode instanceof InnerNode innerNode) {
-            treeNode = innerNode.children[innerNode.childOf(key)];
-        }
-        return (LeafNode) treeNode;
-    }
-
-    /// Checks order, counts, separators and equal depth of the whole tree.
+    /// Reads the whole tree, and checks its order, counts, separators and heights.
     ///
+    /// @param pageIds receives the id of each page of the tree
     /// @throws IllegalStateException naming the first thing that is wrong
-    public void verify() {
-        if (root instanceof InnerNode innerNode && innerNode.size < 2) {
-            throw new IllegalStateException("an inner root must have two children");
-        }
-        verify(root, null, null);
+    public void verify(LongConsumer pageIds) {
+        check(verify(root, null, null, pageIds).count() == size, "the size is wrong");
     }
 
-    private static int verify(TreeNode treeNode, byte @Nullable [] from, byte @Nullable [] to) {
-        if (treeNode instanceof LeafNode leafNode) {
-            for (int i = 0; i < leafNode.size; i++) {
-                byte[] key = leafNode.entries[i].key;
-                check(i == 0 || Arrays.compareUnsigned(leafNode.entries[i - 1].key, key) < 0, "keys out of order");
-                check(from == null || Arrays.compareUnsigned(from, key) <= 0, "key below its separator");
-                check(to == null || Arrays.compareUnsigned(key, to) < 0, "key above its separator");
+    private TreeNode verify(PageRef ref, byte @Nullable [] from, byte @Nullable [] to, LongConsumer pageIds) {
+        TreeNode node = pager.node(ref);
+        if (ref.pageId != PageRef.DIRTY) {
+            pageIds.accept(ref.pageId);
+        }
+        for (int i = 0; i < node.keys.size(); i++) {
+            byte[] key = node.keys.get(i);
+            check(i == 0 || Arrays.compareUnsigned(node.keys.get(i - 1), key) < 0, "keys are out of order");
+            check(from == null || Arrays.compareUnsigned(from, key) <= 0, "a key is below its separator");
+            check(to == null || Arrays.compareUnsigned(key, to) < 0, "a key is above its separator");
+        }
+        check(size == 0 || node.size() >= node.sizeMin(), "a node is too small");
+        if (node instanceof InnerNode inner) {
+            for (int i = 0; i < inner.size(); i++) {
+                byte[] low = i == 0 ? from : inner.keys.get(i - 1);
+                byte[] high = i + 1 < inner.size() ? inner.keys.get(i) : to;
+                TreeNode child = verify(inner.children[i], low, high, pageIds);
+                check(child.count() == inner.counts[i], "a count is wrong");
+                check(child.height() == inner.height() - 1, "leaves differ in depth");
             }
-            return 1;
         }
-        var innerNode = (InnerNode) treeNode;
-        int depth = 0;
-        for (int i = 0; i < innerNode.size; i++) {
-            check(innerNode.children[i].size > 0, "empty child");
-            check(innerNode.counts[i] == innerNode.children[i].count(), "wrong count");
-            byte[] low = i == 0 ? from : innerNode.lowKeys[i];
-            byte[] high = i + 1 < innerNode.size ? innerNode.lowKeys[i + 1] : to;
-            int below = verify(innerNode.children[i], low, high);
-            check(i == 0 || below == depth, "children of different depth");
-            depth = below;
-        }
-        return depth + 1;
+        return node;
     }
 
-    private static void check(boolean holds, String message) {
+    private static void check(boolean holds, String fault) {
         if (!holds) {
-            throw new IllegalStateException(message);
+            throw new IllegalStateException("the index is inconsistent: " + fault);
         }
     }
 }

@@ -1,53 +1,55 @@
 package io.althing.store.tree;
 
-/// Iterates over one version of a tree. Finds each leaf by rank from the root: simpler than a stack
-/// of positions, and it works in both directions.
+import org.jspecify.annotations.Nullable;
+
+/// Iterates over one version of a tree. It finds each leaf by rank from the root, which is simpler
+/// than a stack of positions and works in both directions. Not thread-safe.
 public final class TreeCursor<E extends TreeEntry> {
-    private final TreeNode root;
+    private final Tree<E> tree;
     private final int step;
     private int rank;
-    private LeafNode leafNode;
-    private int position;
+    private LeafNode leaf = LeafNode.EMPTY;
+    private int position = -1;
+    private @Nullable E decoded;
 
-    TreeCursor(TreeNode root, int rank, int step) {
-        this.root = root;
+    TreeCursor(Tree<E> tree, int rank, int step) {
+        this.tree = tree;
         this.step = step;
         this.rank = rank - step;
-        this.leafNode = new LeafNode(EditToken.FROZEN);
-        this.position = -1;
     }
 
+    /// Moves to the next entry, and returns false if there is none.
     public boolean next() {
-        rank += step;
-        position += step;
-        if (position >= 0 && position < leafNode.size) {
-            return true;
-        }
-        if (rank < 0 || rank >= root.count()) {
-            rank -= step;
-            position -= step;
+        if (rank + step < 0 || rank + step >= tree.size()) {
             return false;
         }
-        descend();
+        rank += step;
+        position += step;
+        decoded = null;
+        if (position < 0 || position >= leaf.size()) {
+            descend();
+        }
         return true;
     }
 
-    @SuppressWarnings("unchecked") // Only entries of type E get in.
     public E entry() {
-        return (E) leafNode.entries[position];
+        if (decoded == null) {
+            decoded = tree.decoder.decode(leaf.keys.get(position), leaf.fields.reader(position));
+        }
+        return decoded;
     }
 
     private void descend() {
-        TreeNode treeNode = root;
+        TreeNode node = tree.pager.node(tree.root);
         int left = rank;
-        while (treeNode instanceof InnerNode innerNode) {
+        while (node instanceof InnerNode inner) {
             int child = 0;
-            while (left >= innerNode.counts[child]) {
-                left -= innerNode.counts[child++];
+            while (left >= inner.counts[child]) {
+                left -= inner.counts[child++];
             }
-            treeNode = innerNode.children[child];
+            node = tree.pager.node(inner.children[child]);
         }
-        leafNode = (LeafNode) treeNode;
+        leaf = (LeafNode) node;
         position = left;
     }
 }

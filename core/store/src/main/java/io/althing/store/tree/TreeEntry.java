@@ -1,9 +1,11 @@
 package io.althing.store.tree;
 
-/// An entry of a tree, with its key. A class and not an interface, so that a search reads the key
-/// without a call.
+import io.althing.store.data.ByteWriter;
+
+/// An entry of a tree, with its key. Nodes store entries as bytes, so each read creates a new
+/// object.
 public abstract class TreeEntry {
-    final byte[] key;
+    private final byte[] key;
 
     /// The key must not be changed afterwards.
     protected TreeEntry(byte[] key) {
@@ -14,4 +16,7 @@ public abstract class TreeEntry {
     public final byte[] key() {
         return key;
     }
+
+    /// Writes all fields except the key, in the form that the tree's [EntryDecoder] reads.
+    protected abstract void writeFields(ByteWriter out);
 }

@@ -1,77 +1,60 @@
 package io.althing.store.tree;
 
-import org.jspecify.annotations.Nullable;
+import io.althing.store.data.ByteReader;
+import io.althing.store.data.ByteWriter;
 
-/// A node of the B+tree. Only the edit that created a node may change it in place; later edits copy
-/// it. See [EditToken].
+/// An immutable node of the B+tree.
 abstract sealed class TreeNode permits LeafNode, InnerNode {
-    /// The maximum number of entries or children in a node. It is large, so that a million keys
-    /// need only four levels, and the overhead per key is small.
-    static final int CAPACITY = 64;
+    /// A node with more data than this is split, even if it has few entries. This keeps the cost of
+    /// copying a node low when entries are large.
+    private static final int DATA_BYTES_MAX = 8 << 10;
 
-    /// A node that becomes smaller than this is merged with a sibling or filled from it.
-    static final int LOW = 16;
+    /// The keys of a leaf, or the separators of an inner node, in ascending order.
+    final PackedBytes keys;
 
-    /// Two siblings are merged only up to this size, so that the next insertion does not split them
-    /// again.
-    static final int JOINED_MAX = 48;
-
-    final EditToken editToken;
-    int size;
-
-    /// The search aid for this node's keys. It is null after the keys have changed, and is rebuilt
-    /// by the next search.
-    private @Nullable KeyPrefixes keyPrefixes;
-
-    TreeNode(EditToken editToken) {
-        this.editToken = editToken;
+    TreeNode(PackedBytes keys) {
+        this.keys = keys;
     }
 
-    /// Returns the number of keys that a search compares.
-    abstract int keyCount();
+    /// Returns the number of entries of a leaf, or the number of children of an inner node.
+    abstract int size();
 
-    /// Returns the search key at this position. The keys are in ascending order.
-    abstract byte[] key(int position);
-
-    /// Returns the position of the key or, if it is missing, `-(insertion point) - 1`.
-    final int search(byte[] key) {
-        KeyPrefixes known = keyPrefixes;
-        if (known == null) {
-            known = KeyPrefixes.of(this);
-            keyPrefixes = known;
-        }
-        return known.search(this, key);
-    }
-
-    /// Updates the search aid. Must be called after a key was inserted at this position.
-    final void keyInserted(int position) {
-        keyPrefixes = keyPrefixes == null ? null : keyPrefixes.inserted(this, position);
-    }
-
-    /// Discards the search aid. Must be called after any change of the keys other than a single
-    /// insertion.
-    final void keysMoved() {
-        keyPrefixes = null;
-    }
-
-    final void sameKeysAs(TreeNode other) {
-        keyPrefixes = other.keyPrefixes;
-    }
+    /// Returns the lowest [#size] that a node other than the root can have.
+    abstract int sizeMin();
 
     /// Returns the number of entries in the subtree.
     abstract int count();
 
-    /// Returns a lower bound for the keys in this subtree, which is above all keys of the previous
-    /// subtree.
-    abstract byte[] lowKey();
+    /// Returns the number of levels below this node, which is 0 for a leaf.
+    abstract int height();
 
-    /// Returns this node if it was created with the given token, and otherwise a copy that has this
-    /// token.
-    abstract TreeNode editable(EditToken editToken);
+    /// Returns the total length of the keys and, for a leaf, of the other fields.
+    abstract int dataBytes();
 
-    /// Moves everything from position `from` on into a new node of this kind.
-    abstract TreeNode splitOff(int from, EditToken editToken);
+    /// Estimates the heap that this node takes, without the nodes below it.
+    abstract int heapBytes();
 
-    /// Appends the content of `right`; `lowKey` is its lower bound.
-    abstract void append(TreeNode right, byte[] lowKey);
+    /// Splits this node before a position, and returns a parent that has the two parts as children.
+    abstract InnerNode split(int position);
+
+    /// Returns one node with the content of this node and of its right sibling.
+    ///
+    /// @param separator the key that separates the two nodes in their parent
+    abstract TreeNode merge(byte[] separator, TreeNode right);
+
+    /// Encodes this node as a page. The children of an inner node must be written already.
+    abstract void write(ByteWriter out);
+
+    static TreeNode read(ByteReader in) {
+        int height = in.readByte();
+        return height == 0 ? LeafNode.readLeaf(in) : InnerNode.readInner(height, in);
+    }
+
+    final boolean isTooLarge(int fanOut) {
+        return size() > fanOut || dataBytes() > DATA_BYTES_MAX && size() >= 2 * sizeMin();
+    }
+
+    final boolean isTooSmall(int fanOut) {
+        return size() < sizeMin() || size() < fanOut / 4 && dataBytes() < DATA_BYTES_MAX / 4;
+    }
 }

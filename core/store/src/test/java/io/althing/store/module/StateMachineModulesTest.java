@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class StateMachineModulesTest {
     private static ScriptModule module(int number, String name) {
-        return new ScriptModule(number, name, KeyspaceOptions.ON_DISK);
+        return new ScriptModule(number, name, 0);
     }
 
     @Test

@@ -2,11 +2,15 @@ package io.althing.store.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.store.data.ByteReader;
+import io.althing.store.data.ByteWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /// Compares the tree with a [TreeMap], through growth, shrinking and versions that readers keep.
@@ -18,63 +22,92 @@ class TreeModelTest {
             super(key);
             this.value = value;
         }
+
+        static Item decode(byte[] key, ByteReader fields) {
+            return new Item(key, (int) fields.readVarint());
+        }
+
+        @Override
+        protected void writeFields(ByteWriter out) {
+            out.writeVarint(value);
+        }
+    }
+
+    private static final class Pages implements PageStorage {
+        final TreeMap<Long, byte[]> byId = new TreeMap<>();
+
+        @Override
+        public byte[] read(long pageId) {
+            return Objects.requireNonNull(byId.get(pageId));
+        }
+
+        @Override
+        public void write(long firstPageId, List<byte[]> pages) {
+            for (int i = 0; i < pages.size(); i++) {
+                assertThat(byId.put(firstPageId + i, pages.get(i))).isNull();
+            }
+        }
     }
 
     private record Kept(Tree<Item> tree, TreeMap<byte[], Integer> twin) {}
 
     private final TreeMap<byte[], Integer> twin = new TreeMap<>(Arrays::compareUnsigned);
-    private TreeEditor<Item> editor = new TreeEditor<>(Tree.empty());
+    private final Pages pages = new Pages();
+    private Pager pager = new Pager(pages, Pager.FIRST_PAGE_ID, 32 << 10, Pager.FAN_OUT);
+    private TreeEditor<Item> editor = newEditor();
+
+    /// Returns an editor that often writes its nodes, most of which are then evicted.
+    private TreeEditor<Item> newEditor() {
+        return new TreeEditor<>(Tree.open(pager, Item::decode, Tree.Root.EMPTY), 64 << 10);
+    }
 
     @Test
     void randomChangesMatchATreeMapAndKeepOldVersions() {
         for (long seed = 1; seed <= 4; seed++) {
             twin.clear();
-            editor = new TreeEditor<>(Tree.empty());
+            pager = new Pager(pages, pager.nextPageId(), 32 << 10, 1 << (seed + 1));
+            editor = newEditor();
             run(new Random(seed), "seed " + seed);
         }
     }
 
     private void run(Random random, String name) {
         var kept = new ArrayList<Kept>();
-        for (int i = 0; i < 60_000; i++) {
+        for (int i = 0; i < 24_000; i++) {
             // Grows for a while, then shrinks to almost nothing, and again.
-            boolean isGrowing = i / 15_000 % 2 == 0;
+            boolean isGrowing = i / 6_000 % 2 == 0;
             if (random.nextInt(10) < (isGrowing ? 8 : 1)) {
                 put(key(random), i);
             } else {
                 remove(random);
             }
-            if (i % 5_000 == 0) {
-                editor.current().verify();
-                kept.add(new Kept(editor.publish(), new TreeMap<>(twin)));
+            if (i % 3_000 == 0) {
+                editor.current().verify(_ -> {});
+                kept.add(new Kept(editor.current(), new TreeMap<>(twin)));
             }
         }
         for (Kept each : kept) {
-            each.tree.verify();
+            each.tree.verify(_ -> {});
             assertSame(name, each.tree, each.twin, random);
         }
         while (!twin.isEmpty()) {
-            byte[] key = twin.firstKey();
-            assertThat(editor.remove(key)).isNotNull();
-            twin.remove(key);
+            remove(twin.firstKey());
         }
         assertThat(editor.current().size()).isZero();
-        editor.current().verify();
+        editor.current().verify(_ -> {});
     }
 
     @Test
     void twoEditorsOfOneVersionAreIndependent() {
         editor.put(new Item(new byte[] {1}, 1));
-        Tree<Item> common = editor.publish();
+        Tree<Item> common = editor.current();
         editor.put(new Item(new byte[] {2}, 2));
-        Tree<Item> first = editor.publish();
+        Tree<Item> first = editor.current();
         var other = new TreeEditor<>(first);
-        // As many publications as the first editor had made when it created the shared nodes.
-        other.publish();
         other.put(new Item(new byte[] {3}, 3));
         assertThat(common.size()).isEqualTo(1);
         assertThat(first.size()).isEqualTo(2);
-        assertThat(other.publish().size()).isEqualTo(3);
+        assertThat(other.current().size()).isEqualTo(3);
     }
 
     @Test
@@ -85,17 +118,16 @@ class TreeModelTest {
         for (int i = 100_000; i > 60_000; i--) {
             put(number(i), i);
         }
-        editor.current().verify();
+        editor.current().verify(_ -> {});
         for (int i = 19_000; i > 100; i--) {
             editor.remove(number(i));
             twin.remove(number(i));
         }
-        editor.current().verify();
-        assertSame("in order", editor.publish(), twin, new Random(1));
+        editor.current().verify(_ -> {});
+        assertSame("in order", editor.current(), twin, new Random(1));
     }
 
-    /// Common prefixes of all lengths, keys that are prefixes of others, differences behind the
-    /// bytes that a search compares, zeros and high bytes.
+    /// Common prefixes of all lengths, keys that are prefixes of others, zeros and high bytes.
     @Test
     void similarKeysAreDistinguished() {
         Random random = new Random(5);
@@ -103,10 +135,7 @@ class TreeModelTest {
             if (random.nextInt(3) > 0) {
                 put(alike(random), i);
             } else {
-                byte[] key = alike(random);
-                var removed = editor.remove(key);
-                var expected = twin.remove(key);
-                assertThat(removed == null ? null : removed.value).isEqualTo(expected);
+                remove(alike(random));
             }
             byte[] asked = alike(random);
             var found = editor.get(asked);
@@ -116,8 +145,8 @@ class TreeModelTest {
                         .isEqualTo(twin.headMap(asked).size());
             }
         }
-        editor.current().verify();
-        assertSame("alike", editor.publish(), twin, random);
+        editor.current().verify(_ -> {});
+        assertSame("alike", editor.current(), twin, random);
     }
 
     private static byte[] alike(Random random) {
@@ -132,48 +161,64 @@ class TreeModelTest {
     }
 
     @Test
-    void aBuiltTreeIsTheSameAsOneThatGrewAndCanBeEdited() {
-        for (int size : new int[] {0, 1, 55, 56, 57, 3_136, 3_137, 20_000}) {
-            var builder = new TreeBuilder<Item>();
-            twin.clear();
-            for (int i = 0; i < size; i++) {
-                builder.add(new Item(number(i), i));
-                twin.put(number(i), i);
+    void veryLongKeysKeepTheTreeValid() {
+        Random random = new Random(6);
+        for (int i = 0; i < 2_000; i++) {
+            byte[] key = new byte[random.nextInt(20_000)];
+            if (random.nextInt(3) > 0) {
+                put(key, i);
+            } else if (!twin.isEmpty()) {
+                remove(Objects.requireNonNullElse(twin.ceilingKey(key), key));
             }
-            var built = builder.build();
-            built.verify();
-            assertSame("built " + size, built, twin, new Random(2));
-            var before = new TreeMap<>(twin);
-            editor = new TreeEditor<>(built);
-            for (int i = 0; i < size; i += 3) {
-                editor.remove(number(i));
-                twin.remove(number(i));
-                put(number(i + 1_000_000), i);
+        }
+        editor.current().verify(_ -> {});
+        assertSame("long keys", editor.current(), twin, random);
+    }
+
+    @Test
+    void theDifferenceOfTwoCheckpointsIsExactlyTheirUnusedPages() {
+        Random random = new Random(7);
+        pager = new Pager(pages, Pager.FIRST_PAGE_ID, 4 << 10, 4);
+        editor = new TreeEditor<>(Tree.open(pager, Item::decode, Tree.Root.EMPTY), 8 << 10);
+        for (int round = 0; round < 200; round++) {
+            Tree<Item> old = editor.current();
+            long firstNewId = pager.nextPageId();
+            for (int i = random.nextInt(60); i > 0; i--) {
+                Tree<Item> savepoint = editor.current();
+                byte[] key = number(random.nextInt(500));
+                if (random.nextInt(200) > round) {
+                    editor.put(new Item(key, i));
+                } else {
+                    editor.remove(key);
+                }
+                if (random.nextInt(5) == 0) {
+                    editor.restore(savepoint);
+                }
             }
-            editor.current().verify();
-            assertSame("edited " + size, editor.current(), twin, new Random(3));
-            assertSame("as built " + size, built, before, new Random(4));
+            Tree.Root root = editor.write();
+            for (long id : TreeDifference.unusedPages(pager, List.of(old), List.of(editor.current()), firstNewId)) {
+                assertThat(pages.byId.remove(id)).isNotNull();
+            }
+            var used = new TreeSet<Long>();
+            Tree.open(pager, Item::decode, root).verify(used::add);
+            assertThat(pages.byId.keySet()).as("round %d", round).isEqualTo(used);
         }
     }
 
     private void put(byte[] key, int value) {
-        if (value % 2 == 0) {
-            editor.put(new Item(key, value));
-        } else {
-            var place = editor.place(key);
-            Integer before = twin.get(key);
-            assertThat(place.entry() == null ? null : place.entry().value).isEqualTo(before);
-            place.put(new Item(key, value));
-        }
+        editor.put(new Item(key, value));
         twin.put(key, value);
     }
 
     private void remove(Random random) {
         byte[] near = twin.ceilingKey(key(random));
-        byte[] key = near == null || random.nextInt(20) == 0 ? key(random) : near;
-        var removed = editor.remove(key);
-        var expected = twin.remove(key);
-        assertThat(removed == null ? null : removed.value).isEqualTo(expected);
+        remove(near == null || random.nextInt(20) == 0 ? key(random) : near);
+    }
+
+    private void remove(byte[] key) {
+        var found = editor.get(key);
+        assertThat(found == null ? null : found.value).isEqualTo(twin.remove(key));
+        editor.remove(key);
     }
 
     private static void assertSame(String name, Tree<Item> tree, TreeMap<byte[], Integer> twin, Random random) {

@@ -10,6 +10,7 @@ import io.althing.node.runtime.MemberStartup;
 import io.althing.node.transport.ClusterInfo;
 import io.althing.raft.membership.MemberId;
 import io.althing.server.config.ServerConfig;
+import io.althing.store.index.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -178,6 +179,7 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
                 config.snapshotCount(),
                 config.catchUpEntries(),
                 JournalOptions.DEFAULT,
+                StoreOptions.DEFAULT,
                 config.requestMaxBytes(),
                 config.snapshotSendRateBytes(),
                 config.storageQuota().withinHeap(),

@@ -2,7 +2,6 @@ package io.althing.store.encoding;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.althing.fuzz.Corpus;
-import io.althing.store.data.ByteReader;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,7 +21,6 @@ class RowsFuzzTest {
         attempt(() -> ChangeKey.userKey(input));
         attempt(() -> DeletionKey.userKey(input));
         attempt(() -> DeletionKey.revision(input));
-        attempt(() -> IndexRecord.read(new ByteReader(input)));
     }
 
     private static void attempt(Runnable reading) {

@@ -7,6 +7,7 @@ import io.althing.node.StorageQuota;
 import io.althing.raft.membership.MemberId;
 import io.althing.simulation.script.SimConditions;
 import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.index.StoreOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,6 +76,7 @@ public final class SimCluster {
                 simConditions.flushEntries(),
                 simConditions.catchUpEntries(),
                 new JournalOptions(simConditions.segmentBytes(), RECORD_BYTES_MAX),
+                StoreOptions.TINY,
                 RECORD_BYTES_MAX / 2,
                 SNAPSHOT_BYTES_PER_SECOND,
                 StorageQuota.NONE,

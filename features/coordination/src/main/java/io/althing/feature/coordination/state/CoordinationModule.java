@@ -12,7 +12,6 @@ import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.cluster.AuditAction;
 import io.althing.store.data.Bytes;
-import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.WorkClass;
 import io.althing.store.module.Workspace;
@@ -29,12 +28,6 @@ public final class CoordinationModule extends TypedStateMachine<CoordinationRequ
 
     private CoordinationModule() {
         super(NUMBER, "coordination", CoordinationRequest.class, CoordinationTables.ALL);
-    }
-
-    /// Keeps the whole keyspace in memory, because each request reads several small values.
-    @Override
-    public KeyspaceOptions keyspaceOptions() {
-        return KeyspaceOptions.RESIDENT;
     }
 
     @Override

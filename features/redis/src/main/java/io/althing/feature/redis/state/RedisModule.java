@@ -18,7 +18,6 @@ import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Limit;
-import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
@@ -38,11 +37,6 @@ public final class RedisModule extends TypedStateMachine<RedisOperation> {
 
     private RedisModule() {
         super(NUMBER, "redis", RedisOperation.class, RedisTables.ALL);
-    }
-
-    @Override
-    public KeyspaceOptions keyspaceOptions() {
-        return KeyspaceOptions.RESIDENT;
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.althing.platform.state.RefusalException;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.data.Bytes;
-import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
@@ -26,13 +25,6 @@ public final class RegistryModule extends TypedStateMachine<RegistryRequest> {
     private RegistryModule(boolean hasTimers) {
         super(NUMBER, "registry", RegistryRequest.class, RegistryTables.TABLES);
         this.hasTimers = hasTimers;
-    }
-
-    /// Keeps the whole keyspace in memory, because clients may look up instances for every call
-    /// that they make.
-    @Override
-    public KeyspaceOptions keyspaceOptions() {
-        return KeyspaceOptions.RESIDENT;
     }
 
     /// Executes the operations in order, and stops at the first one that is rejected. The caller

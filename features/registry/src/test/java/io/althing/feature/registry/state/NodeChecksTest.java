@@ -13,7 +13,6 @@ import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.engine.MemoryDirectory;
-import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
 import io.althing.store.module.Workspace;
@@ -40,11 +39,6 @@ class NodeChecksTest {
         @Override
         public String name() {
             return module.name();
-        }
-
-        @Override
-        public KeyspaceOptions keyspaceOptions() {
-            return module.keyspaceOptions();
         }
 
         @Override

@@ -27,7 +27,6 @@ import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
-import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.Collections;
@@ -73,11 +72,6 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
 
     private TaskModule() {
         super(NUMBER, "tasks", TaskOperation.class, TaskTables.ALL);
-    }
-
-    @Override
-    public KeyspaceOptions keyspaceOptions() {
-        return KeyspaceOptions.RESIDENT;
     }
 
     @Override

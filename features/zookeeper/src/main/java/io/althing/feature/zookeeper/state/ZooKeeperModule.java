@@ -6,7 +6,6 @@ import io.althing.store.auth.UserPermissions;
 import io.althing.store.cluster.AuditAction;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.WorkClass;
 import io.althing.store.module.Workspace;
@@ -29,13 +28,6 @@ public final class ZooKeeperModule extends TypedStateMachine<ZooKeeperRequest> {
 
     private ZooKeeperModule() {
         super(NUMBER, "zookeeper", ZooKeeperRequest.class, TreeTables.ALL);
-    }
-
-    /// Keeps the whole keyspace in memory, because each request reads several small values.
-    /// ZooKeeper also keeps its tree in memory.
-    @Override
-    public KeyspaceOptions keyspaceOptions() {
-        return KeyspaceOptions.RESIDENT;
     }
 
     @Override

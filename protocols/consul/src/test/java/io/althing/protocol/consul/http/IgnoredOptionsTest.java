@@ -40,7 +40,7 @@ class IgnoredOptionsTest {
         501 | ctl member remove  | PUT agent/force-leave/other
         501 | restart            | PUT agent/reload
         501 | each request       | PUT agent/token/default {'Token':'a'}
-        501 | distances          | PUT coordinate/update {'Node':'a'}
+        501 | coordinates        | PUT coordinate/update {'Node':'a'}
         400 | peer               | GET health/service/web?peer=east
         400 | sameness-group     | GET health/service/web?sameness-group=all
         400 | wan                | PUT agent/join/other?wan=1

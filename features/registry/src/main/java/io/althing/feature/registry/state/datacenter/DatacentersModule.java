@@ -10,7 +10,6 @@ import io.althing.platform.state.Table;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.data.Limit;
-import io.althing.store.module.KeyspaceOptions;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.List;
@@ -37,13 +36,6 @@ public final class DatacentersModule extends TypedStateMachine<DatacenterRequest
 
     static Subspace copyOf(String datacenter) {
         return new Subspace(COPIES, datacenter);
-    }
-
-    /// Keeps the whole keyspace in memory, because clients may look up instances for every call
-    /// that they make.
-    @Override
-    public KeyspaceOptions keyspaceOptions() {
-        return KeyspaceOptions.RESIDENT;
     }
 
     @Override

@@ -1,0 +1,120 @@
+package io.althing.store.keyspace;
+
+import io.althing.store.account.PendingAccounts;
+import io.althing.store.data.KeyValue;
+import io.althing.store.tree.Tree;
+import io.althing.store.tree.TreeEditor;
+import org.jspecify.annotations.Nullable;
+
+/// The current keys of one keyspace, and everything that is derived from them: their total size,
+/// their attachments to leases, and the charges of their users. Commands, the start and imports all
+/// change keys through this class, so they cannot disagree. Not thread-safe.
+public final class KeyspaceIndex {
+    /// Reading this many bytes of a value at the start takes about as long as applying one change.
+    private static final int VALUE_BYTES_PER_CHANGE = 1 << 10;
+
+    private final int number;
+    private final TreeEditor<KeyEntry> keys;
+    private final TreeEditor<LeaseAttachment> attachments;
+    private final PendingAccounts accounts;
+    private long liveBytes;
+    private long changesSinceCheckpoint;
+
+    public KeyspaceIndex(
+            int number,
+            TreeEditor<KeyEntry> keys,
+            long liveBytes,
+            TreeEditor<LeaseAttachment> attachments,
+            PendingAccounts accounts) {
+        this.number = number;
+        this.keys = keys;
+        this.liveBytes = liveBytes;
+        this.attachments = attachments;
+        this.accounts = accounts;
+    }
+
+    public Tree<KeyEntry> keys() {
+        return keys.current();
+    }
+
+    /// Returns the total size in bytes of the current keys and values.
+    public long liveBytes() {
+        return liveBytes;
+    }
+
+    public KeyspaceState state() {
+        return new KeyspaceState(number, keys.current(), liveBytes);
+    }
+
+    /// Returns to an earlier state. The caller must restore the attachments and the accounts too.
+    void restore(KeyspaceState earlier) {
+        keys.restore(earlier.keys());
+        liveBytes = earlier.liveBytes();
+    }
+
+    /// Stores an entry.
+    ///
+    /// @param old the current entry with the same key, or null if there is none
+    void put(@Nullable KeyEntry old, KeyEntry entry) {
+        keys.put(entry);
+        if (old != null) {
+            count(old, -1);
+        }
+        count(entry, 1);
+        moveAttachment(entry.key(), old == null ? 0 : old.lease, entry.lease);
+        changesSinceCheckpoint += 1 + entry.sizeBytes() / VALUE_BYTES_PER_CHANGE;
+    }
+
+    /// Removes a current entry.
+    void remove(KeyEntry old) {
+        keys.remove(old.key());
+        count(old, -1);
+        moveAttachment(old.key(), old.lease, 0);
+        changesSinceCheckpoint++;
+    }
+
+    /// Applies a stored or imported change. Changes must come in the order of their revisions.
+    ///
+    /// @param pair the version, whose value is ignored; of a deletion, only the key is used
+    public void replay(KeyValue pair, boolean isDelete, int valueBytes, long account) {
+        KeyEntry old = keys.get(pair.key().array());
+        if (!isDelete) {
+            // A key that was deleted and put again within one revision is a new key.
+            boolean isNew = pair.createRevision() == pair.modRevision();
+            long milestone = KeyEntry.milestoneAfter(isNew ? null : old, pair.modRevision());
+            put(old, new KeyEntry(pair, valueBytes, milestone, account));
+        } else if (old != null) {
+            remove(old);
+        }
+    }
+
+    private void count(KeyEntry entry, int sign) {
+        liveBytes += sign * entry.sizeBytes();
+        entry.charge(accounts, number, sign);
+    }
+
+    private void moveAttachment(byte[] key, long fromLease, long toLease) {
+        if (fromLease != toLease && fromLease != 0) {
+            attachments.remove(LeaseAttachment.keyOf(fromLease, number, key));
+        }
+        if (fromLease != toLease && toLease != 0) {
+            attachments.put(new LeaseAttachment(LeaseAttachment.keyOf(toLease, number, key)));
+        }
+    }
+
+    /// Returns how many changes a start would have to read. Large values count as several changes.
+    public long changesSinceCheckpoint() {
+        return changesSinceCheckpoint;
+    }
+
+    /// Estimates the heap of the changed pages that are not yet written.
+    public long dirtyBytes() {
+        return keys.dirtyBytes();
+    }
+
+    /// Writes the changed pages for a checkpoint, and returns the root of the tree.
+    public Tree.Root write() {
+        changesSinceCheckpoint = 0;
+        return keys.write();
+    }
+}
