@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.bench.overview.OverviewRun;
 import io.althing.bench.sizing.GrowthCost;
+import io.althing.bench.sizing.LargeData;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Runs the measurements of the benchmark that have their own word on the command line, with real members.
+/// Runs the measurements of the benchmark that have their own word on the command line, with
+/// real members.
 @Tag("thorough")
 class BenchComparisonsTest {
     private static final Path PROGRAM = Path.of(System.getProperty("althing.program"));
@@ -28,7 +30,19 @@ class BenchComparisonsTest {
         assertThat(page).content().contains("| ZooKeeper: writes | Althing | ", "- etcd: puts (it was not chosen");
     }
 
-    /// The benchmark reads the member's metrics and its heap after the refusal, and fails if the member has stopped.
+    @Test
+    void aLargeMemberIsFilledRestartedAndCopied() throws IOException {
+        var rows = new ArrayList<String>();
+        var flags = List.of("--features", "etcd-keys", "--items", "300", "--rate-millis", "1", "--join", "yes");
+        LargeData.run(flags, PROGRAM, List.of("-Xmx128m", QUICK_COMPILER), rows::add);
+        assertThat(String.join("\n", rows))
+                .containsPattern("items accepted \\| 300 in \\d+ s \\|")
+                .containsPattern("of [1-9]\\d* pauses")
+                .contains("first read after a kill", "a new member has all keys");
+    }
+
+    /// The benchmark reads the member's metrics and its heap after the refusal, and fails if the
+    /// member has stopped.
     @ParameterizedTest
     @ValueSource(strings = {"znodes", "redis-keys", "kubernetes-objects"})
     void dataThatWouldFillTheHeapIsRefused(String feature) throws IOException {

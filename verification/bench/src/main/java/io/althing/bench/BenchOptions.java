@@ -45,6 +45,8 @@ record BenchOptions(
                ./althing bench --api zookeeper [--workload W,...] [--trial T,...] [flags]
                ./althing bench --endpoints HOST:PORT,... [--workload W,...] [flags]
                ./althing bench cost [--features F,...] [--few N] [--many N] [--seconds S] [--warm-up S]
+               ./althing bench large [--features F,...] [--items N] [--value-bytes N] [--order ascending|scattered]
+                                     [--seconds S] [--rate-millis N] [--join yes] [--peers etcd,zookeeper]
                ./althing bench kubernetes [--objects N] [--watches N] [--writers N] [--seconds S] [--rate R]
                                           [--peers etcd|etcd36|etcd37|none]
                ./althing bench tasks [--millis N]
@@ -57,6 +59,8 @@ record BenchOptions(
         --endpoints measures a running cluster.
         cost measures the rate and the memory of each feature with 10,000 and with a million items.
         There, --seconds limits the filling (default 60), and --warm-up is 2 by default.
+        large fills a member that has a heap of 512 MiB with millions of etcd-keys, redis-keys, znodes, messages and
+        kubernetes-objects. With --join yes, a new member then copies the etcd keys.
         kubernetes compares the Kubernetes API with kube-apiserver on etcd.
         --sdk measures the overhead of the Java SDK, and --messages the CPU time that a member needs for messages.
         --locks compares the speed of Redis' locks with others, and --redis-failover the effect of a failover.

@@ -15,6 +15,7 @@ import io.althing.bench.report.BenchReport;
 import io.althing.bench.report.LoadTable;
 import io.althing.bench.report.TrialTable;
 import io.althing.bench.sizing.GrowthCost;
+import io.althing.bench.sizing.LargeData;
 import io.althing.bench.system.AlthingSystem;
 import io.althing.bench.system.ComparedSystem;
 import io.althing.bench.system.EtcdConnection;
@@ -114,6 +115,7 @@ public final class Main {
                 OverviewRun.run(flags, program(), jvmOptions(), checkout(), HostDescription.described(), out);
             case "kubernetes" -> ApiComparison.run(flags, program(), jvmOptions(), peerSources(), out);
             case "cost" -> GrowthCost.run(flags, program(), jvmOptions(), out);
+            case "large" -> LargeData.run(flags, program(), jvmOptions(), out);
             case "tasks" -> RayComparison.run(flags, out);
             case "--sdk" -> SdkOverhead.measure(out);
             case "--messages" -> MessageCost.measure(out);

@@ -33,8 +33,8 @@ public final class NamedFlags {
     }
 
     public int number(String name) {
-        if (!text(name).matches("[1-9][0-9]{0,6}")) {
-            throw new IllegalArgumentException(name + " must be a number from 1 to 9999999, not " + text(name));
+        if (!text(name).matches("[1-9][0-9]{0,8}")) {
+            throw new IllegalArgumentException(name + " must be a number from 1 to 999999999, not " + text(name));
         }
         return Integer.parseInt(text(name));
     }

@@ -36,9 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -84,10 +82,6 @@ final class FeatureItems implements AutoCloseable {
     private static final Duration LIFETIME = Duration.ofHours(1);
     private static final String KEPT = "kept";
     private static final String ROUND = "round";
-
-    private interface Exchange<C> {
-        void with(C connection) throws IOException;
-    }
 
     private final List<Integer> ports;
     private final SdkClients clients = new SdkClients();
@@ -203,7 +197,7 @@ final class FeatureItems implements AutoCloseable {
     }
 
     private GrowingFeature consulKeys() {
-        var http = new Pool<>(() -> new LeanHttpClient(port("consul"), null, ""));
+        var http = new ConnectionPool<>(threads, opened, () -> new LeanHttpClient(port("consul"), null, ""));
         return new GrowingFeature(
                 number -> http.run(each -> each.call("PUT", "/v1/kv/" + name(number), text(number)))
                         .thenApply(_ -> () -> http.run(each -> each.call("DELETE", "/v1/kv/" + name(number), ""))),
@@ -307,7 +301,7 @@ final class FeatureItems implements AutoCloseable {
     }
 
     private GrowingFeature redisKeys() {
-        var redis = new Pool<>(() -> new RespClient(port("redis")));
+        var redis = new ConnectionPool<>(threads, opened, () -> new RespClient(port("redis")));
         return new GrowingFeature(
                 number -> redis.run(each -> command(each, List.of("SET", name(number), text(number))))
                         .thenApply(_ -> () -> redis.run(each -> command(each, List.of("DEL", name(number))))),
@@ -319,7 +313,7 @@ final class FeatureItems implements AutoCloseable {
                 });
     }
 
-    private static void command(RespClient client, List<String> words) throws IOException {
+    static void command(RespClient client, List<String> words) throws IOException {
         String reply = client.call(words.toArray(String[]::new));
         if (reply.startsWith("-")) {
             throw new IOException(reply.substring(1));
@@ -334,7 +328,7 @@ final class FeatureItems implements AutoCloseable {
                     return new BlockingClient(_ -> http.call("GET", ConfigMapRequests.NAMESPACE, ""), http);
                 },
                 0);
-        var http = new Pool<>(() -> new LeanHttpClient(port("kubernetes"), tls, ""));
+        var http = new ConnectionPool<>(threads, opened, () -> new LeanHttpClient(port("kubernetes"), tls, ""));
         String path = ConfigMapRequests.PATH;
         return new GrowingFeature(number -> http.run(
                         each -> each.call("POST", path, ConfigMapRequests.body(name(number))))
@@ -343,34 +337,6 @@ final class FeatureItems implements AutoCloseable {
 
     private int port(String protocol) {
         return ports.get(PROTOCOLS.indexOf(protocol));
-    }
-
-    /// A pool of blocking connections. It opens a new connection whenever all others are in use.
-    private final class Pool<C extends AutoCloseable> {
-        private final Callable<C> connect;
-        private final Queue<C> idle = new ConcurrentLinkedQueue<>();
-
-        Pool(Callable<C> connect) {
-            this.connect = connect;
-        }
-
-        CompletableFuture<Void> run(Exchange<C> exchange) {
-            return CompletableFuture.runAsync(
-                    () -> {
-                        try {
-                            C connection = idle.poll();
-                            if (connection == null) {
-                                connection = connect.call();
-                                opened.add(connection);
-                            }
-                            exchange.with(connection);
-                            idle.add(connection);
-                        } catch (Exception e) {
-                            throw new CompletionException(e);
-                        }
-                    },
-                    threads);
-        }
     }
 
     @Override

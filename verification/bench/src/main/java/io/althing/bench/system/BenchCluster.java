@@ -175,6 +175,10 @@ public final class BenchCluster implements AutoCloseable {
         }
     }
 
+    public long pid(int member) {
+        return processes.get(member).pid();
+    }
+
     /// Returns the resources that one member has used since its start.
     public ProcessUsage usage(int member) throws IOException {
         return ProcessUsage.of(processes.get(member).pid());
