@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// Enlarges the Java heap once, when the member first comes under load.
+/// Enlarges the Java heap once, when a member with the serial collector first comes under load. G1
+/// does that by itself.
 ///
 /// A member starts with a small heap, because even an idle member eventually touches every page of
 /// its young generation. Under load, the small heap doubles the time spent in garbage collection.

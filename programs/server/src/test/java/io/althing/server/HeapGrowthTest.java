@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 class HeapGrowthTest {
-    /// Fills the old generation, as the start of a member does. Then it makes garbage, and young objects that live.
+    /// Fills the old generation, as the start of a member does. Then it creates garbage, and young
+    /// objects that live.
     static final class BusyProgram {
         static final List<byte[]> LIVE = new ArrayList<>();
         static volatile byte[] garbage;
@@ -52,6 +53,7 @@ class HeapGrowthTest {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "@src/main/launch/jvm.options",
+                        "-XX:+UseSerialGC",
                         "-Xmx512m",
                         "-cp",
                         "target/classes:target/test-classes",

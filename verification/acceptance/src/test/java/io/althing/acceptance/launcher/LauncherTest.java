@@ -66,6 +66,24 @@ class LauncherTest {
     }
 
     @Test
+    void theCollectorOfAMemberFollowsItsHeapAndTheOptionsOfTheUserWin() throws Exception {
+        assertThat(jvmFlags("-XX:ActiveProcessorCount=1")).contains("-XX:+UseG1GC", "-XX:ErgoHeapSizeLimit=1073741824");
+        assertThat(jvmFlags("-Xmx256m")).contains("-XX:+UseSerialGC");
+        assertThat(jvmFlags("-Xmx64m -Xmx8g")).contains("-XX:+UseG1GC", "-XX:MaxHeapSize=8589934592");
+        assertThat(jvmFlags("-XX:MaxRAM=8g -XX:MaxRAMPercentage=25")).contains("-XX:MaxHeapSize=2147483648");
+        assertThat(jvmFlags("-Xmx128m -XX:+UseZGC")).contains("-XX:+UseZGC").doesNotContain("AOTCache");
+    }
+
+    /// Returns the flags that the JVM of `serve` has with these options of the user.
+    private String jvmFlags(String options) throws Exception {
+        return ChildProgram.of(CHECKOUT.resolve("althing"), "serve")
+                .environment("ALTHING_JVM_OPTIONS", options + " -XX:+PrintCommandLineFlags -version")
+                .limit(Duration.ofMinutes(5))
+                .run()
+                .output();
+    }
+
+    @Test
     void aClusterStartsShowsItsStatusAndStops() throws Exception {
         Ended up = launcher("up", "--members", "3", "--detach", "--data", data.toString());
         assertThat(up.exitCode()).as(up.error()).isZero();

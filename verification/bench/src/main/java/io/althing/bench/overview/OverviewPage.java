@@ -34,7 +34,7 @@ final class OverviewPage {
             - **Warm** is the last %5$s s of a turn of %6$s s. Consul, Redis and kube-apiserver do not compile code
               while they run, so their warm part is the second %4$s s.
             - CPU time and resident memory are the sums of all processes of a system. The memory is that at the end.
-              Kafka and ZooKeeper have their default heap of 1 GB, and Seata 2 GB. Althing, Nacos and Apollo
+              Althing, Kafka and ZooKeeper have their default heap of 1 GB, and Seata 2 GB. Nacos and Apollo
               have the JVM's default.
             - With few cores, JVMs may still be compiling at the end of a turn.
             """;

@@ -83,8 +83,9 @@ public final class ServerProgram {
         if (isCurrent(cache)) {
             command.add("-XX:AOTCache=" + cache);
         }
-        command.addAll(more);
-        command.addAll(options);
+        List<String> given = Stream.concat(more.stream(), options.stream()).toList();
+        command.addAll(defaults(name.equals("althing"), given));
+        command.addAll(given);
         Path jar = folder.resolve(name + ".jar");
         if (plugins.isEmpty()) {
             command.addAll(List.of("-jar", jar.toString()));
@@ -95,6 +96,19 @@ public final class ServerProgram {
             command.addAll(List.of("-cp", String.join(File.pathSeparator, entries), "io.althing.server.Main"));
         }
         return command;
+    }
+
+    /// Returns the collector and the heap that the launcher adds to the given options.
+    private static List<String> defaults(boolean isMember, List<String> given) {
+        List<String> heaps = given.stream()
+                .filter(each -> each.matches("-Xmx.*|-XX:MaxRAM.*"))
+                .toList();
+        if (isMember && heaps.isEmpty()) {
+            return List.of("-XX:MaxRAMPercentage=50", "-XX:ErgoHeapSizeLimit=1g");
+        }
+        boolean isSerial = !isMember || heaps.getLast().matches("-Xmx(1?\\d\\d|2[0-4]\\d|25[0-6])[mM]");
+        boolean namesCollector = given.stream().anyMatch(each -> each.matches("-XX:\\+Use\\w+GC"));
+        return isSerial && !namesCollector ? List.of("-XX:+UseSerialGC") : List.of();
     }
 
     /// Returns a program that runs the server with these arguments and a small heap. Standard error
