@@ -11,6 +11,7 @@ import io.althing.store.command.MembershipChange;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -49,6 +50,23 @@ public record StorageQuota(long bytesMax, boolean clearsAlarmAutomatically, long
 
     /// An alarm is cleared automatically when usage has fallen to this fraction of the limit.
     private static final double CLEARED_BELOW = 0.9;
+
+    /// The quota of etcd, which applies if the size of the disk is unknown.
+    private static final long FALLBACK_BYTES = 2L << 30;
+
+    /// Returns the default quota, which is a quarter of the disk. The rest is for old versions, the
+    /// journal and snapshots. The quota depends on the size of the disk, not on its free space, so
+    /// that members with equal disks have equal quotas, also after a restart.
+    ///
+    /// @param dataDirectory the member's data directory, which need not exist yet
+    public static long defaultBytes(Path dataDirectory) {
+        Path existing = dataDirectory.toAbsolutePath();
+        while (!existing.toFile().exists() && existing.getParent() instanceof Path parent) {
+            existing = parent;
+        }
+        long diskBytes = existing.toFile().getTotalSpace();
+        return diskBytes <= 0 ? FALLBACK_BYTES : diskBytes / 4;
+    }
 
     /// Creates a quota without a memory limit.
     public StorageQuota(long bytesMax, boolean clearsAlarmAutomatically) {

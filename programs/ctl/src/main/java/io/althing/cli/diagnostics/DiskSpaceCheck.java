@@ -13,6 +13,9 @@ final class DiskSpaceCheck {
     /// lagging members and for backups.
     private static final long JOURNAL_BYTES = 2_000_000_000;
 
+    /// The free space that even a small store should have for its growth.
+    private static final long GROWTH_BYTES = 2L << 30;
+
     private DiskSpaceCheck() {}
 
     /// Returns one finding for each disk; none if the member does not report its free space.
@@ -40,7 +43,9 @@ final class DiskSpaceCheck {
                     "delete old versions with `ctl compact REVISION`, and start the members with"
                             + " --auto-compaction-retention 1h; writes are refused when the disk is nearly full");
         }
-        return free < wanted
+        // The default quota is a share of the whole disk, which other programs may use too. That is no reason for a
+        // warning while the free space lets the data double.
+        return free < Math.min(wanted, Math.max(status.dbBytes(), GROWTH_BYTES))
                 ? Finding.warning(
                         CHECK,
                         member,

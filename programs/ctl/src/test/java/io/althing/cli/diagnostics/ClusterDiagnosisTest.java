@@ -250,6 +250,16 @@ class ClusterDiagnosisTest {
     }
 
     @Test
+    void aQuotaAboveTheFreeSpaceIsFineWhileTheDataCanDouble() {
+        var small = new MemberStatus(1, 3, "3.6.4", false, 1, 7, 2, 9, 9, GB, GB, 100 * GB, List.of());
+        assertThat(findings(report(1), report(2), report(small, HEALTHY, 0)))
+                .allMatch(each -> each.grade() == Finding.Grade.OK);
+        var large = new MemberStatus(1, 3, "3.6.4", false, 1, 7, 2, 9, 9, 10 * GB, 10 * GB, 100 * GB, List.of());
+        assertThat(findings(report(1), report(2), report(large, HEALTHY, 0)))
+                .anyMatch(each -> each.text().contains("the disk may fill up"));
+    }
+
+    @Test
     void aNearlyFullDiskOfTheJournalIsNamed() {
         String journal = HEALTHY + "althing_disk_free_bytes{directory=\"journal\"} ";
         assertThat(findings(report(healthy(1), journal + 2 * GB, 0), report(2), report(3)))

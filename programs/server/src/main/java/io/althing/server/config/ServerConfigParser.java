@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Validates the raw [Settings] and converts them into a [ServerConfig].
 public final class ServerConfigParser {
-    private static final long USUAL_QUOTA_BYTES = 2L << 30;
     private static final long ELECTION_MILLIS_MAX = 50_000;
     private static final int REQUEST_BYTES_MAX = 10 << 20;
     private static final long RANGE_BYTES_MIN = 16 << 20;
@@ -97,7 +96,7 @@ public final class ServerConfigParser {
                 number(Setting.SNAPSHOT_CATCHUP_ENTRIES, 0, Long.MAX_VALUE),
                 sendRate(),
                 (int) number(Setting.MAX_REQUEST_BYTES, 1024, REQUEST_BYTES_MAX),
-                quota(),
+                quota(directory),
                 compaction(),
                 duration(Setting.WARNING_APPLY_DURATION, Duration.ZERO),
                 corruptCheckTime(),
@@ -238,9 +237,10 @@ public final class ServerConfigParser {
 
     /// Parses the storage quota. As in etcd, 0 selects the default quota, and a negative value
     /// disables the quota.
-    private StorageQuota quota() {
+    private StorageQuota quota(Path directory) {
         long bytes = number(Setting.QUOTA_BACKEND_BYTES, Long.MIN_VALUE, Long.MAX_VALUE);
-        return new StorageQuota(bytes == 0 ? USUAL_QUOTA_BYTES : bytes, isTrue(Setting.QUOTA_AUTO_CLEAR));
+        return new StorageQuota(
+                bytes == 0 ? StorageQuota.defaultBytes(directory) : bytes, isTrue(Setting.QUOTA_AUTO_CLEAR));
     }
 
     private void checkMonitored(ServerTlsOptions tls) {

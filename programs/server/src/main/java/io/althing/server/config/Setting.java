@@ -43,7 +43,9 @@ public enum Setting {
             "67108864",
             "most bytes per second of snapshots sent to other members; 0 for no limit"),
     QUOTA_BACKEND_BYTES(
-            "quota-backend-bytes", "0", "most bytes of current keys and values; 0 for 2 GiB, negative for no quota"),
+            "quota-backend-bytes",
+            "0",
+            "most bytes of current keys and values; 0 for a quarter of the disk, negative for no quota"),
     QUOTA_AUTO_CLEAR("quota-auto-clear", "false", "accept writes again once a tenth of the quota is free"),
     MAX_REQUEST_BYTES("max-request-bytes", "1572864", "most bytes of a request"),
     MAX_RANGE_BYTES("max-range-bytes", "0", "most memory for one response; 0 for half of --max-ranges-bytes"),

@@ -39,6 +39,18 @@ class ServerConfigTest {
     }
 
     @Test
+    void theDefaultQuotaIsAQuarterOfTheDiskAndAFlagReplacesIt(@TempDir Path folder) throws Exception {
+        String data = "--data-dir=" + folder.resolve("not/yet/created");
+        long diskBytes = Files.getFileStore(folder).getTotalSpace();
+        // Some file systems, such as ZFS, report a size that changes with the use of other volumes.
+        assertThat(of(Map.of(), data).storageQuota().bytesMax()).isBetween(diskBytes / 5, diskBytes / 3);
+        assertThat(of(Map.of(), data, "--quota-backend-bytes=5000")
+                        .storageQuota()
+                        .bytesMax())
+                .isEqualTo(5_000);
+    }
+
+    @Test
     void clientsAreSentToAUnixSocketOnlyIfThereIsNothingElse() throws UsageException {
         assertThat(of(Map.of(), "--listen-client-urls=unix://a:0,http://127.0.0.1:1")
                         .advertiseClientUrls())
