@@ -35,7 +35,7 @@ public final class KubernetesFeature implements Feature {
             2048,
             0,
             Integer.MAX_VALUE,
-            "MiB of Kubernetes writes after which the older half of that history is compacted; 0 for never");
+            "MiB of Kubernetes writes after which the older half of all history is compacted; 0 for never");
 
     /// The number of bytes of objects that are written between two compactions of the history; 0
     /// disables compaction.

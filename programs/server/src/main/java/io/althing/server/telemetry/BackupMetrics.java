@@ -13,21 +13,27 @@ public record BackupMetrics(ArchiveMetrics backup) implements MetricsSource {
         if (!backup.isOn) {
             return;
         }
-        out.gauge("althing_backup_last_success_timestamp_seconds", "When this member last had all archived.")
+        out.gauge(
+                        "althing_backup_last_success_timestamp_seconds",
+                        "When this member, as the leader, last had the whole log in the backup; 0 for never.")
                 .sample(backup.lastSuccessMillis / MILLIS);
         out.gauge(
                         "althing_backup_last_full_timestamp_seconds",
-                        "When the last full copy known here was made; 0: never.")
+                        "When the newest full copy that this member knows of was taken; 0 for never.")
                 .sample(backup.lastFullBackupMillis / MILLIS);
-        out.gauge("althing_backup_archived_index", "Up to this entry the log is archived, as far as is known here.")
+        out.gauge(
+                        "althing_backup_archived_index",
+                        "Index of the last log entry in the backup, as far as this member knows.")
                 .sample(backup.archivedIndex);
-        out.counter("althing_backup_failures_total", "Attempts to archive, copy or delete that failed here.")
+        out.counter(
+                        "althing_backup_failures_total",
+                        "Failed attempts of this member to read, write or clean up the backup.")
                 .sample(backup.failures.sum());
         out.counter("althing_backup_bytes_total", "Bytes written to the backup by this member.")
                 .sample(backup.bytes.sum());
-        out.counter("althing_backup_segments_total", "Pieces of the log archived by this member.")
+        out.counter("althing_backup_segments_total", "Segments of the log that this member has uploaded.")
                 .sample(backup.segments.sum());
-        out.counter("althing_backup_fulls_total", "Full copies made by this member.")
+        out.counter("althing_backup_fulls_total", "Full copies that this member has uploaded.")
                 .sample(backup.fullBackups.sum());
     }
 }

@@ -4,6 +4,7 @@ import io.althing.server.config.ProtocolFlags;
 import io.althing.testkit.TestCluster;
 import java.io.IOException;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,13 +21,14 @@ final class DocsMember implements AutoCloseable {
 
     private final TestCluster cluster;
 
-    DocsMember() throws IOException {
-        cluster = TestCluster.inJvm(
-                        1,
-                        "--bcrypt-cost=4",
-                        "--rocketmq-create-topics",
-                        "--health-check-networks=127.0.0.0/8,::1",
-                        "--participant-networks=127.0.0.0/8,::1")
+    DocsMember(String... moreFlags) throws IOException {
+        List<String> flags = new ArrayList<>(List.of(
+                "--bcrypt-cost=4",
+                "--rocketmq-create-topics",
+                "--health-check-networks=127.0.0.0/8,::1",
+                "--participant-networks=127.0.0.0/8,::1"));
+        flags.addAll(List.of(moreFlags));
+        cluster = TestCluster.inJvm(1, flags.toArray(String[]::new))
                 .withProtocols("all")
                 .startAll();
         for (ProtocolFlags.Flag flag : ProtocolFlags.all()) {

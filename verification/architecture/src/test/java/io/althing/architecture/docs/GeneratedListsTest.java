@@ -8,6 +8,7 @@ import io.althing.agent.drift.DriftOptions;
 import io.althing.agent.node.NodeOptions;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Compares the lists of flags, commands, metrics and limits in the pages with the program, or
 /// writes them. docs/contribute/writing-docs.md describes the markers.
@@ -29,7 +31,7 @@ class GeneratedListsTest {
     private static Map<String, GeneratedList> lists;
 
     @BeforeAll
-    static void readTheProgram() throws Exception {
+    static void readTheProgram(@TempDir Path backups) throws Exception {
         lists = Map.of(
                 "flags",
                 ProgramLists.serveFlags(),
@@ -44,7 +46,7 @@ class GeneratedListsTest {
                 "commands",
                 ProgramLists.commands(),
                 "metrics",
-                ProgramLists.metrics(),
+                ProgramLists.metrics(backups),
                 "limits",
                 LimitList.read());
     }

@@ -8,6 +8,7 @@ import io.althing.server.config.Setting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -87,9 +88,11 @@ final class ProgramLists {
         command.getSubcommands().values().stream().distinct().forEach(each -> addCommands(each, help, rows));
     }
 
-    static GeneratedList metrics() throws IOException {
+    /// @param backups an empty folder. A member has the metrics of backups only if it writes
+    ///     backups
+    static GeneratedList metrics(Path backups) throws IOException {
         String page;
-        try (DocsMember member = new DocsMember();
+        try (DocsMember member = new DocsMember("--backup-to=" + backups);
                 InputStream in = member.endpoint().resolve("/metrics").toURL().openStream()) {
             page = new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
