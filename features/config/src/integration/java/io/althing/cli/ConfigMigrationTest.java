@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -26,8 +27,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `migrate from nacos` and `migrate from apollo`. Their servers are in no package registry: a member stands in
-/// for a running Nacos, and the other inputs have the forms that the sources of Nacos and Apollo write.
+/// `migrate from nacos` and `migrate from apollo`. Their servers are in no package registry: a
+/// member stands in for a running Nacos, and the other inputs have the forms that the sources of
+/// Nacos and Apollo write.
 class ConfigMigrationTest {
     private static final String METADATA = """
             metadata:
@@ -140,6 +142,23 @@ class ConfigMigrationTest {
         });
         source.start();
         return source;
+    }
+
+    @Test
+    void nothingIsWrittenToANacosThatListensWhereTheClusterIsExpected() throws IOException {
+        List<String> requests = new CopyOnWriteArrayList<>();
+        var nacos = serve(uri -> {
+            requests.add(uri);
+            return uri.contains("show=all") ? "null" : "{'status':'UP','data':[{'namespace':''}]}";
+        });
+        try {
+            String to = "--to=127.0.0.1:" + nacos.getAddress().getPort();
+            var ran = CliRunner.of(cluster).run("migrate", "from", "nacos", nacosExport("a"), "--namespace=prod", to);
+            assertThat(ran.err()).contains("is not a member of Althing", "nothing was written");
+            assertThat(requests).containsExactly("/nacos/v1/ns/operator/metrics");
+        } finally {
+            nacos.stop(0);
+        }
     }
 
     /// The responses have the form of Nacos 1.4.8's.

@@ -128,6 +128,9 @@ public final class NacosMigration extends MigrateCommand {
     private NacosServer target() throws IOException {
         if (target == null) {
             target = server(targetPort.uri() + "/nacos");
+            if (!target.isAlthing()) {
+                throw targetPort.notAMember();
+            }
             target.connect(commonOptions.userName(), commonOptions.user().isEmpty() ? "" : commonOptions.password());
         }
         return target;

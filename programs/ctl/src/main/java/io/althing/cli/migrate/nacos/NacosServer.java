@@ -44,6 +44,17 @@ final class NacosServer implements AutoCloseable {
         this.server = server;
     }
 
+    /// Returns whether the server is a member of Althing. The request needs no login.
+    boolean isAlthing() throws IOException {
+        try {
+            return text(server.get("/v1/ns/operator/metrics", Map.of()), "server")
+                    .equals("althing");
+        } catch (JsonServer.Refused e) {
+            requireAbsent(e);
+            return false;
+        }
+    }
+
     /// Logs in, and detects which version of the API the server has.
     ///
     /// @param password the user's password; empty to skip the login

@@ -1,6 +1,7 @@
 package io.althing.protocol.nacos.http;
 
 import io.althing.node.Member;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,7 @@ record ProbeCalls(Member member) {
                         "/actuator/health"),
                 NacosRoute.open(
                         "GET",
-                        call -> CompletableFuture.completedFuture(call.respond(status())),
+                        call -> CompletableFuture.completedFuture(call.respond(metrics())),
                         "/v1/ns/operator/metrics",
                         "/v2/ns/operator/metrics",
                         "/v3/admin/ns/ops/metrics")));
@@ -47,5 +48,13 @@ record ProbeCalls(Member member) {
 
     private Map<String, String> status() {
         return Map.of("status", isReady() ? "UP" : "DOWN");
+    }
+
+    /// Adds the field `server` to the status. `ctl migrate` checks it, so that it never writes to
+    /// Nacos itself.
+    private Map<String, String> metrics() {
+        var metrics = new LinkedHashMap<>(status());
+        metrics.put("server", "althing");
+        return metrics;
     }
 }
