@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///     members; 0 for no limit
 /// @param storageQuota how much data the cluster accepts
 /// @param stateCheckInterval how often the members' state hashes are compared; zero for never
+/// @param checksInitialState whether the member serves clients only after a majority has confirmed
+///     its state hash
 /// @param featureLevelMax the highest [io.althing.store.cluster.FeatureLevel] that this member
 ///     supports
 /// @param skippedSteps the commands that the operator has told this member to skip, because
@@ -51,6 +53,7 @@ public record MemberOptions(
         long snapshotBytesPerSecond,
         StorageQuota storageQuota,
         Duration stateCheckInterval,
+        boolean checksInitialState,
         int featureLevelMax,
         List<ApplyStep> skippedSteps,
         @Nullable Duration connectedMin) {

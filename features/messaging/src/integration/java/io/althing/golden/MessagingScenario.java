@@ -74,6 +74,8 @@ record MessagingScenario(Recording log) {
         write(new Publish(topic, List.of(message), "", 0, 0).inQueue(1));
         write(new Prepare("in-queue", topic, message, LONG_MILLIS, "sender", 1));
         write(new Publish(topic, List.of(message), "", 0, dueMillis).inQueue(1));
+        write(new OffsetOperation.AllowBroadcasting(group, true));
+        write(new OffsetOperation.AllowBroadcasting(group, false));
         write(new OffsetOperation.JoinGroup(group, "stays", member, lease));
         write(new OffsetOperation.JoinGroup(group, "leaves", member, lease));
         write(new OffsetOperation.LeaveGroup(group, "leaves", lease));

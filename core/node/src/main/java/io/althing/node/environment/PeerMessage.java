@@ -56,7 +56,12 @@ public sealed interface PeerMessage {
     record HealthReply(long requestId, ClusterHealth health) implements PeerMessage {}
 
     /// The hash of the sender's state right after the entry at `index`.
-    record StateHashReport(long index, long stateHash) implements PeerMessage {}
+    ///
+    /// @param wantsReply whether the sender waits for a [StateHashReply] before it serves clients
+    record StateHashReport(long index, long stateHash, boolean wantsReply) implements PeerMessage {}
+
+    /// The hash that a majority of the voters had right after the entry at `index`.
+    record StateHashReply(long index, long stateHash) implements PeerMessage {}
 
     /// Requests a [ClockReport].
     ///
@@ -145,7 +150,7 @@ public sealed interface PeerMessage {
             case LeaseQueryReply answer -> false;
             case HealthQuery query -> false;
             case HealthReply reply -> false;
-            case StateHashReport report -> false;
+            case StateHashReport _, StateHashReply _ -> false;
             case ClockQuery _, ClockReport _ -> false;
         };
     }

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -45,6 +46,7 @@ public final class ReadIndexQueue {
     private final ArrayDeque<Request> queued = new ArrayDeque<>();
     private final TreeMap<Long, PendingQuery> requested = new TreeMap<>();
     private final TreeMap<Long, List<Request>> ready = new TreeMap<>();
+    private BooleanSupplier mayRead = () -> true;
     private long lastReadId;
     private long appliedIndex;
     private volatile boolean isCaughtUp;
@@ -62,6 +64,12 @@ public final class ReadIndexQueue {
         this.nodeMetrics = environment.metrics();
         this.store = store;
         nodeMetrics.queue("reads", waiting::get);
+    }
+
+    /// Lets reads wait while the condition is false. The member then does not count as caught up,
+    /// and so serves no clients.
+    public void holdUnless(BooleanSupplier condition) {
+        mayRead = condition;
     }
 
     /// Adds a read, from any thread; the core thread must be woken afterwards. The callback runs on
@@ -89,7 +97,7 @@ public final class ReadIndexQueue {
 
     /// Sends a request for all waiting reads, unless too many requests are open.
     public void dispatch(long nowNanos) {
-        if (requested.size() >= REQUESTS_MAX) {
+        if (requested.size() >= REQUESTS_MAX || !mayRead.getAsBoolean()) {
             return;
         }
         collectArrived();

@@ -82,8 +82,8 @@ final class PeerEventHandler implements PeerListener {
             case PeerMessage.LeaseQueryReply answer -> leases.answered(answer.requestId(), answer);
             case PeerMessage.HealthQuery(var requestId) -> core.post(() -> health.onQuery(from, requestId));
             case PeerMessage.HealthReply(var requestId, var view) -> core.post(() -> health.onReply(requestId, view));
-            case PeerMessage.StateHashReport(var index, var hash) ->
-                core.post(() -> states.reported(from, index, hash));
+            case PeerMessage.StateHashReport report -> core.post(() -> states.reported(from, report));
+            case PeerMessage.StateHashReply reply -> core.post(() -> states.replied(reply));
             case PeerMessage.ClockQuery query -> clocks.answer(from, query);
             case PeerMessage.ClockReport report -> clocks.received(from, report);
             case PeerMessage.SnapshotTransfer snapshotTransfer -> snapshotManager.on(from, snapshotTransfer);

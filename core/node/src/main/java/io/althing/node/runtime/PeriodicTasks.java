@@ -63,7 +63,9 @@ final class PeriodicTasks {
                 member::store,
                 command -> member.write(command, outcome -> {}),
                 clusterMembership::nameOf,
-                options.stateCheckInterval().toNanos());
+                options.stateCheckInterval().toNanos(),
+                options.checksInitialState());
+        core.readIndexQueue.holdUnless(states::isTrusted);
     }
 
     void tick(long nowNanos) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public record HandshakeRequest(long clusterId, long from, long to, UUID directory, boolean isBulk, List<String> urls) {
     /// The version of the peer protocol. Raise it if two builds would apply the same log
     /// differently and no feature level prevents that, so that they refuse to connect.
-    static final int VERSION = 6;
+    static final int VERSION = 7;
 
     /// The size of the fields before the URLs.
     private static final int FIXED_BYTES = 8 + 4 + 8 + 8 + 8 + 16 + 1 + 2;

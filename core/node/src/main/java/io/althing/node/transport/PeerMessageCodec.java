@@ -38,6 +38,7 @@ public final class PeerMessageCodec {
     private static final int HEALTH_REPLY = 34;
     private static final int CLOCK_QUERY = 35;
     private static final int CLOCK_REPORT = 36;
+    private static final int STATE_REPLY = 37;
 
     private PeerMessageCodec() {}
 
@@ -65,8 +66,9 @@ public final class PeerMessageCodec {
                         .writeBoolean(answer.isLeader())
                         .writeLong(answer.grantedSeconds())
                         .writeLong(answer.remainingMillis());
-            case PeerMessage.StateHashReport(var index, var stateHash) ->
-                out.writeByte(STATE_REPORT).writeLong(index).writeLong(stateHash);
+            case PeerMessage.StateHashReport report -> writeStateHash(out.writeByte(STATE_REPORT), report);
+            case PeerMessage.StateHashReply(var index, var stateHash) ->
+                out.writeByte(STATE_REPLY).writeLong(index).writeLong(stateHash);
             case PeerMessage.ClockQuery query -> writeQuery(out.writeByte(CLOCK_QUERY), query);
             case PeerMessage.ClockReport report -> writeReport(out.writeByte(CLOCK_REPORT), report);
             case PeerMessage.HealthQuery(var requestId) ->
@@ -102,6 +104,10 @@ public final class PeerMessageCodec {
                         .writeLong(index)
                         .writeByte(snapshotStatus.ordinal());
         }
+    }
+
+    private static void writeStateHash(ByteBuf out, PeerMessage.StateHashReport report) {
+        out.writeLong(report.index()).writeLong(report.stateHash()).writeBoolean(report.wantsReply());
     }
 
     private static void writeForward(ByteBuf out, PeerMessage.Forward forward) {
@@ -164,7 +170,8 @@ public final class PeerMessageCodec {
             case CLOCK_REPORT ->
                 new PeerMessage.ClockReport(
                         readQuery(in), in.readLong(), in.readBoolean(), in.readLong(), in.readLong(), in.readLong());
-            case STATE_REPORT -> new PeerMessage.StateHashReport(in.readLong(), in.readLong());
+            case STATE_REPORT -> new PeerMessage.StateHashReport(in.readLong(), in.readLong(), in.readBoolean());
+            case STATE_REPLY -> new PeerMessage.StateHashReply(in.readLong(), in.readLong());
             default -> throw new IllegalArgumentException("unknown message kind: " + kind);
         };
     }

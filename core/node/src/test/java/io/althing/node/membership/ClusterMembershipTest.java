@@ -81,6 +81,7 @@ class ClusterMembershipTest {
                 0,
                 StorageQuota.NONE,
                 Duration.ofSeconds(10),
+                false,
                 FeatureLevel.NEWEST,
                 List.of(),
                 null);

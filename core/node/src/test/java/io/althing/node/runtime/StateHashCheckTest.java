@@ -6,8 +6,13 @@ import io.althing.node.Outcome;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.cluster.MemberAlarm;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Members with different states.
 class StateHashCheckTest {
@@ -80,5 +85,38 @@ class StateHashCheckTest {
         long index = cluster.member(leader).status().appliedIndex();
         cluster.virtualEnvironment.run(TIMEOUT, () -> false);
         assertThat(cluster.member(leader).status().appliedIndex()).isEqualTo(index);
+    }
+
+    @Test
+    void withTheInitialCheckAMemberThatDiffersNeverServesARead() {
+        VirtualCluster cluster = new VirtualCluster(root, 55, 3, 5);
+        MemberId leader = cluster.awaitLeader();
+        cluster.put(leader, "a", "1");
+        MemberId diverged = cluster.follower(leader);
+        cluster.tamper(diverged);
+        cluster.checksInitialState = true;
+        cluster.start(diverged);
+        var outcomes = new ArrayList<Outcome<?>>();
+        cluster.member(diverged).awaitLinearizable(outcomes::add);
+
+        assertThat(cluster.virtualEnvironment.run(TIMEOUT, () -> cluster.stopReason(diverged) != null))
+                .isTrue();
+        assertThat(cluster.stopReason(diverged)).contains("differs from that of the majority");
+        assertThat(outcomes).noneMatch(Outcome.Answered.class::isInstance);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void membersThatAgreePassTheInitialCheckWhenAllRestart(int members) {
+        VirtualCluster cluster = new VirtualCluster(root, 56, members, 5);
+        cluster.put(cluster.awaitLeader(), "a", "1");
+        List<MemberId> all =
+                LongStream.rangeClosed(1, members).mapToObj(MemberId::new).toList();
+        all.forEach(cluster::crash);
+        cluster.checksInitialState = true;
+        all.forEach(cluster::start);
+        cluster.awaitLeader();
+
+        assertThat(all).allMatch(each -> "1".equals(cluster.get(each, "a")));
     }
 }

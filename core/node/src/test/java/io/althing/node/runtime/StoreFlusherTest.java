@@ -88,6 +88,7 @@ class StoreFlusherTest {
                 0,
                 StorageQuota.NONE,
                 Duration.ZERO,
+                false,
                 FeatureLevel.NEWEST,
                 List.of(),
                 null);

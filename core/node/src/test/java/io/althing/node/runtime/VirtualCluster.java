@@ -62,6 +62,9 @@ final class VirtualCluster {
     /// Of members that start from now on.
     List<ApplyStep> skippedSteps = List.of();
 
+    /// Whether members that start from now on compare their state before they serve reads.
+    boolean checksInitialState;
+
     /// Whether the test expects commands to fail with an exception.
     boolean isFailureExpected;
 
@@ -141,6 +144,7 @@ final class VirtualCluster {
                 0,
                 StorageQuota.NONE,
                 Duration.ofSeconds(10),
+                checksInitialState,
                 featureLevelMax,
                 skippedSteps,
                 connectedMin);

@@ -107,7 +107,8 @@ class PeerMessageCodecTest {
                 new PeerMessage.LeaseQueryReply(number(), random.nextBoolean(), number(), -1),
                 new PeerMessage.ClockQuery(1, -2),
                 new PeerMessage.ClockReport(new PeerMessage.ClockQuery(1, -2), 3, true, 1_700_000_000_000L, 5, 6),
-                new PeerMessage.StateHashReport(number(), number()),
+                new PeerMessage.StateHashReport(number(), number(), random.nextBoolean()),
+                new PeerMessage.StateHashReply(number(), number()),
                 new PeerMessage.HealthQuery(number()),
                 new PeerMessage.HealthReply(
                         number(),

@@ -184,6 +184,7 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
                 config.snapshotSendRateBytes(),
                 config.storageQuota().withinHeap(),
                 config.stateCheck(),
+                config.checksInitialState(),
                 config.featureLevelMax(),
                 config.skippedSteps(),
                 config.isReconfigurationStrict() ? CONNECTED_MIN : null);

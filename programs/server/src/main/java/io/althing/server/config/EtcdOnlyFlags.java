@@ -4,7 +4,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The flags of etcd 3.4 to 3.6 that Althing does not implement.
@@ -35,8 +34,8 @@ public final class EtcdOnlyFlags {
         ignored("max-snapshots", "max-wals", "backend-batch-interval", "backend-batch-limit");
         ignored("backend-bbolt-freelist-type", "compaction-batch-limit", "compaction-sleep-interval");
         ignored("raft-read-timeout", "raft-write-timeout");
-        ignored("compact-hash-check-time", "bootstrap-defrag-threshold-megabytes", "downgrade-check-time");
-        ignored("feature-gates", "logger", "log-output");
+        ignored("bootstrap-defrag-threshold-megabytes", "downgrade-check-time");
+        ignored("logger", "log-output");
         ignored("log-package-levels", "log-rotation-config-json", "v2-deprecation");
         ignored("wait-cluster-ready-timeout", "client-cert-file", "client-key-file");
         ignored("discovery-dial-timeout", "discovery-request-timeout", "discovery-keepalive-time");
@@ -45,9 +44,6 @@ public final class EtcdOnlyFlags {
         ignored("proxy-write-timeout", "proxy-read-timeout");
         switches("initial-election-tick-advance", "socket-reuse-port", "socket-reuse-address");
         switches("unsafe-no-fsync", "enable-pprof", "debug");
-        // Accept these two flags, because the periodic comparison of the members' states replaces their checks. See
-        // checksCorruption.
-        switches("initial-corrupt-check", "compact-hash-check-enabled");
         switches("txn-mode-write-with-shared-buffer", "set-member-localaddr");
         // The v2 API is never served, as in etcd 3.6 and later. Pre-vote is always enabled.
         switches("enable-v2", "pre-vote");
@@ -88,25 +84,6 @@ public final class EtcdOnlyFlags {
     /// Returns whether etcd reads this value of a switch as false.
     static boolean isFalse(String value) {
         return value.matches("false|FALSE|False|f|F|0");
-    }
-
-    /// Returns whether `--feature-gates` turns a gate on.
-    ///
-    /// @param given the values of etcd's flags by name
-    static boolean hasGate(Map<String, String> given, String gate) {
-        return Stream.of(given.getOrDefault("feature-gates", "").split(",", -1))
-                .map(each -> each.split("=", 2))
-                .anyMatch(pair -> pair.length == 2 && pair[0].strip().equals(gate) && !isFalse(pair[1].strip()));
-    }
-
-    /// Returns whether the flags ask for one of etcd's checks for corrupt data.
-    ///
-    /// @param given the values of etcd's flags by name
-    static boolean checksCorruption(Map<String, String> given) {
-        return !isFalse(given.getOrDefault("initial-corrupt-check", "false"))
-                || !isFalse(given.getOrDefault("compact-hash-check-enabled", "false"))
-                || hasGate(given, "InitialCorruptCheck")
-                || hasGate(given, "CompactHashCheck");
     }
 
     public static Collection<Flag> all() {

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///     its disk
 /// @param isReconfigurationStrict whether members may be added and removed only after a majority
 ///     has been connected for some seconds
+/// @param checksInitialState whether the member serves clients only after a majority has confirmed
+///     its state
 /// @param tracing the options for distributed tracing; null if tracing is disabled
 /// @param jwt the options for JSON Web Tokens; null if simple tokens are used
 /// @param backup the options for automatic backups; null if none are configured
@@ -58,6 +60,7 @@ public record ServerConfig(
         CompactionPolicy compaction,
         Duration slowApply,
         Duration stateCheck,
+        boolean checksInitialState,
         int featureLevelMax,
         List<ApplyStep> skippedSteps,
         Duration tokenLife,

@@ -72,6 +72,7 @@ public final class ServerConfigParser {
         List<String> meeting = urls(Setting.DISCOVERY_ENDPOINTS);
         ClusterDiscoveryOptions discovery =
                 configErrors.parseOrNull(() -> ClusterDiscoveryOptions.of(settings, meeting));
+        Set<String> gates = FeatureGates.enabled(list(Setting.FEATURE_GATES), configErrors);
         ServerConfig config = new ServerConfig(
                 name,
                 directory,
@@ -99,7 +100,8 @@ public final class ServerConfigParser {
                 quota(directory),
                 compaction(),
                 duration(Setting.WARNING_APPLY_DURATION, Duration.ZERO),
-                corruptCheckTime(),
+                stateCheckInterval(gates),
+                isTrue(Setting.INITIAL_CORRUPT_CHECK) || gates.contains(FeatureGates.INITIAL_CORRUPT_CHECK),
                 (int) number(Setting.FEATURE_LEVEL_MAX, FeatureLevel.FIRST, FeatureLevel.NEWEST),
                 configErrors.parseEach(Setting.SKIP_COMMAND, list(Setting.SKIP_COMMAND), ApplyStep::parse),
                 Duration.ofSeconds(number(Setting.AUTH_TOKEN_TTL, 1, 1L << 31)),
@@ -371,14 +373,15 @@ public final class ServerConfigParser {
         return min;
     }
 
-    private Duration corruptCheckTime() {
-        int before = configErrors.size();
-        Duration time = duration(Setting.CORRUPT_CHECK_TIME, Duration.ZERO);
-        if (time.isZero() && configErrors.size() == before && EtcdOnlyFlags.checksCorruption(settings.ignoredFlags())) {
-            configErrors.add("--corrupt-check-time 0 turns off the only comparison of the members' data, but another"
-                    + " flag asks for etcd's initial or compaction check: remove --corrupt-check-time");
+    /// Returns how often the members compare their states. One comparison serves as both of etcd's
+    /// repeated checks, so the shorter of their intervals applies.
+    private Duration stateCheckInterval(Set<String> gates) {
+        Duration periodic = duration(Setting.CORRUPT_CHECK_TIME, Duration.ZERO);
+        if (!isTrue(Setting.COMPACT_HASH_CHECK_ENABLED) && !gates.contains(FeatureGates.COMPACT_HASH_CHECK)) {
+            return periodic;
         }
-        return time;
+        Duration compaction = duration(Setting.COMPACT_HASH_CHECK_TIME, Duration.ofMillis(1));
+        return periodic.isZero() || compaction.compareTo(periodic) < 0 ? compaction : periodic;
     }
 
     private boolean isTrue(Setting setting) {

@@ -74,6 +74,13 @@ public enum Setting {
     GRPC_KEEPALIVE_TIMEOUT(
             "grpc-keepalive-timeout", "20s", "a client that does not respond to a ping in this time is disconnected"),
     CORRUPT_CHECK_TIME("corrupt-check-time", "1m", "how often members compare their states; 0 for never"),
+    INITIAL_CORRUPT_CHECK(
+            "initial-corrupt-check", "false", "serve clients only after a majority has confirmed this member's state"),
+    COMPACT_HASH_CHECK_ENABLED(
+            "compact-hash-check-enabled", "false", "compare the states at least every --compact-hash-check-time"),
+    COMPACT_HASH_CHECK_TIME("compact-hash-check-time", "1m", "the interval for --compact-hash-check-enabled"),
+    FEATURE_GATES(
+            "feature-gates", "", "etcd's gates as NAME=true; InitialCorruptCheck and CompactHashCheck have an effect"),
     FEATURE_LEVEL_MAX(
             "feature-level-max",
             Integer.toString(FeatureLevel.NEWEST),

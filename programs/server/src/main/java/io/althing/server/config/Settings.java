@@ -190,9 +190,6 @@ public final class Settings {
                 configErrors.add("--" + flag.name() + " is not supported: " + flag.refusal());
             }
         }
-        if (EtcdOnlyFlags.hasGate(etcdOnly, "LeaseCheckpoint")) {
-            configErrors.add("--feature-gates: LeaseCheckpoint is not supported: " + EtcdOnlyFlags.NO_CHECKPOINTS);
-        }
     }
 
     private static String withoutExperimentalPrefix(String flag) {

@@ -20,8 +20,8 @@ import java.util.function.Function;
 /// Writes the member's metrics under etcd's names, so that dashboards and alerts for etcd keep
 /// working.
 public final class EtcdMetrics implements MetricsSource {
-    /// The names and maturity stages of the feature gates of etcd 3.6. They switch parts of etcd's
-    /// own code, so all are reported as disabled.
+    /// The names and maturity stages of the feature gates of etcd 3.6. In etcd they switch parts
+    /// of its own code. Althing has none of that code, so all are reported as disabled.
     private static final Map<String, String> FEATURE_GATES = new TreeMap<>(Map.of(
             "AllAlpha", "ALPHA",
             "AllBeta", "BETA",

@@ -124,11 +124,11 @@ class EtcdFlagCompatibilityTest {
     @Test
     void aSwitchNeedsNoValueAndFlagsWithoutEffectAreListedOnce() throws UsageException {
         Settings settings = Settings.read(
-                List.of("-unsafe-no-fsync", "--experimental-initial-corrupt-check", "--max-wals", "9", "--name", "n"),
+                List.of("-unsafe-no-fsync", "--experimental-enable-v2", "--max-wals", "9", "--name", "n"),
                 Map.of("ETCD_MAX_WALS", "7", "ETCD_LOGGER", "zap"));
         assertThat(settings.value(Setting.NAME)).isEqualTo("n");
         assertThat(settings.ignoredFlags())
-                .containsOnlyKeys("initial-corrupt-check", "logger", "max-wals", "unsafe-no-fsync")
+                .containsOnlyKeys("enable-v2", "logger", "max-wals", "unsafe-no-fsync")
                 .containsEntry("max-wals", "9");
     }
 
@@ -200,15 +200,32 @@ class EtcdFlagCompatibilityTest {
             --client-cert-auth --trusted-ca-file=ca              | --client-cert-auth has no effect without TLS
             --peer-client-cert-auth --peer-trusted-ca-file=ca    | --peer-client-cert-auth has no effect without TLS
             --enable-lease-checkpoint-persist                    | --enable-lease-checkpoint-persist is not supported
-            --feature-gates=A=false,LeaseCheckpoint=true         | LeaseCheckpoint is not supported
-            --corrupt-check-time=0s --initial-corrupt-check      | remove --corrupt-check-time
-            --corrupt-check-time=0s --compact-hash-check-enabled | remove --corrupt-check-time
-            --corrupt-check-time=0s --feature-gates=CompactHashCheck=true | remove --corrupt-check-time
+            --feature-gates=AllBeta=false,LeaseCheckpoint=true   | LeaseCheckpoint is not supported
+            --feature-gates=AllAlpha=true                        | AllAlpha is not supported
+            --feature-gates=InitialCorruptChek=true              | InitialCorruptChek is not a gate of etcd
+            --feature-gates=InitialCorruptCheck                  | InitialCorruptCheck needs a value
             """)
     void aProtectionThatWouldHaveNoEffectIsRefused(String flags, String message) {
         assertThatThrownBy(() -> of(Map.of(), flags.split(" ", -1)))
                 .isInstanceOf(UsageException.class)
                 .hasMessageContaining(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --corrupt-check-time=0s                                           | false | 0
+            --experimental-initial-corrupt-check                              | true  | 60
+            --corrupt-check-time=0s --feature-gates=InitialCorruptCheck=true  | true  | 0
+            --corrupt-check-time=0s --compact-hash-check-enabled              | false | 60
+            --corrupt-check-time=1h --feature-gates=CompactHashCheck=true     | false | 60
+            --compact-hash-check-enabled --compact-hash-check-time=5s         | false | 5
+            --compact-hash-check-enabled --compact-hash-check-time=1h         | false | 60
+            """)
+    void etcdsChecksForCorruptDataHaveAnEffect(String flags, boolean isInitial, int seconds) throws UsageException {
+        ServerConfig config = of(Map.of(), flags.split(" ", -1));
+
+        assertThat(config.checksInitialState()).isEqualTo(isInitial);
+        assertThat(config.stateCheck()).isEqualTo(Duration.ofSeconds(seconds));
     }
 
     @Test

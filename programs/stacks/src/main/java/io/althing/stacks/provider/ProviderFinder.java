@@ -179,6 +179,10 @@ public final class ProviderFinder {
                 .map(Value::asString)
                 .filter(hash -> hash.startsWith("h1:"))
                 .toList();
+        if (accepted.isEmpty() && !hashes.parts().isEmpty()) {
+            throw new ProviderException(LOCK_FILE + " has no h1 checksum for " + found.source()
+                    + ", so its files cannot be verified; run `tofu init` to add one");
+        }
         if (!accepted.isEmpty()
                 && !accepted.contains(hash(requireNonNull(found.program().getParent())))) {
             throw new ProviderException("the files of " + found.program() + " match no checksum in " + LOCK_FILE

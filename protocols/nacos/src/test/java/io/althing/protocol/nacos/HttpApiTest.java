@@ -2,10 +2,12 @@ package io.althing.protocol.nacos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/// What scripts do with Nacos' HTTP API. Its Java clients are tested in `protocols/nacos/src/integration`.
+/// What scripts do with Nacos' HTTP API. Its Java clients are tested in
+/// `protocols/nacos/src/integration`.
 class HttpApiTest {
     private static final HttpFixture NACOS = new HttpFixture();
 
@@ -60,9 +62,10 @@ class HttpApiTest {
         assertThat(send("POST", file, "content=secret")).startsWith("400 ").contains("encryption plugin");
         assertThat(send("GET", file, "")).startsWith("404 ");
         assertThat(send("POST", file, "content=0a1b&encryptedDataKey=2c3d")).isEqualTo("200 true");
-        // Clients that encrypt with a key management service send no data key.
-        assertThat(send("POST", "/v1/cs/configs?group=a&dataId=cipher-db", "content=0a1b"))
-                .isEqualTo("200 true");
+        for (String name : List.of("cipher-db", "cipher-sm4-db", "cipher-kms-aes-256-db")) {
+            assertThat(send("POST", "/v1/cs/configs?group=a&dataId=" + name, "content=secret"))
+                    .startsWith("400 ");
+        }
     }
 
     @Test

@@ -135,6 +135,44 @@ class ClassicFramesTest {
         return ask(RemotingRequest.SAVE_GROUP, Map.of(), Bytes.utf8(body));
     }
 
+    private void saveGroup(String name, boolean mayBroadcast) throws IOException {
+        String body = RemotingJson.write(Map.of("groupName", name, "consumeBroadcastEnable", mayBroadcast));
+        assertThat(ask(RemotingRequest.SAVE_GROUP, Map.of(), Bytes.utf8(body)).code())
+                .isZero();
+    }
+
+    private RemotingFrame pullAs(String messageModel) throws IOException {
+        var consumer = Map.of("groupName", "mail", "messageModel", messageModel);
+        String body = RemotingJson.write(Map.of("clientID", "c", "consumerDataSet", List.of(consumer)));
+        ask(RemotingRequest.HEARTBEAT, Map.of(), Bytes.utf8(body));
+        return ask(RemotingRequest.PULL, pull, Bytes.EMPTY);
+    }
+
+    @Test
+    void aGroupThatForbidsBroadcastingServesOnlyConsumersThatShareItsQueues() throws IOException {
+        ask(RemotingRequest.SEND, Map.of("topic", "orders", "queueId", "0"), Bytes.utf8("paid"));
+        saveGroup("mail", false);
+
+        assertThat(ask(RemotingRequest.PULL, pull, Bytes.EMPTY).code())
+                .as("a consumer whose mode is not known yet")
+                .isEqualTo(RemotingResult.NO_SUBSCRIPTION.code);
+        assertThat(pullAs("BROADCASTING").remark()).contains("consumeBroadcastEnable=false");
+        assertThat(pullAs("CLUSTERING").code()).isZero();
+        assertThat(ask(RemotingRequest.ONE_GROUP, Map.of("group", "mail"), Bytes.EMPTY)
+                        .body()
+                        .toString())
+                .contains("\"consumeBroadcastEnable\":false");
+
+        saveGroup("mail", true);
+        assertThat(pullAs("BROADCASTING").code()).isZero();
+
+        saveGroup("mail", false);
+        ask(RemotingRequest.DELETE_GROUP, Map.of("groupName", "mail"), Bytes.EMPTY);
+        assertThat(pullAs("BROADCASTING").code())
+                .as("a new group with the same name")
+                .isZero();
+    }
+
     @Test
     void onlyTheDefaultRetryPolicyIsAccepted() throws IOException {
         assertThat(saveGroup(Map.of("type", "CUSTOMIZED")).code()).isZero();

@@ -3,6 +3,7 @@ package io.althing.protocol.seata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.protocol.seata.wire.Frame;
+import io.althing.protocol.seata.wire.ManagerRegistration;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.AuthChange;
 import io.althing.store.data.Bytes;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.seata.core.model.BranchType;
 import org.apache.seata.core.protocol.AbstractResultMessage;
+import org.apache.seata.core.protocol.RegisterTMResponse;
 import org.apache.seata.core.protocol.ResultCode;
 import org.apache.seata.core.protocol.transaction.BranchRegisterRequest;
 import org.apache.seata.core.protocol.transaction.BranchRollbackRequest;
@@ -106,6 +108,23 @@ class ResourceOwnersTest {
             var applied = new CompletableFuture<Object>();
             server.member.write(change, applied::complete);
             applied.get(10, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void aClientThatReliesOnAnAccessKeyIsRefused() throws Exception {
+        try (var server = new SeataFixture(Map.of());
+                var client = new RawClient(server.port())) {
+            var registration = new ManagerRegistration("shop", "group");
+
+            registration.setExtraData("ak=shop\ndigest=x\ntimestamp=1\n");
+            assertThat(client.<RegisterTMResponse>call(registration).isIdentified())
+                    .isFalse();
+
+            // This is what Seata's client sends if it has no access key.
+            registration.setExtraData("ak=null\ndigest=x\ntimestamp=1\n");
+            assertThat(client.<RegisterTMResponse>call(registration).isIdentified())
+                    .isTrue();
         }
     }
 }

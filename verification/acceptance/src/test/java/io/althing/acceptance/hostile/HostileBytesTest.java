@@ -37,7 +37,7 @@ class HostileBytesTest {
     private static final int HALF_OPEN = 100;
     private static final int ACCEPTED = 0;
     private static final long MAGIC = 0x414c5448_50454552L;
-    private static final int HELLO_VERSION = 6;
+    private static final int HELLO_VERSION = 7;
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
     private static final byte[] SETTINGS = RawConnection.frame(0, 4, 0, 0);
 

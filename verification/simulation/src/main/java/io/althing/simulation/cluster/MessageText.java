@@ -23,7 +23,8 @@ final class MessageText {
             case PeerMessage.ClockReport report -> "says that its wall clock shows " + report.wallMillis();
             case PeerMessage.HealthQuery query -> "asks which members are healthy";
             case PeerMessage.HealthReply reply -> "says which members are healthy";
-            case PeerMessage.StateHashReport(var index, var _) -> "says what its state was at " + index;
+            case PeerMessage.StateHashReport(var index, var _, var _) -> "says what its state was at " + index;
+            case PeerMessage.StateHashReply(var index, var _) -> "says what the majority's state was at " + index;
             case PeerMessage.SnapshotBegin begin ->
                 "begins to send a snapshot at index " + begin.point().position().index();
             case PeerMessage.SnapshotChunk chunk -> "sends part " + chunk.sequence() + " of the snapshot";

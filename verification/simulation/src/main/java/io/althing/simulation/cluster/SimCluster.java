@@ -81,6 +81,7 @@ public final class SimCluster {
                 SNAPSHOT_BYTES_PER_SECOND,
                 StorageQuota.NONE,
                 Duration.ofSeconds(5),
+                false,
                 featureLevel,
                 List.of(),
                 // Connections break so often here that a longer delay would prevent most changes.

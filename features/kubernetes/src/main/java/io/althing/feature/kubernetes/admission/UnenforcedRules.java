@@ -27,6 +27,10 @@ public final class UnenforcedRules implements Admission {
             new Rule("/spec/hard", "ResourceQuotas", "Use a LimitRange or an admission webhook"),
             "flowschemas.flowcontrol.apiserver.k8s.io",
             new Rule("/spec", "API Priority and Fairness", "Limit the user with `althing ctl limit`"),
+            "jobs.batch",
+            new Rule("/spec/backoffLimitPerIndex", "backoffLimitPerIndex", "Use backoffLimit"),
+            "cronjobs.batch",
+            new Rule("/spec/jobTemplate/spec/backoffLimitPerIndex", "backoffLimitPerIndex", "Use backoffLimit"),
             "serviceaccounts",
             new Rule(
                     "/metadata/annotations/kubernetes.io~1enforce-mountable-secrets",
@@ -44,12 +48,12 @@ public final class UnenforcedRules implements Admission {
                     write.type(),
                     write.key().name(),
                     "Althing does not enforce " + rule.name + ". " + rule.alternative + ". To store this object"
-                            + " without any effect, give it the annotation " + CONFIRMATION + ": \"true\"");
+                            + " anyway, give it the annotation " + CONFIRMATION + ": \"true\"");
         }
         return CompletableFuture.completedFuture(object);
     }
 
     private static boolean isInForce(JsonNode rule) {
-        return rule.isTextual() ? !rule.asText().equals("false") : !rule.isEmpty();
+        return rule.isTextual() ? !rule.asText().equals("false") : rule.isNumber() || !rule.isEmpty();
     }
 }

@@ -122,7 +122,8 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
 
     private static List<RangePermission> permissionsOf(OffsetOperation operation) {
         Stream<String> topics = switch (operation) {
-            case OffsetOperation.JoinGroup _, OffsetOperation.LeaveGroup _ -> Stream.of();
+            case OffsetOperation.JoinGroup _, OffsetOperation.LeaveGroup _, OffsetOperation.AllowBroadcasting _ ->
+                Stream.of();
             case OffsetOperation.CommitOffset commit -> Stream.of(commit.topic());
             case OffsetOperation.SendBack back -> Stream.of(back.topic());
             case OffsetOperation.LockQueues lock -> lock.queues().stream().map(MessagingTables.QueueKey::topic);

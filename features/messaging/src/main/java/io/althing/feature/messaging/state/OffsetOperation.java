@@ -29,6 +29,15 @@ public sealed interface OffsetOperation extends MessagingOperation {
     /// is kept.
     record LeaveGroup(String group, String client, long lease) implements OffsetOperation {}
 
+    /// Allows or forbids that consumers of a group broadcast, which means that each of them reads
+    /// all queues. A new group allows it.
+    record AllowBroadcasting(String group, boolean isAllowed) implements OffsetOperation {
+        @Override
+        public void validate() {
+            ConsumerGroup.checkName(group);
+        }
+    }
+
     /// Stores the offset at which a group continues in a queue.
     record CommitOffset(String group, String topic, int queue, long offset) implements OffsetOperation {
         @Override

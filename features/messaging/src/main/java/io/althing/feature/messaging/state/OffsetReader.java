@@ -35,6 +35,10 @@ public final class OffsetReader {
                 : subscription.next().get(queue);
     }
 
+    public boolean allowsBroadcasting(String group) {
+        return !MessagingTables.BROADCAST_BANS.contains(keys, group);
+    }
+
     /// Returns the ids of the members of a group, in order.
     public List<String> memberIds(String group) {
         return MEMBERS.where(group).keys(keys, GroupMember.MEMBERS_MAX * GroupMember.CONNECTIONS_MAX).stream()

@@ -23,6 +23,7 @@ import io.althing.feature.messaging.state.model.GroupMember;
 import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.platform.state.Empty;
 import io.althing.platform.state.Refusal;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
@@ -52,6 +53,7 @@ final class OffsetWriter {
             case JoinGroup join -> join(join);
             case LeaveGroup(var group, var client, var lease) ->
                 MEMBERS.delete(keys, new MemberKey(group, client, lease));
+            case OffsetOperation.AllowBroadcasting(var group, var isAllowed) -> allowBroadcasting(group, isAllowed);
             case CommitOffset commit -> commit(commit);
             case LockQueues lock -> {
                 return new MessagingResponse.Locked(lock(lock));
@@ -64,6 +66,15 @@ final class OffsetWriter {
     private void createGroup(String name) {
         if (!GROUPS.contains(keys, name)) {
             GROUPS.put(keys, name, ConsumerGroup.classic(name));
+        }
+    }
+
+    private void allowBroadcasting(String group, boolean isAllowed) {
+        createGroup(group);
+        if (isAllowed) {
+            MessagingTables.BROADCAST_BANS.delete(keys, group);
+        } else {
+            MessagingTables.BROADCAST_BANS.put(keys, group, Empty.VALUE);
         }
     }
 

@@ -9,6 +9,7 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.TOPICS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
 
 import io.althing.feature.messaging.state.entry.DueTask;
+import io.althing.feature.messaging.state.entry.MessagingTables;
 import io.althing.feature.messaging.state.entry.MessagingTables.Generation;
 import io.althing.feature.messaging.state.entry.MessagingTables.RequestKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.SubscriptionKey;
@@ -124,6 +125,7 @@ final class TopicWriter {
             unsubscribe(topic, name);
         }
         GROUPS.delete(keys, name);
+        MessagingTables.BROADCAST_BANS.delete(keys, name);
     }
 
     /// Returns a group, and creates it if it does not exist. A new group is ordered if the topic is

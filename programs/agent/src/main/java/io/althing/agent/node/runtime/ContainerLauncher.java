@@ -38,6 +38,7 @@ record ContainerLauncher(List<String> options, @Nullable Integer owner) {
         List<String> options = new ArrayList<>();
         boolean namesGroups = wanted.group() != null || !wanted.groups().isEmpty() || wanted.hasOnlyTheseGroups();
         if (agentUser == 0 && (user != 0 || namesGroups)) {
+            wanted.checkGroups(user);
             String groups = wanted.groups().stream().map(String::valueOf).collect(Collectors.joining(","));
             options.addAll(List.of(
                     "--reuid=" + user,

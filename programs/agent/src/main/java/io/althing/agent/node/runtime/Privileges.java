@@ -8,7 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +32,8 @@ public record Privileges(
         boolean mustNotEscalate,
         List<String> dropped,
         List<String> added) {
+    private static final String ID = "\\d{1,9}";
+
     /// The privileges of a container without a `securityContext`, which runs with the agent's user
     /// and groups.
     public static final Privileges INHERITED =
@@ -63,18 +68,40 @@ public record Privileges(
     /// Returns the primary group: `runAsGroup`, or the group of the user in `/etc/passwd`, or else
     /// the group with the number of the user.
     public int groupOf(int uid) throws IOException {
-        if (group != null) {
-            return group;
+        return group != null ? group : listedGroupOf(uid).orElse(uid);
+    }
+
+    /// Refuses the groups of this machine for a container that must not be root, because a group
+    /// such as `disk` or `docker` is as powerful as root. Only the user's own group in
+    /// `/etc/passwd` is allowed, unless that is the group of root.
+    void checkGroups(int uid) throws IOException, ContainerException {
+        if (!mustNotBeRoot) {
+            return;
         }
-        Path users = Path.of("/etc/passwd");
-        return (Files.exists(users) ? Files.readAllLines(users, StandardCharsets.ISO_8859_1) : List.<String>of())
-                .stream()
-                        .map(line -> line.split(":", -1))
-                        .filter(fields -> fields.length > 3
-                                && fields[2].equals(Integer.toString(uid))
-                                && fields[3].matches("\\d{1,9}"))
-                        .map(fields -> Integer.valueOf(fields[3]))
-                        .findFirst()
-                        .orElse(uid);
+        Set<Integer> ofMachine = entriesOf("/etc/group")
+                .map(fields -> Integer.valueOf(fields[2]))
+                .collect(Collectors.toSet());
+        int own = listedGroupOf(uid).orElse(0);
+        for (int each : Stream.concat(Stream.of(groupOf(uid)), groups.stream()).toList()) {
+            if (each == 0 || (each != own && ofMachine.contains(each))) {
+                throw ContainerException.ofConfiguration("the container has runAsNonRoot, but its group " + each
+                        + " is a group of this machine, which can give it the rights of root. Use numbers that are"
+                        + " not in /etc/group for runAsGroup, fsGroup and supplementalGroups");
+            }
+        }
+    }
+
+    private static Optional<Integer> listedGroupOf(int uid) throws IOException {
+        return entriesOf("/etc/passwd")
+                .filter(fields -> fields[2].equals(Integer.toString(uid)) && fields[3].matches(ID))
+                .map(fields -> Integer.valueOf(fields[3]))
+                .findFirst();
+    }
+
+    /// Returns the fields of each line in `/etc/passwd` or `/etc/group`. The third field is the id.
+    private static Stream<String[]> entriesOf(String file) throws IOException {
+        Path path = Path.of(file);
+        return (Files.exists(path) ? Files.readAllLines(path, StandardCharsets.ISO_8859_1) : List.<String>of())
+                .stream().map(line -> line.split(":", -1)).filter(fields -> fields.length > 3 && fields[2].matches(ID));
     }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The node enforces each protection of a pod, or does not run the pod.
 @EnabledOnOs(OS.LINUX)
@@ -58,6 +59,15 @@ class PodProtectionsTest {
 
         assertThat(output)
                 .contains(isRoot ? "54321\n54322 54323\nCapEff:\t0000000000000000\n" : "run the agent as root");
+    }
+
+    /// Every Linux has the groups 0 (`root`) and 6 (`disk`).
+    @ParameterizedTest
+    @ValueSource(strings = {"runAsGroup: 0", "fsGroup: 6", "supplementalGroups: [54323, 6]"})
+    void aPodThatMustNotBeRootGetsNoGroupOfTheMachine(String group) throws IOException {
+        String output = run("securityContext: {runAsUser: 54321, runAsNonRoot: true, " + group + "}", "", "id -G");
+
+        assertThat(output).contains(isRoot ? "is a group of this machine" : "run the agent as root");
     }
 
     /// Pod Security admission does not check the privileges of a pod for Windows.

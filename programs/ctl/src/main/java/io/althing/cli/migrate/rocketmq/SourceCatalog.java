@@ -84,13 +84,19 @@ final class SourceCatalog {
         return String.valueOf(settings.get("consumeMessageOrderly")).equals("true") ? group.ordered() : group;
     }
 
-    /// Reports the settings of a group that the cluster has no equivalent for.
+    /// Reports the settings of a group that the migration cannot copy.
     private void reportLostSettings(String group, JsonObject settings) {
         if (String.valueOf(settings.get("consumeEnable")).equals("false")) {
             inventory.omit(
                     "settings consumeEnable=false of groups",
                     group,
                     "these groups can consume in the cluster: stop their consumers, or change their role");
+        }
+        if (String.valueOf(settings.get("consumeBroadcastEnable")).equals("false")) {
+            inventory.omit(
+                    "settings consumeBroadcastEnable=false of groups",
+                    group,
+                    "these groups can broadcast in the cluster: forbid it there with mqadmin updateSubGroup -d false");
         }
         if (settings.get("groupRetryPolicy") instanceof JsonObject policy
                 && (policy.get("customizedRetryPolicy") instanceof JsonObject

@@ -15,7 +15,8 @@ class SourceCatalogTest {
     @TempDir
     Path store;
 
-    /// Reads a store with one topic and one group, and returns the number of items that are left out.
+    /// Reads a store with one topic and one group, and returns the number of items that are left
+    /// out.
     private long leftOut(int permission, String group) throws IOException {
         Files.createDirectories(store.resolve("commitlog"));
         Path config = Files.createDirectories(store.resolve("config"));
@@ -52,6 +53,11 @@ class SourceCatalogTest {
     @Test
     void aGroupThatIsTurnedOffIsReported() throws IOException {
         assertThat(leftOut(6, "'consumeEnable':false")).isOne();
+    }
+
+    @Test
+    void aBanOnBroadcastingIsReported() throws IOException {
+        assertThat(leftOut(6, "'consumeBroadcastEnable':false")).isOne();
     }
 
     @Test

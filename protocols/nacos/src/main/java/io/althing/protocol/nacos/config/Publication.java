@@ -46,11 +46,11 @@ public record Publication(
         if (!type.matches("[a-zA-Z0-9.+_-]{0,64}")) {
             throw new IllegalArgumentException("the type must be a word such as yaml");
         }
-        // Check only the prefix "cipher-aes-". Other files whose names begin with "cipher-" may be encrypted by a
-        // key management service, and then have no data key.
-        if (dataId.startsWith("cipher-aes-") && dataKey.isEmpty()) {
-            throw new IllegalArgumentException("the prefix cipher-aes- asks for encryption, but the content has no"
-                    + " encryptedDataKey: publish it from a client with Nacos' encryption plugin");
+        // Without a data key, encrypted content cannot be told from plain text.
+        if (dataId.startsWith("cipher-") && dataKey.isEmpty()) {
+            throw new IllegalArgumentException("the prefix cipher- asks for encryption, but the content has no"
+                    + " encryptedDataKey: publish it from a client with Nacos' encryption plugin,"
+                    + " or use another dataId");
         }
         SortedMap<String, String> labels = new TreeMap<>();
         labels.put(TYPE, type.isEmpty() ? NO_TYPE : type);

@@ -84,6 +84,7 @@ final class ClassicGroups {
             return CompletableFuture.failedFuture(RequestErrors.of(Failure.PERMISSION_DENIED));
         }
         GroupSession session = session(call, group, client);
+        session.isBroadcasting = member.isBroadcasting();
         session.want(wanted);
         session.beginsAtTime = RemotingJson.text(consumer, "consumeFromWhere").equals("CONSUME_FROM_TIMESTAMP");
         long lease = call.connection().lease.id().join();

@@ -3,6 +3,7 @@ package io.althing.protocol.rocketmq.classic;
 import io.althing.feature.messaging.state.MessagingModule;
 import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.MessagingRequest;
+import io.althing.feature.messaging.state.OffsetReader;
 import io.althing.feature.messaging.state.filter.MessageFilter;
 import io.althing.feature.messaging.state.model.QueueState;
 import io.althing.feature.messaging.state.model.StoredMessage;
@@ -63,6 +64,7 @@ final class ClassicPulls {
         String topic = ClassicNames.topic(request);
         int queue = request.integer("queueId");
         GroupSession session = call.connection().groups.get(request.text("consumerGroup"));
+        checkBroadcasting(request, session);
         var pull = new Pull(call, topic, queue, filter(request, session, topic));
         if (session != null && session.takeMove(topic, queue) instanceof Long offset) {
             return pull.read(reader -> reply(RemotingResult.OFFSET_MOVED, reader.queue(topic, queue), offset));
@@ -76,6 +78,24 @@ final class ClassicPulls {
                 .thenCompose(page -> page.result() == RemotingResult.NOTHING_NEW && waitMillis > 0
                         ? pull.await(page, Math.min(waitMillis, WAIT_MILLIS_MAX))
                         : CompletableFuture.completedFuture(page));
+    }
+
+    /// Rejects the pull of a broadcasting consumer if its group forbids broadcasting. Only the
+    /// heartbeat says whether a consumer broadcasts, so a push consumer must send one first. As in
+    /// RocketMQ, a pull with its own filter needs no heartbeat, because tools send such pulls.
+    private void checkBroadcasting(RemotingFrame request, @Nullable GroupSession session) {
+        String group = request.text("consumerGroup");
+        boolean mayBroadcast =
+                session == null ? (request.integer("sysFlag", 0) & HAS_FILTER) == 0 : session.isBroadcasting;
+        if (!mayBroadcast
+                || state.readNow(keys -> new OffsetReader(new MessagingReader(keys)).allowsBroadcasting(group))) {
+            return;
+        }
+        throw session == null
+                ? RemotingResult.NO_SUBSCRIPTION.because(
+                        "this member does not know the consumer's message model yet: retry after the next heartbeat")
+                : RemotingResult.FORBIDDEN.because("the group " + group + " has consumeBroadcastEnable=false: use the"
+                        + " message model CLUSTERING, or allow broadcasting with mqadmin updateSubGroup -d true");
     }
 
     /// Returns the filter for a pull, from the request or from the client's last heartbeat. The

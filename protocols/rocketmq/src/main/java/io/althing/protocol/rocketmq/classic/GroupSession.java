@@ -85,6 +85,7 @@ final class GroupSession {
     volatile boolean beginsAtTime;
 
     volatile boolean isOrderly;
+    volatile boolean isBroadcasting;
 
     private final String group;
     private final ClassicConnection connection;

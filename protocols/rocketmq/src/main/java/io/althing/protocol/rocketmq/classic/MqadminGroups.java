@@ -5,6 +5,7 @@ import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.MessagingRefusal;
+import io.althing.feature.messaging.state.OffsetOperation;
 import io.althing.feature.messaging.state.OffsetReader;
 import io.althing.feature.messaging.state.filter.MessageFilter;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
@@ -61,7 +62,12 @@ final class MqadminGroups {
                 Math.clamp(retries, -1, Integer.MAX_VALUE - 1) + 1,
                 known.firstDelayMillis(),
                 known.maxDelayMillis());
-        return access.send(call.caller(), new MessagingOperation.SaveGroup(group, false))
+        var operations = new ArrayList<MessagingOperation>(List.of(new MessagingOperation.SaveGroup(group, false)));
+        String mayBroadcast = RemotingJson.text(body, "consumeBroadcastEnable");
+        if (!mayBroadcast.isEmpty()) {
+            operations.add(new OffsetOperation.AllowBroadcasting(name, Boolean.parseBoolean(mayBroadcast)));
+        }
+        return access.send(call.caller(), operations.toArray(MessagingOperation[]::new))
                 .thenApply(_ -> RemotingReply.OK);
     }
 
@@ -75,7 +81,7 @@ final class MqadminGroups {
             var table = new TreeMap<String, Object>();
             MqadminTopics.all((token, size) ->
                             reader.groups(token, size, name -> access.may(call.caller(), ClassicCall.toSeeGroup(name))))
-                    .forEach(group -> table.put(group.name(), settings(group)));
+                    .forEach(group -> table.put(group.name(), settings(reader, group)));
             return RemotingReply.ofJson(Map.of("subscriptionGroupTable", table));
         });
     }
@@ -84,15 +90,16 @@ final class MqadminGroups {
         String name = call.request().text("group");
         return access.read(call.caller(), ClassicCall.toSeeGroup(name), reader -> {
             if (reader.group(name) instanceof ConsumerGroup group) {
-                return RemotingReply.ofJson(settings(group));
+                return RemotingReply.ofJson(settings(reader, group));
             }
             throw MessagingRefusal.noSuchGroup(name);
         });
     }
 
-    private static Map<String, Object> settings(ConsumerGroup group) {
+    private static Map<String, Object> settings(MessagingReader reader, ConsumerGroup group) {
         return Map.of(
                 "groupName", group.name(),
+                "consumeBroadcastEnable", new OffsetReader(reader).allowsBroadcasting(group.name()),
                 "consumeMessageOrderly", group.isOrdered(),
                 "retryMaxTimes", group.maxAttempts() - 1);
     }

@@ -102,7 +102,8 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
         boolean isResource = registration instanceof RegisterRMRequest;
         AbstractIdentifyResponse response = isResource ? new RegisterRMResponse() : new RegisterTMResponse();
         response.setVersion(registration.getVersion());
-        response.setIdentified(environment.authenticator().admits(client));
+        String refusal = environment.authenticator().refusalOf(client, registration);
+        response.setIdentified(refusal == null);
         if (response.isIdentified()) {
             client.meter().admit(environment.authenticator().of(client));
             application = registration.getApplicationId();
@@ -116,7 +117,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
                     "event=seata_client_refused address={0} application=\"{1}\" reason=\"{2}\"",
                     client.address(),
                     registration.getApplicationId(),
-                    environment.authenticator().refusal());
+                    refusal);
         }
         write(new Frame(Frame.Type.RESPONSE, id, response));
     }

@@ -6,7 +6,10 @@ import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.seata.wire.MessageReader;
 import io.althing.store.auth.Caller;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.seata.core.protocol.AbstractIdentifyRequest;
+import org.jspecify.annotations.Nullable;
 
 /// Determines the user of a Seata connection while authentication is on. Half of a client's
 /// connections, those for resources, carry no credentials. So the user is either the one named in
@@ -15,6 +18,9 @@ import java.util.stream.Collectors;
 public final class SeataAuthenticator {
     /// The access that a client needs to send a message. It is the same for all message types.
     private static final RouteAccess ACCESS = RouteAccess.USER;
+
+    /// Finds an access key in the lines of a registration. A client without one sends `ak=null`.
+    private static final Pattern ACCESS_KEY = Pattern.compile("^ak=(?!null$).", Pattern.MULTILINE);
 
     private final ClientAuthentication authentication;
 
@@ -33,6 +39,16 @@ public final class SeataAuthenticator {
 
     boolean admits(ClientConnection client) {
         return authentication.admits(ACCESS, of(client));
+    }
+
+    /// Returns why a registration is refused, or null if it is accepted.
+    @Nullable
+    String refusalOf(ClientConnection client, AbstractIdentifyRequest registration) {
+        if (ACCESS_KEY.matcher(String.valueOf(registration.getExtraData())).find()) {
+            return "the client has an accessKey, which Althing cannot verify: remove accessKey and secretKey from its"
+                    + " configuration, and identify it by a certificate";
+        }
+        return admits(client) ? null : refusal();
     }
 
     String refusal() {

@@ -84,7 +84,7 @@ public final class IgnoredFields {
             fields("ContainerPort", "name containerPort hostPort"),
             fields("EnvVarSource", "fieldRef resourceFieldRef configMapKeyRef secretKeyRef"),
             fields("ResourceRequirements", "requests"),
-            fields("VolumeMount", "name mountPath subPath readOnly"),
+            fields("VolumeMount", "name mountPath subPath subPathExpr readOnly"),
             fields(
                     "Probe",
                     "exec httpGet tcpSocket initialDelaySeconds timeoutSeconds periodSeconds "

@@ -82,8 +82,8 @@ public final class MessagingTables {
 
     public record RequestKey(String producer, long sequence) {}
 
-    /// A consumer connects to several members of the cluster. It has one row for each connection, and
-    /// stays in its group until the last of these rows is deleted.
+    /// A consumer connects to several members of the cluster. It has one row for each connection,
+    /// and stays in its group until the last of these rows is deleted.
     ///
     /// @param lease the lease of the connection
     public record MemberKey(String group, String client, long lease) {}
@@ -152,6 +152,9 @@ public final class MessagingTables {
     /// attached to the lease of one of those members.
     public static final Table<QueueOfGroup, Seek> SEEKS = Table.of(20, "seeks", QueueOfGroup.class, Seek.class);
 
+    /// The groups whose consumers must not broadcast.
+    public static final Table<String, Empty> BROADCAST_BANS = Table.ofKeys(21, "broadcast bans", String.class);
+
     public static final List<Table<?, ?>> ALL = List.of(
             TOPICS,
             GROUPS,
@@ -170,7 +173,8 @@ public final class MessagingTables {
             SCHEDULED_BY,
             MEMBERS,
             QUEUE_LOCKS,
-            SEEKS);
+            SEEKS,
+            BROADCAST_BANS);
 
     private MessagingTables() {}
 }
