@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// - On the leader, it raises the cluster's feature level once all members support a higher one.
 /// - It refuses commands that need a higher level, or a module that a member lacks.
 ///
-/// The instance methods are used on the core thread only.
+/// The instance methods are used on the core thread only, unless noted.
 public final class FeatureGate {
     private static final long RETRY_NANOS = 1_000_000_000L;
 
@@ -37,6 +37,7 @@ public final class FeatureGate {
     private final Consumer<Command> write;
     private @Nullable Command proposed;
     private long proposedNanos;
+    private volatile boolean hasPublicationFailed;
 
     public FeatureGate(
             Raft raft,
@@ -51,6 +52,12 @@ public final class FeatureGate {
         this.write = write;
     }
 
+    /// Notes that the write which publishes this member's details has failed, for example with a
+    /// timeout. [#tick] then repeats the write until the details are stored. Thread-safe.
+    public void publicationFailed() {
+        hasPublicationFailed = true;
+    }
+
     public void tick(long nowNanos) {
         MembershipState now = membership.get();
         int common = now.commonFeatureLevel();
@@ -58,7 +65,8 @@ public final class FeatureGate {
         MembershipChange.Publish pending = clusterMembership.pendingPublication(modules);
         if (common > now.featureLevel() && raft.status().role() == RaftRole.LEADER) {
             propose(new Command.RaiseFeatureLevel(common), nowNanos);
-        } else if (self != null && pending != null && self.directory().equals(pending.directory())) {
+        } else if (pending != null
+                && (hasPublicationFailed || self != null && self.directory().equals(pending.directory()))) {
             // Publish this member's details from the periodic tick too. After a restart in an idle cluster, no
             // entry is applied that would trigger it.
             propose(pending, nowNanos);

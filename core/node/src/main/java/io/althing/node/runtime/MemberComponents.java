@@ -5,6 +5,7 @@ import io.althing.node.LeaderInfo;
 import io.althing.node.Member;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
+import io.althing.node.Outcome;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.PeerMessage;
 import io.althing.node.environment.SerialSchedulers;
@@ -359,7 +360,11 @@ final class MemberComponents {
             MembershipChange.Publish publication =
                     clusterMembership.pendingPublication(environment.modules().numbers());
             if (publication != null) {
-                member.write(publication, outcome -> {});
+                member.write(publication, outcome -> {
+                    if (outcome instanceof Outcome.Unavailable<?>) {
+                        periodicTasks.gate.publicationFailed();
+                    }
+                });
             }
         }
 

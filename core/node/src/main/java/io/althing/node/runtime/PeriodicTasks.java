@@ -22,7 +22,7 @@ final class PeriodicTasks {
     final StateHashCheck states;
     final HealthQueries health;
     private final DiskStallMonitor disk;
-    private final FeatureGate gate;
+    final FeatureGate gate;
 
     PeriodicTasks(
             Raft raft,

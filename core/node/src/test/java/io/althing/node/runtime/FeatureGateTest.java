@@ -3,6 +3,7 @@ package io.althing.node.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.althing.node.Member.MemberStatus;
 import io.althing.node.MemberStartException;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.auth.Caller;
@@ -13,6 +14,8 @@ import io.althing.store.encoding.MetaRows;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +77,26 @@ class FeatureGateTest {
         cluster.start(last);
 
         assertThat(cluster.virtualEnvironment.run(3 * VirtualCluster.SECOND, () -> isEverywhere(cluster, NEXT)))
+                .isTrue();
+    }
+
+    @Test
+    void aNewMemberPublishesItsDetailsAgainIfTheFirstAttemptIsLost() {
+        VirtualCluster cluster = new VirtualCluster(root, 65, 3, 5, NEXT);
+        Supplier<Optional<MemberStatus>> publishing = () -> cluster.members().stream()
+                .filter(member -> member.pendingWrites() > 0)
+                .map(RunningMember::status)
+                .filter(status -> status.leaderId() != status.memberId())
+                .findFirst();
+        cluster.virtualEnvironment.run(TIMEOUT, () -> publishing.get().isPresent());
+        MemberId follower = new MemberId(publishing.get().orElseThrow().memberId());
+
+        cluster.virtualEnvironment.isolate(follower, true);
+        cluster.virtualEnvironment.run(TIMEOUT, () -> false);
+        assertThat(isEverywhere(cluster, FeatureLevel.FIRST)).isTrue();
+        cluster.virtualEnvironment.isolate(follower, false);
+
+        assertThat(cluster.virtualEnvironment.run(TIMEOUT, () -> isEverywhere(cluster, NEXT)))
                 .isTrue();
     }
 
