@@ -31,14 +31,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /// The dependencies between modules and packages, and what their code may use.
 class ArchitectureRulesTest {
-    private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .withImportOption(ArchitectureRulesTest::isWritten)
-            .importPackages("io.althing");
+    private static JavaClasses imported;
 
     private static final int TYPES_PER_PACKAGE_MAX = 25;
 
@@ -67,6 +66,20 @@ class ArchitectureRulesTest {
         "io.althing.feature.*.state.."
     };
 
+    @BeforeAll
+    static void importClasses() {
+        imported = new ClassFileImporter()
+                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .withImportOption(ArchitectureRulesTest::isWritten)
+                .importPackages("io.althing");
+    }
+
+    /// The imported classes take over 200 MB of heap, which later tests in this JVM need.
+    @AfterAll
+    static void releaseClasses() {
+        imported = null;
+    }
+
     /// Leaves out generated classes, which are half of the code. Their small interfaces are enough
     /// to define the layer.
     private static boolean isWritten(Location location) {
@@ -75,7 +88,7 @@ class ArchitectureRulesTest {
     }
 
     private static void check(ArchRule rule) {
-        rule.check(CLASSES);
+        rule.check(imported);
     }
 
     /// Each module may use only the modules in its entry.
@@ -140,11 +153,11 @@ class ArchitectureRulesTest {
                         "client testkit simulation platform raft store node feature.coordination"
                                 + " feature.keys.simulation")));
         for (String module : List.copyOf(uses.keySet())) {
-            if (module.startsWith("feature.") && CLASSES.containPackage("io.althing." + module + ".simulation")) {
+            if (module.startsWith("feature.") && imported.containPackage("io.althing." + module + ".simulation")) {
                 // Only chaos names one of these.
                 uses.put(module + ".simulation", uses.get(module) + " simulation " + module);
             }
-            assertThat(CLASSES.containPackage("io.althing." + module))
+            assertThat(imported.containPackage("io.althing." + module))
                     .as(module)
                     .isTrue();
         }
@@ -156,7 +169,7 @@ class ArchitectureRulesTest {
         uses.merge("feature.tasks.simulation", " tasks", String::concat);
         Map<String, String> modules = new HashMap<>();
         Set<String> findings = new TreeSet<>();
-        for (JavaClass each : CLASSES) {
+        for (JavaClass each : imported) {
             String module = modules.computeIfAbsent(each.getPackageName(), name -> moduleOf(name, uses.keySet()));
             if (module.isEmpty()) {
                 findings.add(each.getPackageName() + " belongs to no module of this list");
@@ -403,7 +416,7 @@ class ArchitectureRulesTest {
     @Test
     void packagesFormNoCycles() {
         Map<String, Set<String>> uses = new HashMap<>();
-        for (JavaClass each : CLASSES) {
+        for (JavaClass each : imported) {
             Set<String> used = uses.computeIfAbsent(each.getPackageName(), _ -> new HashSet<>());
             each.getDirectDependenciesFromSelf()
                     .forEach(dependency -> used.add(dependency.getTargetClass().getPackageName()));
@@ -420,7 +433,7 @@ class ArchitectureRulesTest {
     @Test
     void packagesAreSmall() {
         Map<String, Integer> types = new TreeMap<>();
-        for (JavaClass each : CLASSES) {
+        for (JavaClass each : imported) {
             boolean isGenerated = each.getPackageName().startsWith("io.althing.api");
             if (each.isTopLevelClass() && !isGenerated && !each.getSimpleName().equals("package-info")) {
                 types.merge(each.getPackageName(), 1, Integer::sum);
@@ -493,7 +506,7 @@ class ArchitectureRulesTest {
     /// The SDK has its own classes for the server's records, under the same names.
     @Test
     void noTwoClassesOutsideTheSdkHaveOneName() {
-        assertThat(CLASSES.stream()
+        assertThat(imported.stream()
                         .filter(type ->
                                 type.isTopLevelClass() && !type.getName().matches("io.althing.(client|api)\\..*"))
                         .map(type -> type.getSimpleName())

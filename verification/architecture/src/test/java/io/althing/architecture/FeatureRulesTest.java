@@ -13,16 +13,30 @@ import io.althing.platform.feature.Features;
 import io.althing.platform.state.TypedStateMachine;
 import java.util.ArrayList;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /// What a feature leaves to the platform.
 class FeatureRulesTest {
-    private static final JavaClasses FEATURES = new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .withImportOption(location -> !location.contains("/simulation/") && !location.contains("/todo/api/"))
-            .importPackages("io.althing.feature", "io.althing.example.todo");
+    private static JavaClasses imported;
 
-    /// @param targets matches the full names of methods, constructors and fields, without parameters
+    @BeforeAll
+    static void importClasses() {
+        imported = new ClassFileImporter()
+                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .withImportOption(location -> !location.contains("/simulation/") && !location.contains("/todo/api/"))
+                .importPackages("io.althing.feature", "io.althing.example.todo");
+    }
+
+    /// The imported classes take about 50 MB of heap, which later tests in this JVM need.
+    @AfterAll
+    static void releaseClasses() {
+        imported = null;
+    }
+
+    /// @param targets matches the full names of methods, constructors and fields, without
+    ///     parameters
     private static void forbid(String targets, String because) {
         Pattern pattern = Pattern.compile(targets);
         noClasses()
@@ -31,7 +45,7 @@ class FeatureRulesTest {
                         "the target is " + targets,
                         access -> pattern.matcher(nameOf(access)).matches()))
                 .because(because)
-                .check(FEATURES);
+                .check(imported);
     }
 
     private static String nameOf(JavaAccess<?> access) {
@@ -53,7 +67,7 @@ class FeatureRulesTest {
                         access -> access.getTargetOwner().getName().startsWith("java.util.concurrent.Complet")
                                 && access.getName().endsWith("Async")
                                 && !access.getTarget().getFullName().endsWith("Executor)")))
-                .check(FEATURES);
+                .check(imported);
     }
 
     /// A native service may have timers for its open streams.
@@ -68,7 +82,7 @@ class FeatureRulesTest {
                         access -> nameOf(access)
                                 .matches(".*\\.(ProtocolContext\\.timers|ScheduledExecutorService\\..*)")))
                 .because("background work is a controller, which the simulator can run")
-                .check(FEATURES);
+                .check(imported);
     }
 
     @Test
@@ -101,7 +115,7 @@ class FeatureRulesTest {
         var findings = new ArrayList<String>();
         for (var stateMachine : Features.stateMachines().all()) {
             for (Class<?> type : ((TypedStateMachine<?>) stateMachine).schema().types()) {
-                if (type.isRecord() && FEATURES.contain(type)) {
+                if (type.isRecord() && imported.contain(type)) {
                     canonicalConstructor(type).getCallsFromSelf().stream()
                             .filter(access ->
                                     nameOf(access).matches(".*Exception\\.<init>|.*\\.(check|require|valid)\\w*"))
@@ -117,6 +131,6 @@ class FeatureRulesTest {
         for (var component : record.getRecordComponents()) {
             types.add(component.getType());
         }
-        return FEATURES.get(record).getConstructor(types.toArray(Class<?>[]::new));
+        return imported.get(record).getConstructor(types.toArray(Class<?>[]::new));
     }
 }

@@ -35,6 +35,16 @@ class TestClusterTest {
     }
 
     @Test
+    void failureMessagesSayWhyAMemberIsNotReady() {
+        try (var cluster = TestCluster.inJvm(3)) {
+            cluster.restart(0);
+            assertThat(cluster.logs())
+                    .contains("member 0: knows no leader, has not caught up, lacks the name of a voter", "MiB of heap")
+                    .doesNotContain("member 1");
+        }
+    }
+
+    @Test
     void optionsForProcessesAreRefusedForMembersInTheJvm() {
         try (var cluster = TestCluster.inJvm(1)) {
             assertThatThrownBy(() -> cluster.withJvmOptions("-Xmx1g")).hasMessageContaining("TestCluster.ofProcesses");

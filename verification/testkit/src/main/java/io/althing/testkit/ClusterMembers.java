@@ -6,7 +6,8 @@ import java.util.function.BooleanSupplier;
 
 /// Runs the members of a [TestCluster]: in this JVM, or as processes.
 sealed interface ClusterMembers permits JvmMembers, ProcessMembers {
-    Duration TIMEOUT = Duration.ofSeconds(60);
+    /// Only a failing test waits this long, so the limit is generous enough for a busy machine.
+    Duration TIMEOUT = Duration.ofMinutes(3);
 
     /// Starts a member, and does not wait until it serves.
     void start(int member, List<String> flags);
@@ -38,8 +39,8 @@ sealed interface ClusterMembers permits JvmMembers, ProcessMembers {
     /// @throws AssertionError if the condition stays false for [#TIMEOUT], or if [#check()] fails
     void await(String what, BooleanSupplier condition);
 
-    /// Returns the last lines of each member's log. The result is empty for members in this JVM,
-    /// which have no log files.
+    /// Returns the last lines of each member's log. Members in this JVM have no log files, so the
+    /// result describes their state and the use of the heap instead.
     String logs();
 
     /// Stops all members.

@@ -11,8 +11,11 @@ public final class EnabledFeatures {
     /// Returns whether every voter has published its name and the cluster uses the newest feature
     /// level.
     public static boolean areComplete(Member member) {
-        return member.store().membership().featureLevel() == FeatureLevel.NEWEST
-                && member.members().stream()
-                        .allMatch(each -> each.isLearner() || !each.name().isEmpty());
+        return member.store().membership().featureLevel() == FeatureLevel.NEWEST && haveVotersPublished(member);
+    }
+
+    static boolean haveVotersPublished(Member member) {
+        return member.members().stream()
+                .allMatch(each -> each.isLearner() || !each.name().isEmpty());
     }
 }

@@ -7,7 +7,10 @@ import io.althing.raft.membership.MemberId;
 import io.althing.server.AlthingServer;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.UsageException;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.testkit.process.Polling;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -169,14 +172,38 @@ final class JvmMembers implements ClusterMembers {
             return condition.getAsBoolean();
         });
         if (!isMet) {
-            throw new AssertionError(
-                    "not within " + TIMEOUT.toSeconds() + " s: " + what + "; running members: " + running.keySet());
+            throw new AssertionError("not within " + TIMEOUT.toSeconds() + " s: " + what + logs());
         }
     }
 
     @Override
     public String logs() {
-        return "";
+        StringBuilder text = new StringBuilder();
+        running.forEach((number, server) -> text.append("\nmember " + number + ": " + describe(server.member())));
+        Runtime runtime = Runtime.getRuntime();
+        long collectionMillis = ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .mapToLong(GarbageCollectorMXBean::getCollectionTime)
+                .sum();
+        return text
+                + "\nThis JVM uses %d of %d MiB of heap, and has collected garbage for %d ms."
+                        .formatted(
+                                (runtime.totalMemory() - runtime.freeMemory()) >> 20,
+                                runtime.maxMemory() >> 20,
+                                collectionMillis);
+    }
+
+    private static String describe(Member member) {
+        return "%s, %s, %s; feature level %d of %d, pending writes: %d; %s"
+                .formatted(
+                        member.status().leaderId() == 0 ? "knows no leader" : "knows a leader",
+                        member.isCaughtUp() ? "has caught up" : "has not caught up",
+                        EnabledFeatures.haveVotersPublished(member)
+                                ? "knows the names of all voters"
+                                : "lacks the name of a voter",
+                        member.store().membership().featureLevel(),
+                        FeatureLevel.NEWEST,
+                        member.pendingWrites(),
+                        member.status());
     }
 
     @Override

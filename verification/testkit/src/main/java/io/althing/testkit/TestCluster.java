@@ -30,8 +30,9 @@ import java.util.stream.Stream;
 /// }
 /// ```
 ///
-/// To configure more than flags, create the cluster with [#inJvm] or [#ofProcesses], call the `with`
-/// methods, and then [#startAll()]. A `with` method applies to each member from its next start on.
+/// To configure more than flags, create the cluster with [#inJvm] or [#ofProcesses], call the
+/// `with` methods, and then [#startAll()]. A `with` method applies to each member from its next
+/// start on.
 ///
 /// ```java
 /// TestCluster cluster = TestCluster.inJvm(3).withProtocols("redis").startAll();
@@ -41,8 +42,8 @@ import java.util.stream.Stream;
 /// Members are counted from 0. If a member in this JVM halts because of an internal error, the next
 /// call here fails with an [AssertionError]. Internal state, and faults of links and clocks, are
 /// available only for members in this JVM; for processes these methods throw an
-/// [IllegalStateException]. Only one thread at a time may configure, start and stop members; the other
-/// methods are thread-safe.
+/// [IllegalStateException]. Only one thread at a time may configure, start and stop members; the
+/// other methods are thread-safe.
 public final class TestCluster implements AutoCloseable {
 
     /// How often to try to start a cluster. A start can fail because another process takes a free
@@ -145,8 +146,8 @@ public final class TestCluster implements AutoCloseable {
         return this;
     }
 
-    /// Enables TLS between members, and for clients on a second port: see [#tlsUrls()]. The first port
-    /// stays unencrypted.
+    /// Enables TLS between members, and for clients on a second port: see [#tlsUrls()]. The first
+    /// port stays unencrypted.
     ///
     /// @param flags the flags that name the certificates, as for [#withFlags(String...)]
     public TestCluster withTls(String... flags) {
@@ -335,7 +336,8 @@ public final class TestCluster implements AutoCloseable {
         return layout.log(member);
     }
 
-    /// Returns the last lines of the logs of member processes, for failure messages.
+    /// Returns the last lines of the logs of member processes, for failure messages. For members in
+    /// this JVM, it returns which conditions of readiness they meet, and the use of the heap.
     public String logs() {
         return members.logs();
     }
@@ -370,8 +372,8 @@ public final class TestCluster implements AutoCloseable {
         return MemberPages.isLeader(url(member));
     }
 
-    /// Waits, at most 60 s, for a leader that is running and neither paused nor cut off. Returns its
-    /// number. For members in this JVM, a majority of all members must agree on it.
+    /// Waits, at most three minutes, for a leader that is running and neither paused nor cut off.
+    /// Returns its number. For members in this JVM, a majority of all members must agree on it.
     ///
     /// @throws AssertionError on timeout, or if a member halted
     public int leader() {
@@ -403,8 +405,9 @@ public final class TestCluster implements AutoCloseable {
         new SessionOperations(member(leader())).forceRelease(session, name);
     }
 
-    /// Pauses a member, like a process that receives SIGSTOP: its connections stay open, and it does not
-    /// respond. A running operation may still finish. Has no effect if it is paused already.
+    /// Pauses a member, like a process that receives SIGSTOP: its connections stay open, and it
+    /// does not respond. A running operation may still finish. Has no effect if it is paused
+    /// already.
     ///
     /// @throws IllegalStateException if it is stopped
     public void pause(int member) {
