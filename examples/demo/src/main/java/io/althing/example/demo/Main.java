@@ -70,7 +70,7 @@ public final class Main {
             if (supervisor.folder().servedAddresses().containsKey("kubernetes")) {
                 screen.print("Starting a node of Kubernetes."
                         + " Until the demo ends, programs on this machine can run pods as you.");
-                supervisor.startNode();
+                supervisor.startNode(List.of());
             }
             screen.print("Open the console, or point a client of your own to the cluster:");
             supervisor.folder().clientSettings().forEach(screen::print);

@@ -161,7 +161,9 @@ public final class ClusterSupervisor {
 
     /// Starts a Kubernetes node that runs the commands of pods, and waits until it has registered.
     /// If the node exits or is rejected, stops the cluster and fails.
-    public void startNode() throws LauncherException, IOException {
+    ///
+    /// @param flags additional flags for the node's agent
+    public void startNode(List<String> flags) throws LauncherException, IOException {
         var node = new LocalNode(folder.path());
         List<String> addresses = folder.servedAddresses().get("kubernetes");
         if (addresses == null) {
@@ -172,7 +174,7 @@ public final class ClusterSupervisor {
         // An old node may still be running if the members were stopped one by one.
         stopNode();
         long position = node.log().toFile().length();
-        Process process = launch(node, addresses);
+        Process process = launch(node, addresses, flags);
         BooleanSupplier isRegistered = () -> node.logFrom(position).contains("event=node_registered");
         long noteNanos = System.nanoTime() + NOTE_INTERVAL.toNanos();
         while (!isRegistered.getAsBoolean()) {
@@ -191,11 +193,12 @@ public final class ClusterSupervisor {
         }
     }
 
-    private synchronized Process launch(LocalNode node, List<String> addresses) throws LauncherException, IOException {
+    private synchronized Process launch(LocalNode node, List<String> addresses, List<String> flags)
+            throws LauncherException, IOException {
         if (isStopping) {
             throw LauncherException.failed("no node starts while the cluster stops.");
         }
-        Process process = node.launch(launcher, addresses);
+        Process process = node.launch(launcher, addresses, flags);
         nodeChild = process;
         return process;
     }

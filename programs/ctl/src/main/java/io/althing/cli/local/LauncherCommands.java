@@ -63,9 +63,13 @@ public final class LauncherCommands {
         ClusterFolder folder = arguments.folder();
         Optional<Integer> wanted = arguments.number("--members", LocalMember.COUNT_MAX);
         Optional<Integer> wantedClusters = arguments.number("--clusters", LocalMember.COUNT_MAX);
+        Optional<String> ignored = arguments.option("--ignore-protections", "names such as limits,seccompProfile");
         boolean isDetached = arguments.flag("--detach");
         boolean hasNode = arguments.flag("--node");
         arguments.end();
+        if (ignored.isPresent() && !hasNode) {
+            throw LauncherException.misused("--ignore-protections is a setting of the node: add --node.");
+        }
         int count = memberCount(folder, wanted);
         int clusters = LocalShards.clusterCount(folder, count, wantedClusters);
         boolean isNew = folder.isUnused();
@@ -84,7 +88,8 @@ public final class LauncherCommands {
                 LocalShards.createMap(supervisor.folder());
             }
             if (hasNode) {
-                supervisor.startNode();
+                supervisor.startNode(ignored.map(names -> List.of("--ignore-protections", names))
+                        .orElse(List.of()));
             }
             announce(supervisor.folder());
             if (hasNode) {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -31,18 +32,21 @@ record LocalNode(Path folder) {
     /// Starts the node and writes its pid file.
     ///
     /// @param addresses the addresses at which the members serve the Kubernetes API
-    Process launch(Launcher launcher, List<String> addresses) throws IOException {
+    /// @param flags additional flags for the agent
+    Process launch(Launcher launcher, List<String> addresses, List<String> flags) throws IOException {
         String servers = addresses.stream().map("http://"::concat).collect(Collectors.joining(","));
-        Process process = new ProcessBuilder(
-                        launcher.script().toString(),
-                        "node",
-                        "--data-dir",
-                        dataDirectory().toString(),
-                        "--name",
-                        NAME,
-                        "--enable-commands",
-                        "--server",
-                        servers)
+        List<String> command = new ArrayList<>(List.of(
+                launcher.script().toString(),
+                "node",
+                "--data-dir",
+                dataDirectory().toString(),
+                "--name",
+                NAME,
+                "--enable-commands",
+                "--server",
+                servers));
+        command.addAll(flags);
+        Process process = new ProcessBuilder(command)
                 .redirectInput(new File("/dev/null"))
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
                 .redirectErrorStream(true)

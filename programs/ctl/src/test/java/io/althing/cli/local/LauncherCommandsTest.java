@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.cli.terminal.Terminal;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,6 +54,22 @@ class LauncherCommandsTest {
         } finally {
             process.destroyForcibly();
         }
+    }
+
+    @Test
+    void ignoredProtectionsNeedANodeAndReachItsAgent(@TempDir Path root) throws Exception {
+        var errors = new ByteArrayOutputStream();
+        var err = new PrintStream(errors, true, StandardCharsets.UTF_8);
+        var commands =
+                new LauncherCommands(LAUNCHER, new Terminal(System.in, System.out, err, Map.of(), new NoInput(false)));
+        List<String> flags = List.of("--ignore-protections", "limits");
+        assertThat(commands.run("up", flags)).isEqualTo(2);
+        assertThat(errors.toString(StandardCharsets.UTF_8)).contains("add --node");
+
+        var node = new LocalNode(root);
+        node.launch(new Launcher(Path.of("echo"), "echo"), List.of("127.0.0.1:6443"), flags)
+                .waitFor();
+        assertThat(node.logFrom(0)).endsWith(" --ignore-protections limits\n");
     }
 
     @Test
