@@ -980,7 +980,8 @@
   </build>
 
   <profiles>
-    <!-- Static analysis of the main sources. It doubles the time of a build, so `./althing up` leaves it to `./althing test`. -->
+    <!-- Static analysis of the main sources. It takes several times as long as the compiler alone, so the launcher
+         skips it except in a test run that asks for it: see TestOptions in build/. -->
     <profile>
       <id>analysis</id>
       <activation>
@@ -996,9 +997,13 @@
               <execution>
                 <id>default-compile</id>
                 <configuration>
+                  <!-- Only this API of the compiler honours -XDprocloader, which saves loading Error Prone for each module.
+                       It would also warn of each missing jar that the manifest of a library names. -->
+                  <forceLegacyJavacApi>true</forceLegacyJavacApi>
                   <compilerArgs>
-                    <arg>${javac.lint}</arg>
+                    <arg>${javac.lint},-path</arg>
                     <arg>-Werror</arg>
+                    <arg>-XDprocloader=io.althing.build.ReusedPluginLoader</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>

@@ -19,11 +19,14 @@ commands_of_checkout() {
   dist [--platform linux-aarch64]            create an archive that needs only a JDK, for this platform or another
   install                                    install the SDK, the testkit and the Spring Boot starter into the local Maven
                                              repository, for programs that depend on them
-  test [Maven arguments]                     the tests that need no other program, with static analysis
-  test --all [--strict]                      also the tests with real clients, other systems and processes. With
-                                             --strict, a test that is skipped for a missing program fails the run
+  test [Maven arguments]                     the tests that need no other program
+  test --analysis                            also static analysis and the check of the formatting
+  test --all [--strict]                      also the analysis, and the tests with real clients, other systems and
+                                             processes. With --strict, a test that is skipped for a missing program
+                                             fails the run
   test FOLDER                                only the tests in one folder, such as features/keys
-  test --changed [REVISION]                  only modules that changed since REVISION (default HEAD) and those that use them
+  test --changed [REVISION]                  only modules that changed since REVISION (default HEAD) and those that use them,
+                                             with the analysis
   test --only CLASS[#METHOD]                 one test class
   test --coverage                            also report which lines the tests execute
   format                                     format the Java code

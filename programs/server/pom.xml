@@ -16,6 +16,8 @@
       examples/README.md ops/README.md</tests.read>
     <!-- Half of all modules wait for these tests. -->
     <tests.forks>2</tests.forks>
+    <!-- A test run for one folder does not assemble target/althing. -->
+    <program.skip>false</program.skip>
   </properties>
 
   <dependencies>
@@ -293,6 +295,7 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
+              <skip>${program.skip}</skip>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/althing/lib</outputDirectory>
               <useBaseVersion>true</useBaseVersion>
@@ -306,6 +309,7 @@
               <goal>build-classpath</goal>
             </goals>
             <configuration>
+              <skip>${program.skip}</skip>
               <includeScope>runtime</includeScope>
               <outputFile>${project.build.directory}/libraries</outputFile>
             </configuration>
@@ -322,6 +326,7 @@
               <goal>copy-resources</goal>
             </goals>
             <configuration>
+              <skip>${program.skip}</skip>
               <outputDirectory>${project.build.directory}/althing</outputDirectory>
               <resources>
                 <resource>
@@ -343,6 +348,7 @@
               <goal>run</goal>
             </goals>
             <configuration>
+              <skip>${program.skip}</skip>
               <target>
                 <exec executable="${java.home}/bin/java" failonerror="true">
                   <arg value="-XX:TieredStopAtLevel=1"/>
@@ -360,6 +366,7 @@
               <goal>run</goal>
             </goals>
             <configuration>
+              <skip>${program.skip}</skip>
               <target>
                 <copy file="${project.build.directory}/${project.build.finalName}-program.jar"
                       tofile="${project.build.directory}/althing/althing.jar"/>

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 /// Remembers which compiled classes have passed static analysis.
 ///
 /// Error Prone runs inside the compiler, and Maven does not compile a module whose classes are
-/// current. `./althing up` compiles without Error Prone. Without this record, the next
-/// `./althing test` would therefore report success for code that was never analysed.
+/// current. `./althing up` and `./althing test` compile without Error Prone. Without this record, a
+/// later run with analysis would therefore report success for code that was never analysed.
 final class AnalysedClasses {
     private static final String STAMP = "target/analysed";
 

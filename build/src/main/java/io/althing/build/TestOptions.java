@@ -9,9 +9,11 @@ import java.util.Set;
 /// @param isAll whether the tests with real clients, other systems and processes run too
 /// @param isStrict whether an unexpected skip fails a run with `--all`; without `--all` it always
 ///     does
+/// @param hasAnalysis whether static analysis and the check of the formatting run too
 /// @param hasCoverage whether to measure which lines the tests execute
 /// @param maven the arguments that are passed on to Maven
-record TestOptions(Scope scope, boolean isAll, boolean isStrict, boolean hasCoverage, List<String> maven) {
+record TestOptions(
+        Scope scope, boolean isAll, boolean isStrict, boolean hasAnalysis, boolean hasCoverage, List<String> maven) {
     /// The part of the checkout to test.
     sealed interface Scope {}
 
@@ -36,6 +38,7 @@ record TestOptions(Scope scope, boolean isAll, boolean isStrict, boolean hasCove
         List<String> rest = new ArrayList<>(arguments);
         boolean isAll = rest.removeIf("--all"::equals);
         boolean isStrict = rest.removeIf("--strict"::equals);
+        boolean hasAnalysis = rest.removeIf("--analysis"::equals);
         boolean hasCoverage = rest.removeIf("--coverage"::equals);
         while (!rest.isEmpty()) {
             String argument = rest.removeFirst();
@@ -60,13 +63,14 @@ record TestOptions(Scope scope, boolean isAll, boolean isStrict, boolean hasCove
             throw new IllegalArgumentException("give only one of --changed, --only and a folder");
         }
         Scope scope = scopes.isEmpty() ? new Everything() : scopes.getFirst();
-        return new TestOptions(scope, isAll || scope instanceof OneClass, isStrict, hasCoverage, List.copyOf(maven));
+        hasAnalysis |= scope instanceof ChangedSince || (isAll && scope instanceof Everything);
+        return new TestOptions(
+                scope, isAll || scope instanceof OneClass, isStrict, hasAnalysis, hasCoverage, List.copyOf(maven));
     }
 
-    /// Returns whether the run includes static analysis and the check of the formatting. A run for
-    /// one folder or class leaves them out, to answer quickly.
-    boolean hasAnalysis() {
-        return scope instanceof Everything || scope instanceof ChangedSince;
+    /// Returns whether the run is for one folder or class.
+    boolean isNarrow() {
+        return scope instanceof Folder || scope instanceof OneClass;
     }
 
     /// Returns the JUnit tags whose tests do not run, separated by commas.

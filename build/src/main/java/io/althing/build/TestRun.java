@@ -15,11 +15,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 
 /// One run of `./althing test`.
 final class TestRun {
     private static final String FOLDER = "target/suite";
     private static final String FORMATTING_LOG = FOLDER + "/formatting.log";
+    private static final String LOADER_FOLDER = FOLDER + "/loader";
     private static final long PROGRESS_SECONDS = 15;
 
     private final Path checkout;
@@ -46,8 +48,10 @@ final class TestRun {
         command.add("-Dalthing.starts=" + starts);
         printLeftOut(options, selection);
 
+        ProcessBuilder build = new ProcessBuilder(command);
         Optional<Process> formatting = Optional.empty();
         if (options.hasAnalysis()) {
+            addPluginLoader(build);
             AnalysedClasses.deleteOthers(everything, checkout);
             formatting = Optional.of(startFormattingCheck());
         }
@@ -55,7 +59,7 @@ final class TestRun {
         FailedTests failedTests = new FailedTests();
         FileTime start = FileTime.from(Instant.now());
         long startNanos = System.nanoTime();
-        boolean hasPassed = run(command, buildTimes, failedTests) == 0;
+        boolean hasPassed = run(build, buildTimes, failedTests) == 0;
         if (options.hasAnalysis() && hasPassed) {
             AnalysedClasses.record(everything, checkout);
         }
@@ -74,10 +78,7 @@ final class TestRun {
         out.print(failedTests.summary());
         // A quiet Maven does not print which tests ran.
         boolean isQuiet = command.contains("-q") || command.contains("--quiet");
-        if (hasPassed
-                && !options.hasAnalysis()
-                && !isQuiet
-                && buildTimes.classes().isEmpty()) {
+        if (hasPassed && options.isNarrow() && !isQuiet && buildTimes.classes().isEmpty()) {
             throw new IllegalArgumentException(
                     options.scope() instanceof TestOptions.OneClass(String name)
                             ? "no test ran for " + name + ": check the package and the method"
@@ -99,12 +100,13 @@ final class TestRun {
     }
 
     private List<String> mavenCommand(TestOptions options, TestSelection selection) throws IOException {
-        // Only the tests of --all start the packaged program, so a quick run does not build jars.
-        String phase = options.isAll() || options.hasAnalysis() ? "verify" : "test";
-        List<String> command = new ArrayList<>(List.of(maven(), "-B", "-ntp", "-T", "3", phase));
+        // Every run builds jars, as `./althing up` does. If a module were compiled against jars in one run and against
+        // folders of classes in the next, Maven would compile it again each time.
+        List<String> command = new ArrayList<>(List.of(maven(), "-B", "-ntp", "-T", "3", "verify"));
         command.add("-Dtests.excluded=" + options.excludedTags());
-        if (options.isAll()) {
-            command.add("-Dtests.all");
+        if (options.isNarrow() && !options.isAll()) {
+            // Only the tests of --all start the packaged program.
+            command.add("-Dprogram.skip");
         }
         if (!options.hasAnalysis()) {
             command.add("-Danalysis.skip");
@@ -119,6 +121,18 @@ final class TestRun {
 
     private String maven() {
         return checkout.resolve("build/maven").toString();
+    }
+
+    /// Compiles [ReusedPluginLoader], and adds it to the boot class path of Maven's JVM.
+    private void addPluginLoader(ProcessBuilder build) throws IOException {
+        Path source = checkout.resolve("build/src/main/java/io/althing/build/ReusedPluginLoader.java");
+        Path classes = checkout.resolve(LOADER_FOLDER);
+        if (ToolProvider.getSystemJavaCompiler().run(null, out, out, "-d", classes.toString(), source.toString())
+                != 0) {
+            throw new IOException("cannot compile " + source);
+        }
+        // The path is relative, because Maven's script splits the variable at spaces.
+        build.environment().merge("MAVEN_OPTS", " -Xbootclasspath/a:" + LOADER_FOLDER, String::concat);
     }
 
     /// Starts the formatting check in parallel with the build, which leaves a core idle during its
@@ -166,6 +180,9 @@ final class TestRun {
         if (!options.isAll()) {
             out.println("Tests with real clients, other systems and processes run only with --all.");
         }
+        if (!options.hasAnalysis()) {
+            out.println("Add --analysis to run static analysis and to check the formatting.");
+        }
     }
 
     private List<MavenModule> changedSince(String base, MavenModules modules) throws IOException, InterruptedException {
@@ -196,12 +213,10 @@ final class TestRun {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The timer only prints the progress.
-    private int run(List<String> command, BuildTimes buildTimes, FailedTests failedTests)
+    private int run(ProcessBuilder build, BuildTimes buildTimes, FailedTests failedTests)
             throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command)
-                .directory(checkout.toFile())
-                .redirectErrorStream(true)
-                .start();
+        Process process =
+                build.directory(checkout.toFile()).redirectErrorStream(true).start();
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroy));
         var progress = new TestProgress();
         long startNanos = System.nanoTime();

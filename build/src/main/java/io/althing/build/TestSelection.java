@@ -62,7 +62,7 @@ record TestSelection(List<String> maven, String leftOut) {
         }
         List<MavenModule> owners =
                 classes.stream().map(TestClass::module).distinct().toList();
-        return of(classes, owners, list, "the tests outside " + folder + ", static analysis and formatting");
+        return of(classes, owners, list, "the tests outside " + folder);
     }
 
     private static TestSelection of(List<TestClass> classes, List<MavenModule> modules, Path list, String leftOut)
@@ -98,7 +98,7 @@ record TestSelection(List<String> maven, String leftOut) {
         }
         return new TestSelection(
                 List.of("-Dtest=" + name, "-Dsurefire.failIfNoSpecifiedTests=false", "-am", "-pl", folders(owners)),
-                "all other tests, static analysis and formatting");
+                "all other tests");
     }
 
     /// Selects all tests of these modules, and builds no other module.

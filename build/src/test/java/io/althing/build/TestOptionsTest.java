@@ -30,6 +30,16 @@ class TestOptionsTest {
     }
 
     @Test
+    void theFirstLevelHasStaticAnalysisOnlyOnRequest() {
+        assertThat(parse().hasAnalysis()).isFalse();
+        assertThat(parse("--all", "features/keys").hasAnalysis()).isFalse();
+        assertThat(parse("--analysis").hasAnalysis()).isTrue();
+        assertThat(parse("--analysis").maven()).isEmpty();
+        assertThat(parse("--changed").hasAnalysis()).isTrue();
+        assertThat(parse("--all", "--strict").hasAnalysis()).isTrue();
+    }
+
+    @Test
     void twoSelectionsAreRejected() {
         assertThatThrownBy(() -> parse("core", "--only", "QuorumTest")).hasMessageStartingWith("give only one of");
     }

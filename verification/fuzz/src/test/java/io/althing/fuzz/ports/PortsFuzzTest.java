@@ -20,12 +20,14 @@ import java.util.Base64;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Sends changed and generated requests to every route of a running member, and damaged bytes to every
-/// port, beside clients that do not read or do not finish. The member must log no exception, report no
-/// internal error, stay within its memory, and serve a well-behaved client.
+/// Sends changed and generated requests to every route of a running member, and damaged bytes to
+/// every port, beside clients that do not read or do not finish. The member must log no exception,
+/// report no internal error, stay within its memory, and serve a well-behaved client.
+@Tag("extended")
 class PortsFuzzTest {
     /// What valid requests store would fill the small heap in the end.
     private static final int SEEDS_FOR_A_MEMBER = 20;
@@ -111,7 +113,8 @@ class PortsFuzzTest {
         assertThat(member.failuresInLog().size()).as("failures in the log").isZero();
     }
 
-    /// Returns the bytes of a valid request for a port. A port without any gets those of the others.
+    /// Returns the bytes of a valid request for a port. A port without any gets those of the
+    /// others.
     private byte[] validBytes(SplittableRandom random, Port port) {
         List<Request> own = valid.stream()
                 .filter(request -> request.port().equals(port.name()))
@@ -130,8 +133,8 @@ class PortsFuzzTest {
                 .bytes();
     }
 
-    /// Damages handshakes and frames, too. The connections stay open, because a busy member drops the
-    /// request of a client that has left.
+    /// Damages handshakes and frames, too. The connections stay open, because a busy member drops
+    /// the request of a client that has left.
     private void sendDamagedBytes(SplittableRandom random) throws IOException {
         for (Port port : member.ports()) {
             for (int i = 0; i < DAMAGED_STREAMS_FOR_A_PORT; i++) {
