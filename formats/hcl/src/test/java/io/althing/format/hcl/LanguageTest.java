@@ -138,8 +138,16 @@ class LanguageTest {
 
     @Test
     void yamlThatCouldBeMisreadIsRefused() {
-        evaluate("[yamldecode(\"!!int '1'\"), yamldecode(\"a: 2030-01-01\"), yamldecode(\"0644\")]");
-        assertThat(errors.all()).hasSize(3).allMatch(error -> error.message().contains("not supported"));
+        evaluate("[yamldecode(\"!!int '1'\"), yamldecode(\"a: .inf\")]");
+        assertThat(errors.all()).hasSize(2).allMatch(error -> error.message().contains("not supported"));
+    }
+
+    @Test
+    void yamlNumbersDatesAndCharactersHaveOpenTofusResults() {
+        assertThat(evaluate("yamldecode(\"[0644, 0o17, 0x1F, 1_000, 2030-1-2, 2030-02-30, !!str 1]\")"))
+                .hasToString("[644, 15, 31, \"1_000\", \"2030-01-02T00:00:00Z\", \"2030-02-30\", \"1\"]");
+        assertThat(evaluate("yamlencode({ a = \"你，好\", b = \"😀\\u001b\" })"))
+                .isEqualTo(Value.of("\"a\": \"你，好\"\n\"b\": \"\\U0001F600\\e\"\n"));
     }
 
     @Test

@@ -4,12 +4,24 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.althing.format.hcl.value.Coercion;
 import io.althing.format.hcl.value.Decimals;
-import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.format.hcl.value.ValueException;
+import java.math.BigDecimal;
+import java.time.DateTimeException;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
@@ -27,6 +39,15 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 final class YamlValues {
     private static final int WIDTH = 80;
     private static final int MAX_DEPTH = 200;
+
+    private static final int MAX_SIMPLE_KEY_BYTES = 128;
+    private static final String ESCAPED = "\0\7\b\t\n\13\f\r\33\"\\\u0085\u2028\u2029";
+    private static final String ESCAPE_LETTERS = "0abtnvfre\"\\NLP";
+    private static final Pattern LINE_BREAK = Pattern.compile("[\n\r\u0085\u2028\u2029]");
+    private static final Pattern TIMESTAMP = Pattern.compile("(\\d{4})-(\\d\\d?)-(\\d\\d?)"
+            + "(?:([Tt]| +)(\\d\\d?):(\\d\\d?):(\\d\\d?)(?:[.,]\\d+)?(Z|[-+]\\d\\d:\\d\\d)?)?");
+    private static final DateTimeFormatter RFC_3339 =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssXXX", Locale.ROOT);
 
     private YamlValues() {}
 
@@ -56,12 +77,14 @@ final class YamlValues {
         } else {
             int start = out.length();
             value.entries().forEach((key, entry) -> {
-                CallArguments.require(
-                        key.getBytes(UTF_8).length <= 128 && !key.contains("\n"),
-                        "keys above 128 bytes or one line are not supported");
-                lineUnless(out.length() == start, out, indent)
-                        .append(quote(key))
-                        .append(':');
+                lineUnless(out.length() == start, out, indent);
+                if (key.getBytes(UTF_8).length > MAX_SIMPLE_KEY_BYTES
+                        || LINE_BREAK.matcher(key).find()) {
+                    string(out.append("? "), key, indent + 2);
+                    write(lineUnless(false, out, indent).append(": "), entry, indent + 2);
+                    return;
+                }
+                out.append(quote(key)).append(':');
                 int inner = entry.type().isSequence() ? indent : indent + 2;
                 lineUnless(entry.parts().isEmpty(), out, inner)
                         .append(entry.parts().isEmpty() ? " " : "");
@@ -76,16 +99,32 @@ final class YamlValues {
                 : out.append(out.charAt(out.length() - 1) == '\n' ? "" : "\n").append(" ".repeat(indent));
     }
 
+    /// Returns whether Terraform writes a character unescaped. It escapes all characters above
+    /// U+FFFF, such as emoji.
+    private static boolean isPrintable(int c) {
+        return c == '\n'
+                || (c >= ' ' && c <= '~')
+                || (c >= 0xA0 && c <= 0xD7FF)
+                || (c >= 0xE000 && c <= 0xFFFD && c != 0xFEFF);
+    }
+
     private static String quote(String text) {
-        CallArguments.require(
-                text.chars()
-                        .allMatch(c -> c == '\n'
-                                || c == '\t'
-                                || c == '\r'
-                                || (c >= ' ' && c < 127)
-                                || (c > 160 && c < 0xD800 && c != 0x2028 && c != 0x2029)),
-                "control characters and characters above U+D7FF are not supported");
-        return HclJson.quote(text);
+        var quoted = new StringBuilder("\"");
+        text.codePoints().forEach(c -> {
+            int escape = ESCAPED.indexOf(c);
+            if (escape >= 0) {
+                quoted.append('\\').append(ESCAPE_LETTERS.charAt(escape));
+            } else if (isPrintable(c)) {
+                quoted.appendCodePoint(c);
+            } else {
+                quoted.append('\\')
+                        .append(
+                                c <= 0xFF
+                                        ? "x%02X".formatted(c)
+                                        : c <= 0xFFFF ? "u%04X".formatted(c) : "U%08X".formatted(c));
+            }
+        });
+        return quoted.append('"').toString();
     }
 
     private static void string(StringBuilder out, String text, int indent) {
@@ -93,8 +132,10 @@ final class YamlValues {
         if (text.contains("\n")
                 && !text.contains(" \n")
                 && !text.endsWith(" ")
-                && !text.contains("\t")
-                && !text.contains("\r")) {
+                && text.codePoints().allMatch(YamlValues::isPrintable)) {
+            CallArguments.require(
+                    !text.contains("\u2028") && !text.contains("\u2029"),
+                    "U+2028 and U+2029 are not supported in a string with several lines");
             out.append('|').append(text.startsWith(" ") || text.startsWith("\n") ? "2" : "");
             out.append(!text.endsWith("\n") ? "-" : text.endsWith("\n\n") || text.length() == 1 ? "+" : "")
                     .append('\n');
@@ -118,16 +159,19 @@ final class YamlValues {
 
     static Value decode(String text) {
         try {
+            Set<Integer> strings = new HashSet<>();
             for (Event event : new Parse(LoadSettings.builder().build()).parseString(text)) {
-                boolean tagged =
-                        (event instanceof ScalarEvent scalar && scalar.getTag().isPresent())
-                                || (event instanceof CollectionStartEvent start
-                                        && start.getTag().isPresent());
-                CallArguments.require(!tagged, "tags are not supported");
+                if (event instanceof ScalarEvent scalar && scalar.getTag().isPresent()) {
+                    requireTag(scalar.getTag().get(), "str");
+                    strings.add(event.getStartMark().orElseThrow().getIndex());
+                } else if (event instanceof CollectionStartEvent start
+                        && start.getTag().isPresent()) {
+                    requireTag(start.getTag().get(), event.getEventId() == Event.ID.MappingStart ? "map" : "seq");
+                }
             }
             return new Compose(LoadSettings.builder().build())
                     .composeString(text)
-                    .map(node -> read(node, 0))
+                    .map(node -> read(node, 0, strings))
                     .orElseThrow(() ->
                             new ValueException("the text has no YAML document: it is empty or has only comments"));
         } catch (YamlEngineException e) {
@@ -136,23 +180,32 @@ final class YamlValues {
         }
     }
 
-    private static Value read(Node node, int depth) {
+    private static void requireTag(String tag, String expected) {
+        CallArguments.require(
+                tag.equals("tag:yaml.org,2002:" + expected),
+                "tags other than !!str, !!map and !!seq are not supported");
+    }
+
+    /// Converts a node to a value.
+    ///
+    /// @param strings the offsets of the scalars that have the tag `!!str`
+    private static Value read(Node node, int depth, Set<Integer> strings) {
         CallArguments.require(depth < MAX_DEPTH, "the document is nested too deeply, or refers to itself");
         if (node instanceof SequenceNode sequence) {
             return Value.tuple(sequence.getValue().stream()
-                    .map(element -> read(element, depth + 1))
+                    .map(element -> read(element, depth + 1, strings))
                     .toList());
         } else if (node instanceof MappingNode mapping) {
             Map<String, Value> entries = new HashMap<>();
             for (NodeTuple entry : mapping.getValue()) {
-                Value value = read(entry.getValueNode(), depth + 1);
+                Value value = read(entry.getValueNode(), depth + 1, strings);
                 if (entry.getKeyNode() instanceof ScalarNode key
                         && key.isPlain()
                         && key.getValue().equals("<<")) {
                     entries.putAll(value.entries());
                 } else {
                     entries.put(
-                            Coercion.convert(read(entry.getKeyNode(), depth + 1), Type.STRING)
+                            Coercion.convert(read(entry.getKeyNode(), depth + 1, strings), Type.STRING)
                                     .asString(),
                             value);
                 }
@@ -160,14 +213,22 @@ final class YamlValues {
             return Value.object(entries);
         }
         ScalarNode scalar = (ScalarNode) node;
-        return scalar.isPlain() ? plain(scalar.getValue()) : Value.of(scalar.getValue());
+        return scalar.isPlain()
+                        && !strings.contains(node.getStartMark().orElseThrow().getIndex())
+                ? plain(scalar.getValue())
+                : Value.of(scalar.getValue());
     }
 
+    /// Converts an unquoted scalar. As in Terraform, only `0o` starts an octal number, so `0644` is
+    /// the decimal number 644.
     private static Value plain(String text) {
         CallArguments.require(
-                !text.matches(
-                        "\\d{4}-\\d\\d?-\\d\\d?([Tt ]\\d.*)?|[-+]?(0[xob]\\w+|0\\d+|\\d+_[\\d_.]*|\\.(?i:inf|nan))"),
-                "dates and numbers that are not decimal are not supported; put them in quotes");
+                !text.matches("[-+]?\\.(inf|Inf|INF)|\\.(nan|NaN|NAN)"),
+                "infinity and NaN are not supported; put them in quotes");
+        if (text.matches("0o[0-7]+|0x[0-9a-fA-F]+")) {
+            long bits = Long.parseUnsignedLong(text.substring(2), text.charAt(1) == 'o' ? 8 : 16);
+            return Value.of(new BigDecimal(Long.toUnsignedString(bits)));
+        }
         return switch (text) {
             case "", "~", "null", "Null", "NULL" -> Value.NULL;
             case "y", "Y", "yes", "Yes", "YES", "on", "On", "ON", "true", "True", "TRUE" -> Value.TRUE;
@@ -175,7 +236,27 @@ final class YamlValues {
             default ->
                 text.matches("[-+]?(\\.\\d+|\\d+(\\.\\d*)?)([eE][-+]?\\d+)?")
                         ? Value.of(Decimals.parse(text))
-                        : Value.of(text);
+                        : Value.of(timestamp(text).orElse(text));
         };
+    }
+
+    /// Returns a YAML timestamp in the format of RFC 3339, or empty if the text is not a timestamp.
+    private static Optional<String> timestamp(String text) {
+        Matcher parts = TIMESTAMP.matcher(text);
+        // Terraform requires a time zone after T, and accepts none after a space.
+        if (!parts.matches() || (parts.group(4) != null && parts.group(4).isBlank() != (parts.group(8) == null))) {
+            return Optional.empty();
+        }
+        int[] fields = IntStream.of(1, 2, 3, 5, 6, 7)
+                .map(group -> parts.group(group) == null ? 0 : Integer.parseInt(parts.group(group)))
+                .toArray();
+        try {
+            ZoneOffset zone = ZoneOffset.of(Objects.requireNonNullElse(parts.group(8), "Z"));
+            return Optional.of(
+                    OffsetDateTime.of(fields[0], fields[1], fields[2], fields[3], fields[4], fields[5], 0, zone)
+                            .format(RFC_3339));
+        } catch (DateTimeException _) {
+            return Optional.empty();
+        }
     }
 }
