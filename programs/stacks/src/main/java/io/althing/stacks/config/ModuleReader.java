@@ -111,7 +111,9 @@ final class ModuleReader {
                 .ifPresent(given -> reader.text("required_version").ifPresent(text -> checkVersion(text, given.at())));
         reader.blocks("required_providers", 0).forEach(each -> providers.require(each.body()));
         reader.blocks("backend", 1).stream().filter(_ -> prefix.isEmpty()).forEach(loader::useBackend);
-        reader.refuseBlocks("cloud", "encryption", "provider_meta");
+        // provider_meta only identifies the module for a provider's usage statistics, and is not passed on.
+        reader.blocks("provider_meta", 1);
+        reader.refuseBlocks("cloud", "encryption");
         reader.refuseRest();
     }
 

@@ -4,6 +4,7 @@ import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,23 @@ public record BlockSchema(long version, Map<String, Field> attributes, Map<Strin
         /// Returns whether the attribute has a flag.
         public boolean is(Flag flag) {
             return flags.contains(flag);
+        }
+
+        /// Returns the type of block that a configuration may write in place of this attribute.
+        /// Terraform allows that for a list or set of objects, such as `ingress` in
+        /// `aws_security_group`. All arguments of such a block are optional.
+        public Optional<Nested> asBlocks() {
+            if (nested != null
+                    || !(is(Flag.REQUIRED) || is(Flag.OPTIONAL))
+                    || !type.isSequence()
+                    || !(type instanceof Type.CollectionOf collection)
+                    || !(collection.element() instanceof Type.ObjectOf object)) {
+                return Optional.empty();
+            }
+            Map<String, Field> fields = new HashMap<>();
+            object.attributes().forEach((name, part) -> fields.put(name, of(part, "", Flag.OPTIONAL)));
+            Nesting nesting = type instanceof Type.SetOf ? Nesting.SET : Nesting.LIST;
+            return Optional.of(new Nested(nesting, new BlockSchema(0, fields, Map.of()), 0, 0));
         }
 
         /// Returns the type to which a configured value is converted. Unlike [#type], this type

@@ -50,15 +50,25 @@ final class BodyDecoder {
                         attribute.name(), scope.evaluate(attribute.expression(), field.constraint(), symbols, errors));
             }
         }
+        Map<String, Found> found = new HashMap<>();
+        body.blocks().forEach(block -> nested(block, schema, symbols, found));
         schema.attributes().forEach((name, field) -> {
+            Found blocks = found.get(name);
+            // A dynamic block without elements leaves the attribute null. Providers treat that differently from an
+            // empty collection.
+            if (blocks != null && (blocks.isUnknown || !blocks.objects.isEmpty())) {
+                Value value = assemble(name, field.asBlocks().orElseThrow(), blocks, body.at());
+                if (parts.put(name, value.sensitiveIf(blocks.isSensitive)) != null) {
+                    errors.error(
+                            body.at(), "\"" + name + "\" is written both as an argument and as a block; use one form");
+                }
+            }
             if (parts.computeIfAbsent(name, _ -> Value.nullOf(field.type())).isNull()
                     && field.is(BlockSchema.Flag.REQUIRED)) {
                 errors.error(body.at(), "the argument \"" + name + "\" is required");
                 parts.put(name, Value.unknown(field.type()));
             }
         });
-        Map<String, Found> found = new HashMap<>();
-        body.blocks().forEach(block -> nested(block, schema, symbols, found));
         schema.blocks().forEach((name, nested) -> {
             Found blocks = found.getOrDefault(name, new Found());
             parts.put(name, assemble(name, nested, blocks, body.at()).sensitiveIf(blocks.isSensitive));
@@ -69,7 +79,9 @@ final class BodyDecoder {
     private void nested(Block block, BlockSchema schema, Map<String, Value> symbols, Map<String, Found> all) {
         boolean isDynamic = block.type().equals("dynamic") && block.labels().size() == 1;
         String name = isDynamic ? block.labels().getFirst() : block.type();
-        BlockSchema.Nested nested = schema.blocks().get(name);
+        BlockSchema.Nested nested = Optional.ofNullable(schema.attributes().get(name))
+                .flatMap(BlockSchema.Field::asBlocks)
+                .orElse(schema.blocks().get(name));
         if (nested == null) {
             errors.error(
                     block.at(),

@@ -20,6 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class FakeCloud implements Provider {
     private static final BlockSchema RULE =
             new BlockSchema(0, Map.of("port", Field.of(Type.NUMBER, "", Flag.REQUIRED)), Map.of());
+    private static final Type INGRESS =
+            new Type.ObjectOf(Map.of("port", Type.NUMBER, "from", new Type.ListOf(RULE.type())));
     private static final BlockSchema BOX = new BlockSchema(
             0,
             Map.of(
@@ -27,6 +29,8 @@ final class FakeCloud implements Provider {
                     Field.of(Type.STRING, "", Flag.COMPUTED),
                     "name",
                     Field.of(Type.STRING, "", Flag.REQUIRED),
+                    "ingress",
+                    Field.of(new Type.SetOf(INGRESS), "", Flag.OPTIONAL),
                     "note",
                     Field.of(Type.STRING, "", Flag.OPTIONAL)),
             Map.of("rule", new BlockSchema.Nested(BlockSchema.Nesting.LIST, RULE, 0, 0)));

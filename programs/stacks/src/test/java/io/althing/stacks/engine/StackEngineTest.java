@@ -179,6 +179,24 @@ class StackEngineTest {
     }
 
     @Test
+    void aCollectionOfObjectsCanBeWrittenAsBlocks() {
+        String dynamic = "null\n dynamic \"ingress\" {\n for_each = %s\n content { port = ingress.value }\n}\n";
+        apply(box("a", dynamic.formatted("[]"))
+                + box("b", dynamic.formatted("range(length(fake_box.a.id) - 3)") + "ingress {\n from { port = 7 }\n}"));
+        assertThat(requireNonNull(cloud.boxes.get(idOf("a"))).get("ingress")).hasToString("null");
+        assertThat(requireNonNull(cloud.boxes.get(idOf("b"))).get("ingress"))
+                .hasToString("[{from=[{port=7}], port=null}, {from=null, port=0}]");
+        assertThatThrownBy(() -> open(box("a", "null\n ingress = []\n ingress {}")))
+                .hasMessageContaining("both as an argument and as a block");
+        assertThatThrownBy(() -> open(box("a", "null\n name {}"))).hasMessageContaining("an argument, not a block");
+    }
+
+    @Test
+    void providerMetaIsAccepted() {
+        apply("terraform {\n provider_meta \"fake\" { user_agent = [\"module\"] }\n}\n" + box("a", "null"));
+    }
+
+    @Test
     void aFailureSkipsItsDependantsAndAHalfMadeObjectIsReplaced() {
         String rest = box("b", "fake_box.a.id") + box("c", "null");
         assertThat(attempt(box("a", "\"half\"") + rest, PlanOptions.normal()).problems())
