@@ -115,6 +115,75 @@ class LanguageTest {
     }
 
     @Test
+    void whatIsKnownAboutAnUnknownValueDecidesComparisons() {
+        for (String text : List.of(
+                "upper(later) != null",
+                "\"ab-${later}\" != \"\"",
+                "startswith(format(\"ab-%s\", later), \"ab\")",
+                "(later == \"\" ? 1 : 2) > 0",
+                "length(later == \"\" ? tolist([1]) : tolist([1, 2])) != 0",
+                "[later] != []",
+                "lookup({ a = later, b = true }, \"b\")",
+                "contains([later, \"a\"], \"a\")")) {
+            assertThat(evaluate(text)).as(text).isEqualTo(Value.TRUE);
+        }
+    }
+
+    /// Whatever an expression yields while a value is unknown must still hold once it is known.
+    @Test
+    void resultsDuringThePlanAgreeWithResultsDuringTheApply() {
+        List<String> values = List.of(
+                "null",
+                "\"\"",
+                "\"a-\"",
+                "\"a-b\"",
+                "\"e\"",
+                "0",
+                "-1",
+                "2",
+                "later",
+                "upper(later)",
+                "\"a-${later}\"",
+                "\"e${later}\"",
+                "format(\"a-%s\", later)",
+                "tostring(later)",
+                "length(later)",
+                "-length(later)",
+                "(later == \"b\" ? 0 : 2)",
+                "-(later == \"b\" ? 1 : 2)",
+                "(later == \"b\" ? null : 2)",
+                "coalesce(later == \"b\" ? null : 2, 0)",
+                "element([later], 0)",
+                "coalesce(later == \"\" ? \"\" : \"a-\", \"e\")",
+                "length(toset([later, \"b\"]))",
+                "[later]",
+                "[\"b\"]",
+                "tolist([later])",
+                "toset([later, \"b\"])",
+                "toset([\"b\"])");
+        for (String form : List.of("%s == %s", "%s > %s", "%s <= %s", "startswith(%s, %s)", "contains([%s], %s)")) {
+            for (String left : values) {
+                values.forEach(right -> assertPlanHolds(form.formatted(left, right)));
+            }
+        }
+    }
+
+    private void assertPlanHolds(String text) {
+        Value planned = evaluate(text);
+        if (planned.isKnown()) {
+            for (Value later : List.of(Value.nullOf(Type.STRING), Value.of(""), Value.of("b"), Value.of("\u0301"))) {
+                var failures = new Diagnostics();
+                Value applied = new Evaluator(Bindings.NONE, Path.of(""))
+                        .with("later", later)
+                        .evaluate(parse(text), failures);
+                assertThat(failures.hasErrors() ? planned : applied)
+                        .as("%s with %s", text, later)
+                        .isEqualTo(planned);
+            }
+        }
+    }
+
+    @Test
     void sensitiveValuesAppearInNoResultOrError() {
         Value results = evaluate("""
                 ["a${secret}", upper(secret), { (secret) = 1 }, [for c in split(",", secret) : c], toset([secret]),

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.althing.format.hcl.value.Coercion;
 import io.althing.format.hcl.value.Decimals;
 import io.althing.format.hcl.value.HclJson;
+import io.althing.format.hcl.value.Refinement;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.format.hcl.value.ValueException;
@@ -24,6 +25,9 @@ import tfplugin6.Tfplugin6.DynamicValue;
 /// Converts values to and from the MessagePack encoding of Terraform's plugin protocol. Both
 /// directions need the value's type from the schema.
 public final class WireValues {
+    /// The MessagePack extension for an unknown value with refinements.
+    private static final byte REFINED_UNKNOWN = 12;
+
     private WireValues() {}
 
     /// Encodes a value of `type`. Sensitive marks are dropped.
@@ -83,9 +87,13 @@ public final class WireValues {
 
     private static Value read(MessageUnpacker in, Type type) throws IOException {
         var format = in.getNextFormat().getValueType();
-        if (format.isExtensionType() || format.isNilType()) {
+        if (format.isExtensionType()) {
+            var header = in.unpackExtensionTypeHeader();
+            byte[] payload = in.readPayload(header.getLength());
+            return header.getType() == REFINED_UNKNOWN ? Value.unknown(type, refinement(payload)) : Value.unknown(type);
+        } else if (format.isNilType()) {
             in.skipValue();
-            return format.isNilType() ? Value.nullOf(type) : Value.unknown(type);
+            return Value.nullOf(type);
         } else if (type.isDynamic()) {
             in.unpackArrayHeader();
             return read(in, HclJson.decodeType(HclJson.parse(in.unpackString())));
@@ -116,5 +124,29 @@ public final class WireValues {
                         : format.isFloatType()
                                 ? BigDecimal.valueOf(in.unpackDouble())
                                 : Decimals.parse(in.unpackString()));
+    }
+
+    /// Decodes the refinements of an unknown value, which are a map with numbered keys. An
+    /// exclusive bound is read as an inclusive one, which says less but is still true.
+    private static Refinement refinement(byte[] payload) throws IOException {
+        boolean isNotNull = false;
+        String prefix = "";
+        BigDecimal min = null;
+        BigDecimal max = null;
+        Type bound = new Type.TupleOf(List.of(Type.NUMBER, Type.BOOL));
+        try (var in = MessagePack.newDefaultUnpacker(payload)) {
+            for (int left = in.unpackMapHeader(); left > 0; left--) {
+                switch (in.unpackInt()) {
+                    case 1 -> isNotNull = !in.unpackBoolean();
+                    case 2 -> prefix = in.unpackString();
+                    case 3 -> min = read(in, bound).elements().getFirst().asNumber();
+                    case 4 -> max = read(in, bound).elements().getFirst().asNumber();
+                    case 5 -> min = BigDecimal.valueOf(in.unpackLong());
+                    case 6 -> max = BigDecimal.valueOf(in.unpackLong());
+                    default -> in.skipValue();
+                }
+            }
+        }
+        return new Refinement(isNotNull, prefix, min, max);
     }
 }

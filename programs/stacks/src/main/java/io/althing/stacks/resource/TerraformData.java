@@ -2,6 +2,7 @@ package io.althing.stacks.resource;
 
 import com.google.gson.JsonObject;
 import io.althing.format.hcl.value.HclJson;
+import io.althing.format.hcl.value.Refinement;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.provider.BlockSchema;
@@ -64,7 +65,7 @@ final class TerraformData implements Provider {
         Value after = proposed.unmarked();
         Value input = after.get("input");
         if (before.isNull()) {
-            after = after.with("id", Value.unknown(Type.STRING))
+            after = after.with("id", Value.unknown(Type.STRING, Refinement.NOT_NULL))
                     .with("output", input.isNull() ? Value.NULL : Value.unknown(input.type()));
         } else if (!before.get("input").equals(input)) {
             after = after.with("output", Value.unknown(input.type()));

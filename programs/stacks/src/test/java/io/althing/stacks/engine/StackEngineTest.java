@@ -197,6 +197,13 @@ class StackEngineTest {
     }
 
     @Test
+    void countCanDependOnAnUnknownIdThatIsNeverNull() {
+        apply("resource \"terraform_data\" \"d\" {}\n"
+                + box("a", "null\n count = terraform_data.d.id != null ? 1 : 0"));
+        assertThat(cloud.calls).containsExactly("create a");
+    }
+
+    @Test
     void aFailureSkipsItsDependantsAndAHalfMadeObjectIsReplaced() {
         String rest = box("b", "fake_box.a.id") + box("c", "null");
         assertThat(attempt(box("a", "\"half\"") + rest, PlanOptions.normal()).problems())

@@ -2,6 +2,8 @@ package io.althing.format.hcl.eval;
 
 import io.althing.format.hcl.value.Coercion;
 import io.althing.format.hcl.value.Decimals;
+import io.althing.format.hcl.value.Equality;
+import io.althing.format.hcl.value.Refinement;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import java.math.BigDecimal;
@@ -14,7 +16,7 @@ final class Arithmetic {
         Type type = operator.equals("!") ? Type.BOOL : Type.NUMBER;
         Value value = Coercion.convert(operand, type);
         if (!value.isKnown()) {
-            return value;
+            return value.unrefined().neverNull();
         }
         return (operator.equals("!")
                         ? Value.of(!value.asBool())
@@ -24,23 +26,22 @@ final class Arithmetic {
 
     static Value binary(String operator, Value left, Value right) {
         Value result = switch (operator) {
-            case "==" -> equal(left.unmarked(), right.unmarked());
-            case "!=" -> unary("!", equal(left.unmarked(), right.unmarked()));
+            case "==" -> Equality.of(left.unmarked(), right.unmarked());
+            case "!=" -> unary("!", Equality.of(left.unmarked(), right.unmarked()));
             default -> numeric(operator, Coercion.convert(left, Type.NUMBER), Coercion.convert(right, Type.NUMBER));
         };
         return result.sensitiveIf(left.containsSensitive() || right.containsSensitive());
     }
 
-    private static Value equal(Value left, Value right) {
-        if (left.isKnown() && right.isKnown() && (left.isNull() || right.isNull())) {
-            return Value.of(left.isNull() && right.isNull());
-        }
-        return left.isWhollyKnown() && right.isWhollyKnown() ? Value.of(left.equals(right)) : Value.unknown(Type.BOOL);
-    }
-
     private static Value numeric(String operator, Value first, Value second) {
         if (!first.isKnown() || !second.isKnown()) {
-            return Value.unknown("+-*/%".contains(operator) ? Type.NUMBER : Type.BOOL);
+            if ("+-*/%".contains(operator)) {
+                return Value.unknown(Type.NUMBER, Refinement.NOT_NULL);
+            }
+            boolean isLess = Refinement.of(first).isBelow(Refinement.of(second));
+            return isLess || Refinement.of(second).isBelow(Refinement.of(first))
+                    ? Value.of(isLess == operator.startsWith("<"))
+                    : Value.unknown(Type.BOOL, Refinement.NOT_NULL);
         }
         BigDecimal left = first.asNumber();
         BigDecimal right = second.asNumber();

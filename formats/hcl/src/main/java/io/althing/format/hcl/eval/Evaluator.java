@@ -4,6 +4,7 @@ import io.althing.format.hcl.Diagnostics;
 import io.althing.format.hcl.syntax.Expr;
 import io.althing.format.hcl.syntax.Reference;
 import io.althing.format.hcl.value.Coercion;
+import io.althing.format.hcl.value.Refinement;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.format.hcl.value.ValueException;
@@ -106,7 +107,7 @@ public final class Evaluator {
                         .toList());
             case Expr.Join join -> {
                 Value parts = evaluate(join.loop(), errors);
-                yield (parts.isKnown() ? join(parts.elements()) : Value.unknown(Type.STRING))
+                yield (parts.isKnown() ? join(parts.elements()) : Value.unknown(Type.STRING, Refinement.NOT_NULL))
                         .sensitiveIf(parts.isSensitive());
             }
             case Expr.Group group -> evaluate(group.inner(), errors);
@@ -148,7 +149,9 @@ public final class Evaluator {
         }
         errors.addAll(held);
         sides.stream().filter(Value::isKnown).forEach(Value::asBool);
-        return (sides.stream().allMatch(Value::isKnown) ? Value.of(!decisive) : Value.unknown(Type.BOOL))
+        return (sides.stream().allMatch(Value::isKnown)
+                        ? Value.of(!decisive)
+                        : Value.unknown(Type.BOOL, Refinement.NOT_NULL))
                 .sensitiveIf(sensitive);
     }
 
@@ -168,7 +171,12 @@ public final class Evaluator {
                                         + otherwise.type().describe() + " that do not convert to one"));
         boolean sensitive = condition.isSensitive() || then.isSensitive() || otherwise.isSensitive();
         if (!condition.isKnown()) {
-            return (then.isNull() && otherwise.isNull() ? Value.nullOf(type) : Value.unknown(type))
+            Refinement either = Refinement.of(then).or(Refinement.of(otherwise));
+            // A conversion can change the bounds: a list with duplicates becomes a shorter set.
+            if (!then.type().equals(otherwise.type())) {
+                either = either.isNotNull() ? Refinement.NOT_NULL : Refinement.NONE;
+            }
+            return (then.isNull() && otherwise.isNull() ? Value.nullOf(type) : Value.unknown(type, either))
                     .sensitiveIf(sensitive);
         }
         errors.addAll(condition.asBool() ? thenErrors : otherwiseErrors);
@@ -197,8 +205,14 @@ public final class Evaluator {
     }
 
     private static Value join(List<Value> parts) {
-        String text = parts.stream().filter(Value::isKnown).map(Value::asString).collect(Collectors.joining());
-        return (parts.stream().allMatch(Value::isKnown) ? Value.of(text) : Value.unknown(Type.STRING))
+        parts.stream().filter(Value::isKnown).forEach(Value::asString);
+        String text =
+                parts.stream().takeWhile(Value::isKnown).map(Value::asString).collect(Collectors.joining());
+        return (parts.stream().allMatch(Value::isKnown)
+                        ? Value.of(text)
+                        : Value.unknown(
+                                Type.STRING,
+                                Refinement.startingWith(Value.of(text).asString())))
                 .sensitiveIf(parts.stream().anyMatch(Value::isSensitive));
     }
 }

@@ -8,18 +8,26 @@ import io.althing.format.hcl.function.CallArguments;
 import io.althing.format.hcl.syntax.Expr;
 import io.althing.format.hcl.syntax.HclParser;
 import io.althing.format.hcl.syntax.Reference;
+import io.althing.format.hcl.value.Refinement;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.format.hcl.value.ValueException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Evaluates one function call. Most functions come from [Builtins]. This class implements those
 /// that need the evaluator: `try`, `can`, `templatefile` and `templatestring`.
 final class FunctionCall {
     private static final int MAX_TEMPLATE_DEPTH = 16;
+
+    /// The functions that can return null. An unknown result of any other function is never null.
+    private static final Set<String> NULLABLE =
+            Set.of(("element jsondecode lookup nonsensitive one sensitive templatefile"
+                            + " templatestring tobool tolist tomap tonumber toset tostring yamldecode")
+                    .split(" "));
 
     private final Evaluator evaluator;
     private final Expr.Call call;
@@ -57,9 +65,10 @@ final class FunctionCall {
         }
         Surroundings surroundings = evaluator.surroundings();
         if (surroundings.planning() && (name.equals("timestamp") || name.equals("uuid"))) {
-            return Value.unknown(Type.STRING);
+            return Value.unknown(Type.STRING, Refinement.NOT_NULL);
         }
-        return function.call(name, arguments, surroundings.directory());
+        Value result = function.call(name, arguments, surroundings.directory());
+        return NULLABLE.contains(name) ? result : result.neverNull();
     }
 
     private Value tryOrCan(boolean isCan) {

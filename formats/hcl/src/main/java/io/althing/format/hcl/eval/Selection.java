@@ -57,7 +57,7 @@ final class Selection {
     static Value splat(Value source, UnaryOperator<Value> each) {
         Value result;
         if (!source.isKnown()) {
-            result = Value.UNKNOWN;
+            result = Value.UNKNOWN.neverNull();
         } else if (source.type() instanceof Type.CollectionOf collection && collection.isSequence()) {
             List<Value> results = source.elements().stream().map(each).toList();
             result = Value.list(

@@ -23,8 +23,13 @@ import java.util.stream.Stream;
 /// @param parameters one letter for each parameter: `s` string, `n` number, `l` list of strings,
 ///     `L` list, `S` set, `.` anything. A final `*` repeats the last parameter zero or more times,
 ///     and a final `?` makes it optional
-/// @param result the type of the unknown value that is returned if an argument is unknown
-public record Builtin(String parameters, Type result, Function<CallArguments, Value> body, Set<Accepts> accepts) {
+/// @param early computes the result in place of the body if an argument is unknown. It gets the
+///     arguments without sensitive marks
+public record Builtin(
+        String parameters,
+        Function<CallArguments, Value> early,
+        Function<CallArguments, Value> body,
+        Set<Accepts> accepts) {
     /// The special kinds of argument that are passed to the body, rather than handled by
     /// [Builtin#call].
     public enum Accepts {
@@ -38,8 +43,10 @@ public record Builtin(String parameters, Type result, Function<CallArguments, Va
     }
 
     /// Creates a function with the default treatment of arguments.
+    ///
+    /// @param result the type of the unknown value that is returned if an argument is unknown
     public static Builtin of(String parameters, Type result, Function<CallArguments, Value> body) {
-        return new Builtin(parameters, result, body, Set.of());
+        return new Builtin(parameters, _ -> Value.unknown(result), body, Set.of());
     }
 
     static Builtin text(String parameters, Function<CallArguments, String> body) {
@@ -64,6 +71,11 @@ public record Builtin(String parameters, Type result, Function<CallArguments, Va
         return accepting(Accepts.PARTIAL);
     }
 
+    /// Returns a copy of this function that can say more than the type if an argument is unknown.
+    Builtin whileUnknown(Function<CallArguments, Value> result) {
+        return new Builtin(parameters, result, body, accepts);
+    }
+
     Builtin raw() {
         return nulls().accepting(Accepts.EVERYTHING);
     }
@@ -71,7 +83,7 @@ public record Builtin(String parameters, Type result, Function<CallArguments, Va
     private Builtin accepting(Accepts more) {
         return new Builtin(
                 parameters,
-                result,
+                early,
                 body,
                 Stream.concat(accepts.stream(), Stream.of(more)).collect(Collectors.toSet()));
     }
@@ -93,7 +105,8 @@ public record Builtin(String parameters, Type result, Function<CallArguments, Va
             List<Value> plain = converted.stream()
                     .map(partial ? Value::withoutOwnMark : Value::unmarked)
                     .toList();
-            return (known ? body.apply(new CallArguments(plain, directory)) : Value.unknown(result))
+            return (known ? body : early)
+                    .apply(new CallArguments(plain, directory))
                     .sensitiveIf(sensitive);
         } catch (ValueException | IllegalArgumentException | ArithmeticException | DateTimeException e) {
             String cause = String.valueOf(e.getMessage());

@@ -37,7 +37,10 @@ public final class Builtins {
                         new Type.MapOf(Type.DYNAMIC))
                 .forEach((name, type) -> ALL.put(
                         name,
-                        Builtin.any(".", given -> Coercion.convert(given.get(0), type))
+                        Builtin.any(
+                                        ".",
+                                        given -> Coercion.convert(given.get(0), type)
+                                                .unrefined())
                                 .raw()));
         ALL.put(
                 "sensitive",

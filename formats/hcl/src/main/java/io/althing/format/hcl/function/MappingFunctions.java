@@ -53,7 +53,7 @@ final class MappingFunctions {
     private static Value lookup(CallArguments given) {
         Value map = given.get(0);
         boolean sensitive = map.isSensitive() || given.get(1).isSensitive();
-        if (!map.isWhollyKnown() || !given.get(1).isKnown()) {
+        if (!map.isKnown() || !given.get(1).isKnown()) {
             return Value.UNKNOWN.sensitiveIf(sensitive);
         }
         Optional<Value> fallback = given.from(2).stream()

@@ -2,6 +2,8 @@ package io.althing.format.hcl.function;
 
 import io.althing.format.hcl.value.Coercion;
 import io.althing.format.hcl.value.Decimals;
+import io.althing.format.hcl.value.Equality;
+import io.althing.format.hcl.value.Refinement;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.format.hcl.value.ValueException;
@@ -46,12 +48,8 @@ final class SequenceFunctions {
         }));
         table.put(
                 "contains",
-                Builtin.test(
-                                "..",
-                                given -> given.elements(0).stream()
-                                        .anyMatch(element -> element.equals(given.get(1))
-                                                || (element.isNull()
-                                                        && given.get(1).isNull())))
+                Builtin.of("..", Type.BOOL, SequenceFunctions::contains)
+                        .whileUnknown(SequenceFunctions::contains)
                         .nulls());
         table.put("concat", Builtin.any("..*", SequenceFunctions::concat).partial());
         table.put("flatten", Builtin.any(".", given -> flatten(given.get(0))).partial());
@@ -110,7 +108,11 @@ final class SequenceFunctions {
         table.put("range", Builtin.of("nn*", new Type.ListOf(Type.NUMBER), SequenceFunctions::range));
         table.put("one", Builtin.any(".", SequenceFunctions::one).partial());
         table.put("alltrue", Builtin.test(".", given -> bools(given).allMatch(Value.TRUE::equals)));
-        table.put("anytrue", Builtin.test(".", given -> bools(given).anyMatch(Value.TRUE::equals)));
+        table.put(
+                "anytrue",
+                Builtin.test(".", given -> bools(given).anyMatch(Value.TRUE::equals))
+                        .whileUnknown(given ->
+                                given.get(0).parts().contains(Value.TRUE) ? Value.TRUE : Value.unknown(Type.BOOL)));
         addCombining(table);
     }
 
@@ -141,7 +143,8 @@ final class SequenceFunctions {
         if (!value.isNull() && (type instanceof Type.TupleOf || type instanceof Type.ObjectOf)) {
             return Value.of(type.parts().size());
         } else if (!value.isKnown() || uncertainSet(value)) {
-            return Value.unknown(Type.NUMBER);
+            Refinement size = type instanceof Type.CollectionOf ? Refinement.of(value) : Refinement.NONE;
+            return Value.unknown(Type.NUMBER, size.notNull());
         }
         return Value.of(
                 type.equals(Type.STRING)
@@ -149,6 +152,18 @@ final class SequenceFunctions {
                         : type.isMapping()
                                 ? value.entries().size()
                                 : value.elements().size());
+    }
+
+    private static Value contains(CallArguments given) {
+        if (!given.get(0).isKnown()) {
+            return Value.unknown(Type.BOOL);
+        }
+        List<Value> matches = given.elements(0).stream()
+                .map(element -> Equality.of(element, given.get(1)))
+                .toList();
+        return matches.contains(Value.TRUE) || matches.stream().allMatch(Value::isKnown)
+                ? Value.of(matches.contains(Value.TRUE))
+                : Value.unknown(Type.BOOL);
     }
 
     /// Returns whether `value` is a set whose size is not known yet, because its unknown elements
@@ -249,6 +264,8 @@ final class SequenceFunctions {
                 .filter(SequenceFunctions::isNotEmpty)
                 .findFirst()
                 .orElseThrow(() -> new ValueException("all arguments are null or empty"))
+                // An unknown argument may turn out to be empty, and then the result is another argument.
+                .unrefined()
                 .sensitiveIf(given.all().stream().anyMatch(Value::containsSensitive));
     }
 

@@ -1,5 +1,6 @@
 package io.althing.format.hcl.function;
 
+import io.althing.format.hcl.value.Refinement;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import java.util.List;
@@ -64,7 +65,10 @@ final class StringFunctions {
     }
 
     private static void addSearchingAndJoining(Map<String, Builtin> table) {
-        table.put("startswith", Builtin.test("ss", given -> given.text(0).startsWith(given.text(1))));
+        table.put(
+                "startswith",
+                Builtin.test("ss", given -> given.text(0).startsWith(given.text(1)))
+                        .whileUnknown(StringFunctions::prefixStartsWith));
         table.put("endswith", Builtin.test("ss", given -> given.text(0).endsWith(given.text(1))));
         table.put("strcontains", Builtin.test("ss", given -> given.text(0).contains(given.text(1))));
         table.put(
@@ -94,10 +98,25 @@ final class StringFunctions {
         table.put(
                 "format",
                 Builtin.text("s.*", given -> TextFormat.format(given.text(0), given.from(1)))
+                        .whileUnknown(given -> Value.unknown(
+                                Type.STRING,
+                                Refinement.startingWith(
+                                        given.get(0).isKnown() ? given.text(0).split("%", 2)[0] : "")))
                         .nulls());
         table.put(
                 "formatlist",
                 Builtin.of("s.*", STRINGS, StringFunctions::formatList).nulls());
+    }
+
+    /// Decides `startswith` for an unknown string from the part of it that is already known.
+    private static Value prefixStartsWith(CallArguments given) {
+        String known = given.get(0).refinement().prefix();
+        if (!given.get(1).isKnown()) {
+            return Value.unknown(Type.BOOL);
+        }
+        return known.startsWith(given.text(1))
+                ? Value.TRUE
+                : given.text(1).startsWith(known) ? Value.unknown(Type.BOOL) : Value.FALSE;
     }
 
     static List<String> characters(String text) {

@@ -23,7 +23,9 @@ public final class Coercion {
         }
         if (!value.isPresent()) {
             Type result = resultType(value.type(), type).orElseThrow(() -> mismatch(value, type));
-            return (value.isNull() ? Value.nullOf(result) : Value.unknown(result)).sensitiveIf(value.isSensitive());
+            Refinement kept = value.refinement().isNotNull() ? Refinement.NOT_NULL : Refinement.NONE;
+            return (value.isNull() ? Value.nullOf(result) : Value.unknown(result, kept))
+                    .sensitiveIf(value.isSensitive());
         }
         try {
             return convertPresent(value, type).sensitiveIf(value.isSensitive());

@@ -1,5 +1,7 @@
 package io.althing.format.hcl.value;
 
+import static java.util.Objects.requireNonNull;
+
 import java.math.BigDecimal;
 import java.text.Normalizer;
 import java.util.Collection;
@@ -19,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// be marked as sensitive. The "parts" of a value are its elements, entries or attributes.
 ///
 /// `equals` compares the type, the content and the sensitive marks. Two unknown values of the same
-/// type are equal. `toString` never shows a sensitive part. Accessors such as [#asString] do not
-/// convert: they throw [ValueException] for a value that is null, unknown or of another type.
+/// type are equal, whatever their [Refinement]. `toString` never shows a sensitive part. Accessors
+/// such as [#asString] do not convert: they throw [ValueException] for a value that is null,
+/// unknown or of another type.
 public final class Value {
     private enum Absent {
         NULL,
@@ -43,8 +46,14 @@ public final class Value {
     private final Type type;
     private final Object content;
     private final boolean sensitive;
+    private final Refinement refinement;
 
     private Value(Type type, Object content, boolean sensitive) {
+        this(type, content, sensitive, Refinement.NONE);
+    }
+
+    private Value(Type type, Object content, boolean sensitive, Refinement refinement) {
+        this.refinement = refinement;
         this.type = type;
         this.content = content;
         this.sensitive = sensitive;
@@ -79,6 +88,17 @@ public final class Value {
     /// Returns an unknown value of a type.
     public static Value unknown(Type type) {
         return new Value(type, Absent.UNKNOWN, false);
+    }
+
+    /// Returns an unknown value about which something is known. A number whose bounds are equal is
+    /// returned as a known number.
+    public static Value unknown(Type type, Refinement refinement) {
+        BigDecimal min = refinement.min();
+        BigDecimal max = refinement.max();
+        boolean isExact = refinement.isNotNull() && min != null && max != null && min.compareTo(max) == 0;
+        return isExact && type.equals(Type.NUMBER)
+                ? of(requireNonNull(min))
+                : new Value(type, Absent.UNKNOWN, false, refinement);
     }
 
     /// Creates a list. The elements must have the type `element`. If that type contains
@@ -143,6 +163,21 @@ public final class Value {
         return type;
     }
 
+    /// Returns what is known about this unknown value, or [Refinement#NONE] for a known value.
+    public Refinement refinement() {
+        return refinement;
+    }
+
+    /// Returns this value with the promise that it will not be null. A known value is unchanged.
+    public Value neverNull() {
+        return isKnown() ? this : new Value(type, content, sensitive, refinement.notNull());
+    }
+
+    /// Returns this value without its refinement. A known value is unchanged.
+    public Value unrefined() {
+        return isKnown() ? this : new Value(type, content, sensitive);
+    }
+
     /// Returns whether this is a null value.
     public boolean isNull() {
         return content == Absent.NULL;
@@ -176,7 +211,7 @@ public final class Value {
 
     /// Returns this value, marked as sensitive if `condition` holds.
     public Value sensitiveIf(boolean condition) {
-        return condition && !sensitive ? new Value(type, content, true) : this;
+        return condition && !sensitive ? new Value(type, content, true, refinement) : this;
     }
 
     /// Returns this value, marked as sensitive.
@@ -186,7 +221,7 @@ public final class Value {
 
     /// Returns this value without its top-level sensitive mark. Its parts keep their marks.
     public Value withoutOwnMark() {
-        return sensitive ? new Value(type, content, false) : this;
+        return sensitive ? new Value(type, content, false, refinement) : this;
     }
 
     /// Returns this value without sensitive marks at any depth.
