@@ -35,6 +35,7 @@ final class ConfigLoader {
     private final StringBuilder fingerprints = new StringBuilder();
     private final Deque<Path> callers = new ArrayDeque<>();
     private Optional<Attribute> backendAddress = Optional.empty();
+    private @Nullable InstalledModules installed;
     private int modules;
 
     ConfigLoader(Path folder, Diagnostics diagnostics) {
@@ -107,6 +108,14 @@ final class ConfigLoader {
             throw new StackException("cannot read the files in " + folder.resolve(relative) + ": " + e);
         }
         return bodies;
+    }
+
+    /// Returns the downloaded modules. The manifest is read only if a stack needs it.
+    InstalledModules installed() {
+        if (installed == null) {
+            installed = new InstalledModules(folder);
+        }
+        return installed;
     }
 
     void addProvider(ProviderAddress address, Body body) {

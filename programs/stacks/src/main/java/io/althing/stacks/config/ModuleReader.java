@@ -216,12 +216,9 @@ final class ModuleReader {
     private Optional<ModuleConfig.Call> call(Block block) {
         BlockReader reader = reader(block.body());
         String name = block.labels().getFirst();
-        Optional<String> source = reader.text("source").filter(text -> text.startsWith("./") || text.startsWith("../"));
-        if (source.isEmpty() || reader.optional("version").isPresent()) {
-            diagnostics.error(
-                    block.at(),
-                    "only local modules are supported: source must begin with ./ or ../, and has"
-                            + " no version; copy the module into a folder");
+        String inner = prefix + "module." + name + ".";
+        Path called = folderOf(inner, reader, block.at()).orElse(null);
+        if (called == null) {
             return Optional.empty();
         }
         Repetition repetition = reader.repetition();
@@ -229,18 +226,30 @@ final class ModuleReader {
         Map<String, ProviderAddress> passed = providers.passed(reader.items("providers"));
         Map<String, Attribute> arguments = new LinkedHashMap<>();
         reader.rest().attributes().forEach(each -> arguments.put(each.name(), each));
-        Path called = folder.resolve(source.get()).normalize();
-        return loader.module(prefix + "module." + name + ".", called, passed, block.at())
-                .map(module -> {
-                    module.variables().values().forEach(variable -> {
-                        if (reader.optional(variable.name()).isEmpty()
-                                && variable.fallback().isEmpty()) {
-                            diagnostics.error(
-                                    block.at(), "the module requires the argument \"" + variable.name() + "\"");
-                        }
-                    });
-                    reader.refuseRest();
-                    return new ModuleConfig.Call(name, repetition, arguments, dependsOn, module, block.at());
-                });
+        return loader.module(inner, called, passed, block.at()).map(module -> {
+            module.variables().values().forEach(variable -> {
+                if (reader.optional(variable.name()).isEmpty()
+                        && variable.fallback().isEmpty()) {
+                    diagnostics.error(block.at(), "the module requires the argument \"" + variable.name() + "\"");
+                }
+            });
+            reader.refuseRest();
+            return new ModuleConfig.Call(name, repetition, arguments, dependsOn, module, block.at());
+        });
+    }
+
+    /// Returns the folder that a `module` block calls: a local one, or one that was downloaded.
+    private Optional<Path> folderOf(String inner, BlockReader call, Location at) {
+        String version = call.text("version").orElse("");
+        call.required("source");
+        return call.text("source").flatMap(source -> {
+            if (!source.startsWith("./") && !source.startsWith("../")) {
+                return loader.installed().find(inner, source, version, at, diagnostics);
+            }
+            if (!version.isEmpty()) {
+                diagnostics.error(at, "a local module has no versions; remove the version argument");
+            }
+            return Optional.of(folder.resolve(source).normalize());
+        });
     }
 }

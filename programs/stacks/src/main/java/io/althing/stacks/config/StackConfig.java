@@ -22,8 +22,8 @@ public record StackConfig(
         Map<String, String> versions,
         String fingerprint,
         Optional<Attribute> backendAddress) {
-    /// Loads the folder and the local modules that it calls. Invalid parts are reported to
-    /// `diagnostics` and omitted.
+    /// Loads the folder and the modules that it calls. Invalid parts are reported to `diagnostics`
+    /// and omitted.
     public static StackConfig load(Path folder, Diagnostics diagnostics) {
         return new ConfigLoader(folder, diagnostics).load();
     }

@@ -143,7 +143,7 @@ class StackEngineTest {
                 resource "fake_other" "o" {}
                 """))
                 .hasMessageMatching("(?s)main.tf:1:.*cycle.*main.tf:3:.*var.absent" + ".*main.tf:4:.*main.tf:5:.*colour"
-                        + ".*main.tf:6:.*check.*main.tf:7:.*local modules"
+                        + ".*main.tf:6:.*check.*main.tf:7:.*not installed"
                         + ".*main.tf:8:.*no value.*main.tf:9:.*fake_other.*");
     }
 

@@ -1,0 +1,91 @@
+package io.althing.stacks.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.althing.stacks.graph.Parallelism;
+import io.althing.stacks.plan.Plan;
+import io.althing.stacks.plan.PlanOptions;
+import io.althing.stacks.state.ApplyListener;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The parts of the language beyond resources and local modules.
+class StackLanguageTest {
+    private static final String BOX = "resource \"fake_box\" \"a\" { name = \"a\" }\n";
+
+    @TempDir
+    Path folder;
+
+    private final FakeCloud cloud = new FakeCloud();
+    private final MemoryBackend backend = new MemoryBackend();
+    private final List<String> warnings = Collections.synchronizedList(new ArrayList<>());
+
+    private void write(String name, String text) {
+        try {
+            Files.createDirectories(folder.resolve(name).getParent());
+            Files.writeString(folder.resolve(name), text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Stack open(String text) {
+        write("main.tf", text);
+        var options = new StackOptions(
+                folder,
+                List.of(),
+                Map.of(),
+                List.of(),
+                Map.of(),
+                Parallelism.DEFAULT,
+                Duration.ofMinutes(1),
+                warnings::add);
+        return Stack.open(options, backend, (_, _) -> cloud);
+    }
+
+    private Plan plan(String text) {
+        warnings.clear();
+        return open(text).plan(PlanOptions.normal());
+    }
+
+    private ApplyResult apply(String text) {
+        Plan plan = plan(text);
+        cloud.calls.clear();
+        ApplyResult result = open(text).apply(plan, ApplyListener.NONE);
+        assertThat(result.problems()).isEmpty();
+        return result;
+    }
+
+    @Test
+    void aDownloadedModuleIsUsedOnlyForItsOwnSourceAndVersion() {
+        String call = "module \"m\" {\n source = \"%s\"\n version = \"%s\"\n}\n";
+        assertThatThrownBy(() -> open(call.formatted("a/b/c", "~> 1.0")))
+                .hasMessageContainingAll("not installed", "tofu init");
+        write(
+                ".terraform/modules/m/main.tf",
+                "module \"module\" { source = \"git@example.com:a/b.git//sub?ref=x/y\" }");
+        write(".terraform/modules/m.module/sub/main.tf", BOX);
+        write(".terraform/modules/modules.json", """
+                {"Modules": [
+                  {"Key": "m", "Source": "registry.opentofu.org/a/b/c", "Version": "1.2.0",
+                   "Dir": ".terraform/modules/m"},
+                  {"Key": "m.module", "Source": "git::ssh://git@example.com/a/b.git//sub?ref=x%2Fy",
+                   "Dir": ".terraform/modules/m.module/sub"}]}""");
+        assertThat(plan(call.formatted("a/b/c", "~> 1.0")).text())
+                .contains("module.m.module.module.fake_box.a will be created");
+        assertThatThrownBy(() -> open(call.formatted("a/b/c", "~> 2.0")))
+                .hasMessageContaining("\"1.2.0\" does not match");
+        assertThatThrownBy(() -> open(call.formatted("a/b/d", "~> 1.0"))).hasMessageContaining("another source");
+        apply(call.formatted("a/b/c", "1.2.0"));
+    }
+}
