@@ -94,14 +94,17 @@ final class ConfigLoader {
             for (Path file : all.sorted().filter(Files::isRegularFile).toList()) {
                 String name = file.getFileName().toString();
                 String shown = relative.resolve(name).toString();
-                if (name.matches("[^.].*\\.(tf\\.json|tofu|tofu\\.json)|([^.].*_)?override\\.tf")) {
+                if (name.matches("[^.].*\\.tofu(\\.json)?|([^.].*_)?override\\.tf(\\.json)?")) {
                     diagnostics.error(
                             new Location(shown, 1, 1),
-                            "JSON, .tofu and override files are not supported; use OpenTofu for this stack");
-                } else if (name.endsWith(".tf") && !name.startsWith(".")) {
+                            ".tofu and override files are not supported; use OpenTofu for this stack");
+                } else if (name.matches("[^.].*\\.tf(\\.json)?")) {
                     String text = Files.readString(file);
                     fingerprints.append(shown).append(JournaledState.fingerprintOf(text));
-                    bodies.add(HclParser.parse(shown, text, diagnostics));
+                    bodies.add(
+                            name.endsWith(".json")
+                                    ? JsonBlocks.parse(shown, text, diagnostics)
+                                    : HclParser.parse(shown, text, diagnostics));
                 }
             }
         } catch (IOException e) {

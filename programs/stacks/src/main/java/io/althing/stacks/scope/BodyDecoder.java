@@ -9,6 +9,7 @@ import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.format.hcl.value.ValueException;
 import io.althing.stacks.config.ConfigGraph;
+import io.althing.stacks.config.JsonBlocks;
 import io.althing.stacks.provider.BlockSchema;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,7 +38,8 @@ final class BodyDecoder {
         this.errors = errors;
     }
 
-    Value decode(Body body, BlockSchema schema, Map<String, Value> symbols) {
+    Value decode(Body written, BlockSchema schema, Map<String, Value> symbols) {
+        Body body = JsonBlocks.withBlocks(written, schema, errors);
         Map<String, Value> parts = new HashMap<>();
         for (Attribute attribute : body.attributes()) {
             BlockSchema.Field field = schema.attributes().get(attribute.name());

@@ -88,4 +88,50 @@ class StackLanguageTest {
         assertThatThrownBy(() -> open(call.formatted("a/b/d", "~> 1.0"))).hasMessageContaining("another source");
         apply(call.formatted("a/b/c", "1.2.0"));
     }
+
+    @Test
+    void aJsonFileMeansTheSameAsItsNativeForm() {
+        apply("""
+                variable "ports" {
+                  type    = list(number)
+                  default = [1, 2]
+                }
+                variable "text" { default = "$${x}" }
+                resource "fake_box" "a" { name = var.text }
+                resource "fake_box" "b" {
+                  name = "b-${fake_box.a.id}-$${y}"
+                  rule { port = 80 }
+                  rule { port = var.ports[0] }
+                  dynamic "rule" {
+                    for_each = var.ports
+                    content { port = rule.value }
+                  }
+                }
+                output "ports" { value = var.ports }
+                """);
+        write("more.tf.json", """
+                {"//": "a comment",
+                 "variable": {"ports": {"type": "list(number)", "default": ["1", 2]}, "text": {"default": "${x}"}},
+                 "resource": [{"fake_box": {"a": {"name": "${var.text}", "rule": null}}},
+                   {"fake_box": {"b": {
+                     "name": "b-${fake_box.a.id}-$${y}", "note": "ignored", "depends_on": ["fake_box.a"],
+                     "rule": [{"port": 80, "//": "a comment"}, {"port": "${var.ports[0]}"}],
+                     "dynamic": {"rule": {"for_each": "${var.ports}", "iterator": "p",
+                                          "content": {"port": "${p.value}"}}},
+                     "lifecycle": {"ignore_changes": ["note"]}}}}],
+                 "output": {"ports": {"value": "${var.ports}"}}}""");
+        assertThat(plan("").text()).startsWith("No changes");
+    }
+
+    @Test
+    void errorsInJsonFilesHaveTheirLines() {
+        write("a.tf.json", "{\"locals\": {\n\"a\": \"${var.absent}\",\n\"b\": \"${1 +}\"}}");
+        write("b.tf.json", "{\"locals\":\n{\"c\": 1,}}");
+        write("c.tf.json", "[".repeat(10_000));
+        write("override.tf.json", "{}");
+        assertThatThrownBy(() -> open(""))
+                .hasMessageMatching(
+                        "(?s)a.tf.json:2:6: var.absent.*a.tf.json:3:6: expected.*b.tf.json:2:9: expected a key"
+                                + ".*c.tf.json:1:.*nesting.*override.tf.json.*not supported.*");
+    }
 }

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 /// Parses HCL's native syntax. A text may have at most 8,388,608 characters and 200 levels of
 /// nesting.
 public final class HclParser {
-    private static final int MAX_CHARACTERS = 8 << 20;
+    static final int MAX_CHARACTERS = 8 << 20;
     private static final int MAX_ERRORS = 50;
 
     private final SourceCursor in;
@@ -50,6 +50,18 @@ public final class HclParser {
     public static Expr parseTemplate(String file, String text, Diagnostics diagnostics) {
         var parser = new HclParser(file, text, diagnostics);
         return parser.whole(() -> new TemplateParser(parser.in, parser.expressions).file());
+    }
+
+    /// Parses a string of a JSON file as a template or as an expression. All parts of the result
+    /// have the location of the string.
+    static Expr parseEmbedded(String text, boolean isTemplate, Location at, Diagnostics diagnostics) {
+        var parser = new HclParser(at.file(), text, diagnostics);
+        parser.in.origin = at;
+        parser.in.multiline = !isTemplate;
+        return parser.whole(
+                isTemplate
+                        ? () -> new TemplateParser(parser.in, parser.expressions).file()
+                        : parser.expressions::expression);
     }
 
     private Expr whole(Supplier<Expr> reader) {

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// The parsers' current position in an HCL text. It skips white space and comments, and reads
 /// tokens and names.
@@ -23,6 +24,11 @@ final class SourceCursor {
 
     int depth;
 
+    /// If the text is a string inside a JSON file, the location of that string. It is then reported
+    /// for every position.
+    @Nullable
+    Location origin;
+
     private final String file;
     private final int[] lineStarts;
 
@@ -36,6 +42,9 @@ final class SourceCursor {
     }
 
     Location here() {
+        if (origin != null) {
+            return origin;
+        }
         int found = Arrays.binarySearch(lineStarts, offset);
         int line = found >= 0 ? found : -found - 2;
         return new Location(file, line + 1, offset - lineStarts[line] + 1);
