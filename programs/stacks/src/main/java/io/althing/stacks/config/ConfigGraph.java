@@ -46,6 +46,13 @@ public final class ConfigGraph {
             link(address.toString(), configuration.root(), referencesIn(body), Set.of());
         });
         add(configuration.root(), Set.of());
+        configuration.root().imports().forEach(each -> addImport(configuration.root(), each));
+        for (Removal removal : configuration.removals()) {
+            if (locations.containsKey(removal.from())) {
+                diagnostics.error(
+                        removal.at(), "the configuration still declares " + removal.from() + "; delete its block");
+            }
+        }
         for (Set<String> cycle : graph.cycles()) {
             cyclic.addAll(cycle);
             List<String> names = cycle.stream().sorted().toList();
@@ -196,6 +203,29 @@ public final class ConfigGraph {
         Set<String> explicit = link(node, module, resource.dependsOn(), Set.of());
         explicit.addAll(inherited);
         awaited.put(node, explicit);
+    }
+
+    /// Makes the imported resource depend on everything that its `import` block refers to.
+    private void addImport(ModuleConfig root, Import block) {
+        ResourceConfig resource = resources.get(block.block());
+        if (resource == null || resource.isData()) {
+            diagnostics.error(
+                    block.at(), "`to` must be the address of a resource in the configuration; write its block first");
+            return;
+        }
+        if (!block.provider()
+                .orElse(resource.provider())
+                .normalized()
+                .equals(resource.provider().normalized())) {
+            diagnostics.error(block.at(), "the provider must be the same as that of " + resource.block());
+        }
+        block.repetition().expressions().forEach(each -> link(resource.block(), root, Reference.in(each), Set.of()));
+        block.expressions()
+                .forEach(each -> link(
+                        resource.block(),
+                        root,
+                        Reference.in(each),
+                        block.repetition().symbols()));
     }
 
     private Set<String> link(String node, ModuleConfig module, List<Reference> references, Set<String> symbols) {

@@ -27,7 +27,9 @@ public record ModuleConfig(
         Map<String, Output> outputs,
         Map<String, ResourceConfig> resources,
         Map<String, Call> calls,
-        List<Move> moves) {
+        List<Move> moves,
+        List<Removal> removals,
+        List<Import> imports) {
     /// A `variable` block.
     public record InputVariable(
             String name,

@@ -55,6 +55,8 @@ final class ModuleReader {
                 new LinkedHashMap<>(),
                 new LinkedHashMap<>(),
                 new LinkedHashMap<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
                 new ArrayList<>());
         top.blocks("terraform", 0).forEach(this::settings);
         top.blocks("provider", 1).forEach(providers::configure);
@@ -77,19 +79,28 @@ final class ModuleReader {
         for (Block block : top.blocks("module", 1)) {
             call(block).ifPresent(call -> declare(module.calls(), "module.", call.name(), call, block.at()));
         }
-        for (Block block : top.blocks("moved", 0)) {
-            Move.read(prefix, reader(block.body()), block.at(), diagnostics).ifPresent(module.moves()::add);
-        }
-        top.refuseBlock(
-                "import",
-                "run `ctl stack import` in its place. An apply" + " without that would create a second object");
-        top.refuseBlock(
-                "removed",
-                "apply it once with OpenTofu, which can use the same state. An apply without it"
-                        + " would destroy the objects");
+        readStateChanges(module);
         top.refuseBlocks("check", "ephemeral", "action");
         top.refuseRest();
         return module;
+    }
+
+    /// Reads the blocks that change which objects the state has at which address.
+    private void readStateChanges(ModuleConfig module) {
+        for (Block block : top.blocks("moved", 0)) {
+            Move.read(prefix, reader(block.body()), block.at(), diagnostics).ifPresent(module.moves()::add);
+        }
+        for (Block block : top.blocks("removed", 0)) {
+            Removal.read(prefix, reader(block.body()), block.at(), diagnostics).ifPresent(module.removals()::add);
+        }
+        for (Block block : top.blocks("import", 0)) {
+            if (prefix.isEmpty()) {
+                module.imports().add(Import.read(reader(block.body()), providers, block.at()));
+            } else {
+                diagnostics.error(
+                        block.at(), "import blocks are allowed only in the root module; move the block there");
+            }
+        }
     }
 
     private <T> void declare(Map<String, T> all, String kind, String name, T item, Location at) {

@@ -40,7 +40,7 @@ public record Move(List<Call> module, List<Call> from, List<Call> to, Location a
 
     /// Splits an address expression into its parts. Returns an empty list if the expression is not
     /// an address.
-    private static List<Call> partsOf(Expr expression) {
+    static List<Call> partsOf(Expr expression) {
         if (expression instanceof Expr.Variable variable) {
             return List.of(new Call(variable.name(), InstanceKey.NONE));
         }
@@ -57,7 +57,7 @@ public record Move(List<Call> module, List<Call> from, List<Call> to, Location a
         return parts;
     }
 
-    private static Optional<InstanceKey> keyOf(Value key) {
+    static Optional<InstanceKey> keyOf(Value key) {
         if (key.isPresent() && key.type().equals(Type.STRING)) {
             return Optional.of(new InstanceKey.Name(key.asString()));
         }
@@ -68,7 +68,7 @@ public record Move(List<Call> module, List<Call> from, List<Call> to, Location a
 
     /// Returns `module` for the address of a module, the type for the address of a resource, and an
     /// empty string for an invalid address.
-    private static String kindOf(List<Call> parts) {
+    static String kindOf(List<Call> parts) {
         String shape = parts.stream()
                 .map(part -> part.name() + (part.key().equals(InstanceKey.NONE) ? "." : "[]."))
                 .collect(Collectors.joining());

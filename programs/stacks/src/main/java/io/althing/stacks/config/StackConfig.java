@@ -6,6 +6,7 @@ import io.althing.format.hcl.syntax.Body;
 import io.althing.stacks.state.ProviderAddress;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -34,5 +35,12 @@ public record StackConfig(
         root.withDescendants()
                 .forEach(module -> module.resources().values().forEach(each -> all.put(each.block(), each)));
         return all;
+    }
+
+    /// Returns the `removed` blocks of all modules.
+    public List<Removal> removals() {
+        return root.withDescendants().stream()
+                .flatMap(module -> module.removals().stream())
+                .toList();
     }
 }

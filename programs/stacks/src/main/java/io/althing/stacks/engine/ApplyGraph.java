@@ -64,7 +64,8 @@ final class ApplyGraph {
     private void add(ResourceChange change) {
         ObjectAddress address = change.address();
         switch (change.action()) {
-            case NO_OP -> {}
+            // A forgotten object is not in the refreshed state, which the apply saves first.
+            case NO_OP, FORGET -> {}
             case CREATE, READ, UPDATE -> write(change.action().words().getFirst(), change, null);
             case DELETE -> delete(address, change);
             case REPLACE -> graph.depend(write("create", change, null), delete(address, change));

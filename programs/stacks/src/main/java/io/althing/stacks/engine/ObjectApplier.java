@@ -53,8 +53,7 @@ final class ObjectApplier {
         this.state = state;
         this.evaluation = context.evaluationOf(state::get);
         this.before = context.evaluationOf(plan.refreshed()::get);
-        this.unknownCreations =
-                plan.options().assumesNotCreated() ? Set.of() : plan.basis().unknownCreations();
+        this.unknownCreations = plan.options().assumesNotCreated() ? Set.of() : Set.copyOf(plan.unknownCreations());
         this.unchanged = plan.changes().stream()
                 .filter(each -> each.action() == PlannedAction.NO_OP)
                 .map(ResourceChange::address)

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.StackException;
+import io.althing.stacks.config.Removal;
 import io.althing.stacks.config.ResourceConfig;
 import io.althing.stacks.plan.PlanOptions;
 import io.althing.stacks.plan.PlannedAction;
@@ -20,6 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -34,6 +36,9 @@ final class ObjectPlanner {
     private final Evaluation evaluation;
     private final Map<ObjectAddress, ResourceChange> changes = new ConcurrentHashMap<>();
     private final Map<ObjectAddress, ResourceChange> drift = new ConcurrentHashMap<>();
+    private final Map<ResourceAddress, String> importIds = new ConcurrentHashMap<>();
+    private final Map<ResourceAddress, String> imports = new ConcurrentHashMap<>();
+    private final List<Removal> removals;
     private final Set<String> changingBlocks = ConcurrentHashMap.newKeySet();
 
     /// Creates the planner for one plan.
@@ -48,6 +53,7 @@ final class ObjectPlanner {
         this.options = options;
         this.objects = objects;
         this.createdFirst = createdFirst;
+        this.removals = context.configuration().removals();
         this.replacements =
                 options.replacements().stream().map(ResourceAddress::parse).collect(Collectors.toSet());
         this.evaluation = context.evaluation(Evaluation.Stage.PLAN, (resource, address) -> {
@@ -70,6 +76,16 @@ final class ObjectPlanner {
 
     List<ResourceChange> drift() {
         return List.copyOf(new TreeMap<>(drift).values());
+    }
+
+    /// Registers the ids of `import` blocks. Call it before their instances are planned.
+    void expectImports(Map<ResourceAddress, String> ids) {
+        importIds.putAll(ids);
+    }
+
+    /// Returns the ids of the objects that this plan imports.
+    SortedMap<ResourceAddress, String> imports() {
+        return new TreeMap<>(imports);
     }
 
     void requireReplacements() {
@@ -125,7 +141,9 @@ final class ObjectPlanner {
     private ResourceChange change(ResourceInstance instance, ResourceDriver driver, Value config) {
         ObjectAddress address = instance.current();
         ResourceConfig.Lifecycle lifecycle = instance.resource().lifecycle();
-        Stored prior = refresh(address, instance.resource().provider(), driver);
+        String id = objects.containsKey(address) ? null : importIds.get(instance.address());
+        Stored prior =
+                id == null ? refresh(address, instance.resource().provider(), driver) : adopt(instance, id, driver);
         Value before = prior.value();
         ResourceDriver.Proposal proposal = driver.propose(prior, config, lifecycle);
         Value after = proposal.planned().value();
@@ -150,6 +168,23 @@ final class ObjectPlanner {
                         address, PlannedAction.UPDATE, before, after, "only what is marked as sensitive changes");
     }
 
+    private Stored adopt(ResourceInstance instance, String id, ResourceDriver driver) {
+        Stored object = driver.importObject(id);
+        objects.put(
+                instance.current(),
+                driver.store(StateObject.empty(instance.resource().provider()), object));
+        imports.put(instance.address(), id);
+        return object;
+    }
+
+    /// Returns whether `removed` blocks keep an object. If they contradict each other, the object
+    /// is kept, because that can be corrected later.
+    private boolean isForgotten(ObjectAddress address) {
+        return removals.stream()
+                .anyMatch(each ->
+                        !each.destroys() && each.covers(address.resource().block()));
+    }
+
     private String reasonToReplace(ResourceInstance instance) {
         if (requireNonNull(objects.get(instance.current())).isTainted()) {
             return "because it is tainted";
@@ -166,6 +201,11 @@ final class ObjectPlanner {
     void planRemoval(ObjectAddress address, ProviderAddress provider) {
         if (address.resource().isData()) {
             objects.remove(address);
+            return;
+        }
+        if (isForgotten(address)) {
+            objects.remove(address);
+            add(ResourceChange.of(address, PlannedAction.FORGET, Value.NULL, Value.NULL, ""));
             return;
         }
         ResourceDriver driver = context.providers().driver(provider, address.resource(), evaluation);

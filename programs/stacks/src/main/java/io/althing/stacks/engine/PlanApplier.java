@@ -6,6 +6,9 @@ import io.althing.stacks.plan.Plan;
 import io.althing.stacks.state.ApplyListener;
 import io.althing.stacks.state.ApplyListener.Status;
 import io.althing.stacks.state.ApplyListener.Step;
+import io.althing.stacks.state.JournalEntry;
+import io.althing.stacks.state.ObjectAddress;
+import io.althing.stacks.state.ResourceAddress;
 import io.althing.stacks.state.StackBackend;
 import io.althing.stacks.state.WorkingState;
 import java.io.IOException;
@@ -53,6 +56,13 @@ final class PlanApplier implements GraphWalk.Visitor<String> {
         // Save the refreshed state first, because after a crash the journal of this apply is replayed on top of the
         // saved state.
         state.reset(plan.refreshed());
+        for (ResourceAddress address : state.unknownCreations()) {
+            if (plan.imports().containsKey(address)) {
+                ObjectAddress current = ObjectAddress.current(address);
+                state.record(
+                        JournalEntry.Kind.CREATED, current, plan.refreshed().get(current));
+            }
+        }
         state.save(outputs);
         String digest = plan.digest();
         String text = plan.text();
@@ -74,8 +84,9 @@ final class PlanApplier implements GraphWalk.Visitor<String> {
                 .forEach(address -> problems.add(address + ": the outcome of its creation is unknown. If"
                         + " it exists, use `ctl stack import`; if not, apply with --assume-not-created"));
         List<String> all = problems.all();
-        String summary = (all.isEmpty() ? "Apply complete!" : "Apply failed.") + " Resources: " + done("create")
-                + " added, " + done("update") + " changed, " + done("delete") + " destroyed.";
+        String summary = (all.isEmpty() ? "Apply complete!" : "Apply failed.") + " Resources: "
+                + (plan.imports().isEmpty() ? "" : plan.imports().size() + " imported, ") + done("create") + " added, "
+                + done("update") + " changed, " + done("delete") + " destroyed.";
         listeners.forEach(each -> each.finished(all.isEmpty(), summary));
         return new ApplyResult(summary, all, outputs);
     }

@@ -133,6 +133,7 @@ final class Planner implements GraphWalk.Visitor<String> {
                 context.configuration().fingerprint(),
                 new TreeMap<>(objects),
                 moves,
+                planner.imports(),
                 planner.changes(),
                 planner.drift(),
                 outputs(),
@@ -152,6 +153,8 @@ final class Planner implements GraphWalk.Visitor<String> {
         if (isEvaluated && resource != null) {
             instances = ResourceInstance.allOf(resource, planner.evaluation());
             instances.keySet().forEach(mover::requireNotMoved);
+            planner.expectImports(ImportIds.of(
+                    resource, instances.keySet(), planner.evaluation().root()));
             Set<String> dependencies = context.graph().resourcesBefore(node);
             instances.values().stream()
                     .filter(each -> options.destroys() || selection.covers(each.address()))

@@ -236,9 +236,6 @@ public final class Stack implements AutoCloseable {
             }
             ResourceDriver driver = context.providers().driver(resource.provider(), address, evaluation);
             Provider.Stored object = driver.importObject(id);
-            if (object.value().isNull()) {
-                throw Problems.at(resource, address, "the provider finds no object with this id");
-            }
             WorkingState state = new WorkingState(basis, requireNonNull(writer));
             state.record(
                     JournalEntry.Kind.CREATED, current, driver.store(StateObject.empty(resource.provider()), object));

@@ -23,6 +23,7 @@ import javax.crypto.spec.PBEKeySpec;
 /// @param configuration the fingerprint of the `.tf` files
 /// @param refreshed the objects as their providers report them now
 /// @param moves a map from old to new address for the instances that move in the state
+/// @param imports the ids of the objects that `import` blocks add to the state
 /// @param changes one change for each object that was planned, including no-ops, sorted by address
 /// @param drift the changes that were made outside this stack since the last apply
 /// @param createdFirst the blocks whose objects are destroyed only after their replacements exist
@@ -32,6 +33,7 @@ public record Plan(
         String configuration,
         SortedMap<ObjectAddress, StateObject> refreshed,
         SortedMap<ResourceAddress, ResourceAddress> moves,
+        SortedMap<ResourceAddress, String> imports,
         List<ResourceChange> changes,
         List<ResourceChange> drift,
         List<OutputChange> outputs,
@@ -46,7 +48,14 @@ public record Plan(
     }
 
     public boolean hasChanges() {
-        return !pending().isEmpty() || !outputs.isEmpty() || !moves.isEmpty();
+        return !pending().isEmpty() || !outputs.isEmpty() || !moves.isEmpty() || !imports.isEmpty();
+    }
+
+    /// Returns the creations with an unknown outcome that no import of this plan resolves.
+    public List<ResourceAddress> unknownCreations() {
+        return basis.unknownCreations().stream()
+                .filter(each -> !imports.containsKey(each))
+                .toList();
     }
 
     /// Returns the addresses of the objects that were changed or deleted outside this stack.
@@ -62,8 +71,11 @@ public record Plan(
 
     /// Returns a line such as `Plan: 1 to add, 0 to change, 0 to destroy.`
     public String summary() {
-        return "Plan: " + count(PlannedAction::creates) + " to add, " + count(action -> action == PlannedAction.UPDATE)
-                + " to change, " + count(PlannedAction::deletes) + " to destroy.";
+        long forgotten = count(action -> action == PlannedAction.FORGET);
+        return "Plan: " + (imports.isEmpty() ? "" : imports.size() + " to import, ") + count(PlannedAction::creates)
+                + " to add, " + count(action -> action == PlannedAction.UPDATE) + " to change, "
+                + count(PlannedAction::deletes) + " to destroy"
+                + (forgotten == 0 ? "." : ", " + forgotten + " to forget.");
     }
 
     private long count(Predicate<PlannedAction> wanted) {
@@ -89,6 +101,7 @@ public record Plan(
                         .append(change.before().unmarked())
                         .append(change.after().unmarked()));
         moves.forEach((from, to) -> all.append('\n').append(from).append(" -> ").append(to));
+        imports.forEach((to, id) -> all.append('\n').append(to).append(" <- ").append(id));
         outputs.forEach(output ->
                 all.append('\n').append(output.name()).append(output.after().unmarked()));
         boolean hasSecrets = Stream.concat(

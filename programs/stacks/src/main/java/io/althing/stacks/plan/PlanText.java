@@ -1,5 +1,6 @@
 package io.althing.stacks.plan;
 
+import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.state.ResourceAddress;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ final class PlanText {
         if (plan.basis().hasJournal()) {
             parts.add("An earlier apply did not finish. This plan starts from what its journal has recorded.");
         }
-        if (!plan.basis().unknownCreations().isEmpty()) {
+        if (!plan.unknownCreations().isEmpty()) {
             parts.add(unknownCreations(plan));
         }
         if (!plan.drift().isEmpty()) {
@@ -25,9 +26,12 @@ final class PlanText {
                     .forEach(change ->
                             parts.add(change(change, change.action().deletes() ? "has been deleted" : "has changed")));
         }
-        if (!plan.pending().isEmpty() || !plan.moves().isEmpty()) {
+        if (!plan.pending().isEmpty()
+                || !plan.moves().isEmpty()
+                || !plan.imports().isEmpty()) {
             parts.add("Althing will perform the following actions:");
             plan.moves().forEach((from, to) -> parts.add("  # " + from + " has moved to " + to));
+            plan.imports().forEach((to, id) -> parts.add("  # " + to + " will be imported from " + HclJson.quote(id)));
             plan.pending().forEach(change -> parts.add(change(change, change.action().phrase)));
             parts.add(plan.summary());
         }
@@ -56,7 +60,7 @@ final class PlanText {
 
     private static String unknownCreations(Plan plan) {
         return "The outcome of these creations is unknown, so the objects may exist:\n"
-                + plan.basis().unknownCreations().stream()
+                + plan.unknownCreations().stream()
                         .map(each -> "  ? " + each + "\n")
                         .collect(Collectors.joining())
                 + (plan.options().assumesNotCreated()
@@ -66,6 +70,9 @@ final class PlanText {
     }
 
     private static String change(ResourceChange change, String phrase) {
+        if (change.action() == PlannedAction.FORGET) {
+            return "  # " + change.address() + " " + phrase;
+        }
         ResourceAddress address = change.address().resource();
         ValueDiff diff = new ValueDiff(change.forcing());
         diff.attributes(6, withoutEcho(address, change.before()), withoutEcho(address, change.after()));

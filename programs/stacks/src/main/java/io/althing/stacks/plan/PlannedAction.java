@@ -9,6 +9,7 @@ public enum PlannedAction {
     READ("<=", "will be read during apply", "read"),
     UPDATE("~", "will be updated in-place", "update"),
     DELETE("-", "will be destroyed", "delete"),
+    FORGET(".", "will be removed from the state, but will not be destroyed", "forget"),
     REPLACE("-/+", "must be replaced", "delete", "create"),
     REPLACE_CREATING_FIRST("+/-", "must be replaced", "create", "delete");
 

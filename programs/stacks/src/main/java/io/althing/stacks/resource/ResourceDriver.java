@@ -91,8 +91,16 @@ public final class ResourceDriver {
         return marked(call(() -> provider.read(type, current), current.value()), current.value());
     }
 
+    /// Returns the existing object with this id.
+    ///
+    /// @throws ProviderException if there is none
     public Stored importObject(String id) {
-        return read(marked(call(() -> provider.importResource(type, id)), Value.NULL));
+        Stored found = marked(call(() -> provider.importResource(type, id)), Value.NULL);
+        Stored object = found.value().isNull() ? found : read(found);
+        if (object.value().isNull()) {
+            throw new ProviderException("the provider finds no object with this id");
+        }
+        return object;
     }
 
     public Value readData(Value config) {

@@ -361,8 +361,5 @@ class StackEngineTest {
         assertThatThrownBy(() -> plan(box("a", "null") + moved("fake_box.a", "fake_box.c")))
                 .hasMessageContainingAll("main.tf:5:", "still declares fake_box.a");
         assertThatThrownBy(() -> plan(moved("fake_box.a", "other_box.a"))).hasMessageContaining("same type");
-        assertThatThrownBy(() -> plan("removed {}\nimport {}"))
-                .hasMessageContainingAll("would destroy", "ctl stack import")
-                .hasMessageNotContaining("remove the block");
     }
 }

@@ -134,4 +134,64 @@ class StackLanguageTest {
                         "(?s)a.tf.json:2:6: var.absent.*a.tf.json:3:6: expected.*b.tf.json:2:9: expected a key"
                                 + ".*c.tf.json:1:.*nesting.*override.tf.json.*not supported.*");
     }
+
+    private static String importing(String to, String id) {
+        return "import {\n to = %s\n id = %s\n}\n".formatted(to, id);
+    }
+
+    @Test
+    void removedObjectsAreKeptAndCanBeImportedAgain() {
+        apply(BOX);
+        String removed = "removed {\n from = fake_box.a\n lifecycle { destroy = false }\n}\n";
+        assertThatThrownBy(() -> open(BOX + removed)).hasMessageContaining("still declares fake_box.a");
+        assertThat(plan(removed).text()).contains("will not be destroyed", "0 to destroy, 1 to forget.");
+        apply(removed);
+        assertThat(cloud.calls).isEmpty();
+        assertThat(plan("").hasChanges()).isFalse();
+
+        String text = BOX + importing("fake_box.a", "\"box1\"");
+        assertThat(plan(text).text()).contains("fake_box.a will be imported from \"box1\"", "1 to import, 0 to add");
+        assertThat(apply(text).summary()).contains("1 imported");
+        assertThat(cloud.calls).isEmpty();
+        assertThat(plan(text).hasChanges()).isFalse();
+        apply(removed.replace("false", "true"));
+        assertThat(cloud.calls).containsExactly("delete a");
+    }
+
+    @Test
+    void aRemovedModuleKeepsOnlyItsOwnObjectsAndImportsReachIntoModules() {
+        write("inner/main.tf", "resource \"fake_box\" \"a\" { name = \"inner\" }");
+        String module = "module \"%s\" {\n source = \"./inner\"\n count = 1\n}\n";
+        apply(module.formatted("m"));
+        apply(module.formatted("m") + module.formatted("m2"));
+        apply("removed { from = module.m }");
+        assertThat(cloud.boxes).containsOnlyKeys("box1");
+
+        write("inner/main.tf", "resource \"fake_box\" \"a\" {\n name = \"inner\"\n note = \"new\"\n}");
+        apply(module.formatted("n") + "locals { ids = [\"box1\"] }\n"
+                + importing("module.n[each.key].fake_box.a", "each.value\n for_each = local.ids"));
+        assertThat(cloud.calls).containsExactly("update inner");
+    }
+
+    @Test
+    void anImportThatCannotWorkStopsThePlanInsteadOfCreatingAnObject() {
+        Map.of(
+                        importing("fake_box.b", "\"x\""), "write its block first",
+                        importing("fake_box.a[0]", "\"x\""), "no instance fake_box.a[0]",
+                        importing("fake_box.a", "\"x\""), "no object with this id",
+                        importing("fake_box.a", "uuid()"), "known during the plan",
+                        importing("fake_box.a", "sensitive(\"x\")"), "sensitive",
+                        importing("fake_box.a", "fake_box.a.id"), "cycle",
+                        importing("fake_box.a", "\"x\"").repeat(2), "imported twice")
+                .forEach((block, problem) ->
+                        assertThatThrownBy(() -> plan(BOX + block)).hasMessageContainingAll("main.tf:", problem));
+    }
+
+    @Test
+    void anImportBlockResolvesACreationWithAnUnknownOutcome() {
+        String text = "resource \"fake_box\" \"a\" {\n name = \"a\"\n note = \"crash\"\n}\n";
+        assertThat(open(text).apply(plan(text), ApplyListener.NONE).succeeded()).isFalse();
+        apply(text + importing("fake_box.a", "\"box1\""));
+        assertThat(plan(text).text()).startsWith("No changes");
+    }
 }

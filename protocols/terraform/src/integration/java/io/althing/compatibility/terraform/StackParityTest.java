@@ -50,6 +50,16 @@ class StackParityTest {
               value     = random_password.root.result
               sensitive = true
             }
+            resource "random_integer" "imported" {
+              count = var.v
+              min   = 1
+              max   = 9
+            }
+            import {
+              for_each = [for i in range(var.v) : "5,1,9"]
+              to       = random_integer.imported[each.key]
+              id       = each.value
+            }
             output "mixed" { value = { v = var.v, none = null, set = toset(["a"]) } }
             """;
 
