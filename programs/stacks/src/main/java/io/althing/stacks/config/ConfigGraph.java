@@ -33,6 +33,10 @@ public final class ConfigGraph {
     private final Map<String, Location> locations = new HashMap<>();
     private final Map<String, Set<String>> awaited = new HashMap<>();
     private final Set<String> cyclic = new HashSet<>();
+
+    /// Maps each data source inside a `check` block to the node of that check.
+    private final Map<String, String> checkOf = new HashMap<>();
+
     private final Set<String> types = new HashSet<>();
     private final Map<String, ResourceConfig> resources;
     private final Diagnostics diagnostics;
@@ -41,6 +45,11 @@ public final class ConfigGraph {
         this.diagnostics = diagnostics;
         this.resources = configuration.resources();
         resources.values().forEach(resource -> types.add(resource.type()));
+        for (ModuleConfig module : configuration.root().withDescendants()) {
+            module.checks()
+                    .forEach((name, check) ->
+                            check.data().forEach(data -> checkOf.put(data.block(), module.prefix() + "check." + name)));
+        }
         configuration.providers().forEach((address, body) -> {
             node(address.toString(), body.at());
             link(address.toString(), configuration.root(), referencesIn(body), Set.of());
@@ -77,6 +86,11 @@ public final class ConfigGraph {
 
     public boolean isResourceType(String name) {
         return types.contains(name);
+    }
+
+    /// Returns whether a node is a data source inside a `check` block.
+    public boolean belongsToCheck(String node) {
+        return checkOf.containsKey(node);
     }
 
     public boolean isCyclic(String node) {
@@ -170,6 +184,12 @@ public final class ConfigGraph {
             link(node, module, output.dependsOn(), Set.of());
         });
         module.resources().values().forEach(resource -> add(module, resource, inherited));
+        module.checks()
+                .forEach((name, check) -> link(
+                        member(module, "check." + name, check.at()),
+                        module,
+                        referencesIn(check.assertions()),
+                        Set.of()));
         module.calls().values().forEach(call -> {
             ModuleConfig child = call.module();
             String expansion = node(expansionOf(child), call.at());
@@ -237,7 +257,13 @@ public final class ConfigGraph {
                     case Referent.Constant _ -> {}
                     case Referent.OfVariable(String name) -> targets.add(module.prefix() + "var." + name);
                     case Referent.OfLocal(String name) -> targets.add(module.prefix() + "local." + name);
-                    case Referent.OfResource(ResourceConfig resource) -> targets.add(resource.block());
+                    case Referent.OfResource(ResourceConfig resource) -> {
+                        if (!node.equals(checkOf.getOrDefault(resource.block(), node))) {
+                            diagnostics.error(
+                                    reference.at(), resource.localName() + " can be used only inside its check block");
+                        }
+                        targets.add(resource.block());
+                    }
                     case Referent.OfModule(ModuleConfig.Call call, Optional<String> output) ->
                         targets.add(output.map(name -> call.module().prefix() + "output." + name)
                                 .orElse(wholeOf(call.module())));

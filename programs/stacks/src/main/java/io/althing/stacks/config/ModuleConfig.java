@@ -29,7 +29,8 @@ public record ModuleConfig(
         Map<String, Call> calls,
         List<Move> moves,
         List<Removal> removals,
-        List<Import> imports) {
+        List<Import> imports,
+        Map<String, Check> checks) {
     /// A `variable` block.
     public record InputVariable(
             String name,
@@ -48,6 +49,11 @@ public record ModuleConfig(
             List<Reference> dependsOn,
             List<CustomCondition> preconditions,
             Location at) {}
+
+    /// A `check` block.
+    ///
+    /// @param data the data sources inside the block. They are also among the module's resources
+    public record Check(List<ResourceConfig> data, List<CustomCondition> assertions, Location at) {}
 
     /// A `module` block.
     public record Call(

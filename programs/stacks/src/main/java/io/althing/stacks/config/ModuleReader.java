@@ -57,7 +57,8 @@ final class ModuleReader {
                 new LinkedHashMap<>(),
                 new ArrayList<>(),
                 new ArrayList<>(),
-                new ArrayList<>());
+                new ArrayList<>(),
+                new LinkedHashMap<>());
         top.blocks("terraform", 0).forEach(this::settings);
         top.blocks("provider", 1).forEach(providers::configure);
         for (Block block : top.blocks("variable", 1)) {
@@ -80,7 +81,12 @@ final class ModuleReader {
             call(block).ifPresent(call -> declare(module.calls(), "module.", call.name(), call, block.at()));
         }
         readStateChanges(module);
-        top.refuseBlocks("check", "ephemeral", "action");
+        for (Block block : top.blocks("check", 1)) {
+            ModuleConfig.Check check = check(block);
+            declare(module.checks(), "check.", block.labels().getFirst(), check, block.at());
+            check.data().forEach(data -> declare(module.resources(), "", data.localName(), data, data.at()));
+        }
+        top.refuseBlocks("ephemeral", "action");
         top.refuseRest();
         return module;
     }
@@ -171,6 +177,22 @@ final class ModuleReader {
                 block.at());
         reader.refuseRest();
         return output;
+    }
+
+    private ModuleConfig.Check check(Block block) {
+        BlockReader reader = reader(block.body());
+        List<ResourceConfig> data =
+                reader.blocks("data", 2).stream().map(this::resource).toList();
+        List<CustomCondition> assertions = reader.conditions("assert");
+        reader.refuseRest();
+        if (assertions.isEmpty()
+                || data.size() > 1
+                || data.stream().anyMatch(each -> !(each.repetition() instanceof Repetition.Once))) {
+            diagnostics.error(
+                    block.at(),
+                    "a check needs at least one assert block, and can have one data block without count or for_each");
+        }
+        return new ModuleConfig.Check(data, assertions, block.at());
     }
 
     private ResourceConfig resource(Block block) {

@@ -56,14 +56,21 @@ final class ObjectPlanner {
         this.removals = context.configuration().removals();
         this.replacements =
                 options.replacements().stream().map(ResourceAddress::parse).collect(Collectors.toSet());
-        this.evaluation = context.evaluation(Evaluation.Stage.PLAN, (resource, address) -> {
-            ResourceChange change = changes.get(ObjectAddress.current(address));
-            return change != null && !options.destroys()
-                    ? change.after()
-                    : ResourceDriver.peek(
-                            objects.get(ObjectAddress.current(address)),
-                            context.providers().schema(resource));
-        });
+        this.evaluation = context.evaluation(Evaluation.Stage.PLAN, this::plannedValue);
+    }
+
+    private Value plannedValue(ResourceConfig resource, ResourceAddress address) {
+        ResourceChange change = changes.get(ObjectAddress.current(address));
+        return change != null && !options.destroys()
+                ? change.after()
+                : ResourceDriver.peek(
+                        objects.get(ObjectAddress.current(address)),
+                        context.providers().schema(resource));
+    }
+
+    /// Evaluates the `check` blocks with the planned values. Call it after all objects are planned.
+    void runChecks() {
+        new CheckBlocks(context, Evaluation.Stage.PLAN, this::plannedValue).run(changingBlocks);
     }
 
     Evaluation evaluation() {

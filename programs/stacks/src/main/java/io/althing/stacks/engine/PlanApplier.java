@@ -3,6 +3,7 @@ package io.althing.stacks.engine;
 import com.google.gson.JsonObject;
 import io.althing.stacks.graph.GraphWalk;
 import io.althing.stacks.plan.Plan;
+import io.althing.stacks.scope.Evaluation;
 import io.althing.stacks.state.ApplyListener;
 import io.althing.stacks.state.ApplyListener.Status;
 import io.althing.stacks.state.ApplyListener.Step;
@@ -84,6 +85,11 @@ final class PlanApplier implements GraphWalk.Visitor<String> {
                 .forEach(address -> problems.add(address + ": the outcome of its creation is unknown. If"
                         + " it exists, use `ctl stack import`; if not, apply with --assume-not-created"));
         List<String> all = problems.all();
+        if (all.isEmpty()
+                && !plan.options().destroys()
+                && plan.options().targets().isEmpty()) {
+            new CheckBlocks(context, Evaluation.Stage.APPLY, context.valuesOf(state::get)).run(Set.of());
+        }
         String summary = (all.isEmpty() ? "Apply complete!" : "Apply failed.") + " Resources: "
                 + (plan.imports().isEmpty() ? "" : plan.imports().size() + " imported, ") + done("create") + " added, "
                 + done("update") + " changed, " + done("delete") + " destroyed.";

@@ -127,6 +127,9 @@ final class Planner implements GraphWalk.Visitor<String> {
             throw new StackException("the plan was interrupted");
         }
         planner.requireReplacements();
+        if (selection.isWhole() && !options.destroys()) {
+            planner.runChecks();
+        }
         return new Plan(
                 options,
                 basis,
@@ -143,7 +146,8 @@ final class Planner implements GraphWalk.Visitor<String> {
     @Override
     public List<GraphWalk.Task> tasksOf(String node) {
         ResourceConfig resource = context.resource(node);
-        boolean isSelected = selection.nodes().contains(node);
+        boolean isSelected =
+                selection.nodes().contains(node) && !context.graph().belongsToCheck(node);
         // A destroy plan evaluates only the nodes that the providers' configurations need.
         boolean isEvaluated = options.destroys()
                 ? providerInputs.contains(node) && (resource == null || resource.isData())

@@ -113,8 +113,8 @@ public final class Stack implements AutoCloseable {
                         .versions()
                         .getOrDefault(
                                 new ProviderAddress(source, "").normalized().source(), "")));
-        StackContext context =
-                new StackContext(configuration, graph, inputs, pool, options.parallelism(), new AtomicBoolean());
+        StackContext context = new StackContext(
+                configuration, graph, inputs, pool, options.parallelism(), new AtomicBoolean(), options.warnings());
         try {
             new StackValidation(context, errors).run();
         } catch (RuntimeException e) {

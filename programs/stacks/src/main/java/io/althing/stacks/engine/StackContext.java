@@ -15,6 +15,7 @@ import io.althing.stacks.state.StateObject;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -22,23 +23,28 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param inputs the values of the root module's variables
 /// @param stopped becomes true when no further step may start
+/// @param warnings receives the messages of failed `check` blocks
 record StackContext(
         StackConfig configuration,
         ConfigGraph graph,
         Map<String, Value> inputs,
         ProviderPool providers,
         Parallelism parallelism,
-        AtomicBoolean stopped) {
+        AtomicBoolean stopped,
+        Consumer<String> warnings) {
     Evaluation evaluation(Evaluation.Stage stage, BiFunction<ResourceConfig, ResourceAddress, Value> objects) {
         return new Evaluation(configuration, graph, stage, inputs, objects);
     }
 
     /// Returns an evaluation in which resources have their stored values.
     Evaluation evaluationOf(Function<ObjectAddress, @Nullable StateObject> state) {
-        return evaluation(
-                Evaluation.Stage.APPLY,
-                (resource, address) ->
-                        ResourceDriver.peek(state.apply(ObjectAddress.current(address)), providers.schema(resource)));
+        return evaluation(Evaluation.Stage.APPLY, valuesOf(state));
+    }
+
+    /// Returns a function that decodes the stored value of a resource instance.
+    BiFunction<ResourceConfig, ResourceAddress, Value> valuesOf(Function<ObjectAddress, @Nullable StateObject> state) {
+        return (resource, address) ->
+                ResourceDriver.peek(state.apply(ObjectAddress.current(address)), providers.schema(resource));
     }
 
     @Nullable

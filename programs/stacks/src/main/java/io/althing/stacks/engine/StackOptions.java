@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 /// @param environment the environment from which `TF_VAR_` variables are read
 /// @param parallelism the limits on concurrent steps. A group is a provider type, such as `local`
 /// @param providerTimeout how long one call to a provider may take
-/// @param warnings receives the warnings of providers, possibly from several threads
+/// @param warnings receives the warnings of providers and of `check` blocks, possibly from several
+///     threads
 public record StackOptions(
         Path folder,
         List<Path> pluginDirs,

@@ -7,6 +7,7 @@ import io.althing.format.hcl.syntax.Expr;
 import io.althing.format.hcl.syntax.Reference;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.StackException;
+import io.althing.stacks.config.ModuleConfig;
 import io.althing.stacks.config.ResourceConfig;
 import io.althing.stacks.graph.DependencyGraph;
 import io.althing.stacks.graph.GraphWalk;
@@ -59,6 +60,12 @@ final class StackValidation {
                 validations.add(new GraphWalk.Task(resource.provider().type(), () -> validate(resource, config)));
             }
         });
+        for (ModuleConfig module : context.configuration().root().withDescendants()) {
+            module.checks()
+                    .values()
+                    .forEach(check ->
+                            evaluation.scopes(module.prefix()).getFirst().require(check.assertions(), "", Map.of()));
+        }
         errors.addAll(evaluation.errors());
         DependencyGraph<String> one = new DependencyGraph<>();
         one.add("");

@@ -41,7 +41,8 @@ final class FakeCloud implements Provider {
 
     @Override
     public ProviderSchema schema() {
-        return new ProviderSchema(new BlockSchema(0, Map.of(), Map.of()), Map.of("fake_box", BOX), Map.of());
+        return new ProviderSchema(
+                new BlockSchema(0, Map.of(), Map.of()), Map.of("fake_box", BOX), Map.of("fake_box", BOX));
     }
 
     @Override
@@ -97,6 +98,9 @@ final class FakeCloud implements Provider {
 
     @Override
     public Value readDataSource(String type, Value configuration) {
-        throw new ProviderException("no data sources");
+        return boxes.values().stream()
+                .filter(box -> box.get("name").equals(configuration.get("name")))
+                .findFirst()
+                .orElseThrow(() -> new ProviderException("there is no such box"));
     }
 }

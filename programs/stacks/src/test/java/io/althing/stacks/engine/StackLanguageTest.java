@@ -194,4 +194,30 @@ class StackLanguageTest {
         apply(text + importing("fake_box.a", "\"box1\""));
         assertThat(plan(text).text()).startsWith("No changes");
     }
+
+    @Test
+    void aFailedCheckWarnsAsSoonAsItsValuesAreKnownAndStopsNothing() {
+        String check = """
+                check "health" {
+                  data "fake_box" "seen" { name = fake_box.a.name }
+                  assert {
+                    condition     = data.fake_box.seen.note != null
+                    error_message = "${data.fake_box.seen.id} has no note."
+                  }
+                }
+                """;
+        plan(BOX + check);
+        assertThat(warnings).isEmpty();
+        apply(BOX + check);
+        assertThat(warnings).containsExactly("Warning: main.tf:5:21: check.health has failed: box1 has no note.");
+        assertThat(plan(BOX + check).hasChanges()).isFalse();
+        assertThat(warnings).hasSize(1);
+        plan(BOX + check.replace("!=", "=="));
+        assertThat(warnings).isEmpty();
+        plan(BOX + check.replace("fake_box.a.name", "\"absent\""));
+        assertThat(warnings).singleElement().asString().contains("check.health has failed: there is no such box");
+        assertThatThrownBy(() -> open(BOX + check + "output \"o\" { value = data.fake_box.seen.id }"))
+                .hasMessageContaining("only inside its check block");
+        assertThatThrownBy(() -> open(BOX + check.replace(".note", ".colour"))).hasMessageContaining("colour");
+    }
 }
