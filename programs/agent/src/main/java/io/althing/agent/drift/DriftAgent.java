@@ -77,7 +77,8 @@ public final class DriftAgent implements AutoCloseable {
             if (!isReady()) {
                 return DriftCheck.Outcome.QUIET;
             }
-            try (Stack stack = Stack.openWith(options.stack(), new ClusterBackend(remote, Duration.ZERO), client)) {
+            try (Stack stack =
+                    Stack.openWith(options.stack(), new ClusterBackend(client, remote.name(), Duration.ZERO), client)) {
                 open = stack;
                 isPlanning = true;
                 return stopped.getCount() == 0

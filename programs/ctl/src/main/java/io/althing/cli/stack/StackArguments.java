@@ -148,7 +148,7 @@ final class StackArguments {
     }
 
     StackBackend backend(Althing althing) {
-        return new ClusterBackend(althing.stack(name()), Duration.ofSeconds(Math.max(0, lockSeconds)));
+        return new ClusterBackend(althing, name(), Duration.ofSeconds(Math.max(0, lockSeconds)));
     }
 
     Stack open(Althing althing, CommonOptions common) {

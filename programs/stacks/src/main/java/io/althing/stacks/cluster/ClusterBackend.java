@@ -2,6 +2,7 @@ package io.althing.stacks.cluster;
 
 import static java.util.Objects.requireNonNull;
 
+import io.althing.client.Althing;
 import io.althing.client.stack.HeldStackLock;
 import io.althing.client.stack.RemoteStack;
 import io.althing.client.stack.RunReporter;
@@ -12,20 +13,23 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Stores a stack in an Althing cluster. It uses the same state and lock as Terraform's `http`
 /// backend for that cluster, and reports each apply to the console. The methods throw the SDK's
 /// exceptions.
 public final class ClusterBackend implements StackBackend {
+    private final Althing client;
     private final RemoteStack stack;
     private final Duration lockWait;
 
     /// Creates the backend of one stack.
     ///
     /// @param lockWait how long to wait for the lock while another client holds it
-    public ClusterBackend(RemoteStack stack, Duration lockWait) {
-        this.stack = stack;
+    public ClusterBackend(Althing client, String name, Duration lockWait) {
+        this.client = client;
+        this.stack = client.stack(name);
         this.lockWait = lockWait;
     }
 
@@ -46,6 +50,11 @@ public final class ClusterBackend implements StackBackend {
                 return journal;
             }
         };
+    }
+
+    @Override
+    public Optional<byte[]> readOther(String name) {
+        return client.stack(name).read();
     }
 
     @Override

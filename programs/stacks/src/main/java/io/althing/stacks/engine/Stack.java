@@ -5,6 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.althing.client.Althing;
 import io.althing.format.hcl.Diagnostics;
 import io.althing.format.hcl.HclException;
+import io.althing.format.hcl.syntax.Attribute;
+import io.althing.format.hcl.syntax.Expr;
+import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.StackException;
 import io.althing.stacks.config.ConfigGraph;
@@ -19,6 +22,7 @@ import io.althing.stacks.provider.Provider;
 import io.althing.stacks.provider.ProviderException;
 import io.althing.stacks.provider.ProviderFinder;
 import io.althing.stacks.resource.ProviderPool;
+import io.althing.stacks.resource.RemoteStates;
 import io.althing.stacks.resource.ResourceDriver;
 import io.althing.stacks.scope.Evaluation;
 import io.althing.stacks.scope.RootVariables;
@@ -29,6 +33,7 @@ import io.althing.stacks.state.ObjectAddress;
 import io.althing.stacks.state.ProviderAddress;
 import io.althing.stacks.state.ResourceAddress;
 import io.althing.stacks.state.StackBackend;
+import io.althing.stacks.state.StateFile;
 import io.althing.stacks.state.StateObject;
 import io.althing.stacks.state.WorkingState;
 import java.nio.file.Path;
@@ -107,12 +112,17 @@ public final class Stack implements AutoCloseable {
         ConfigGraph graph = new ConfigGraph(configuration, errors);
         Map<String, Value> inputs = RootVariables.read(
                 configuration, options.environment(), options.variableFiles(), options.variables(), errors);
-        ProviderPool pool = new ProviderPool(source -> providers.apply(
-                source,
-                configuration
-                        .versions()
-                        .getOrDefault(
-                                new ProviderAddress(source, "").normalized().source(), "")));
+        ProviderPool pool = new ProviderPool(
+                source -> providers.apply(
+                        source,
+                        configuration
+                                .versions()
+                                .getOrDefault(
+                                        new ProviderAddress(source, "")
+                                                .normalized()
+                                                .source(),
+                                        "")),
+                remoteStates(configuration, backend));
         StackContext context = new StackContext(
                 configuration, graph, inputs, pool, options.parallelism(), new AtomicBoolean(), options.warnings());
         try {
@@ -122,6 +132,24 @@ public final class Stack implements AutoCloseable {
             throw e;
         }
         return new Stack(options, context, backend);
+    }
+
+    private static RemoteStates remoteStates(StackConfig configuration, StackBackend backend) {
+        String address =
+                configuration.backendAddress().map(Attribute::expression).orElse(null) instanceof Expr.Literal literal
+                                && literal.value().isPresent()
+                                && literal.value().type().equals(Type.STRING)
+                        ? literal.value().asString()
+                        : "";
+        return new RemoteStates(
+                name -> backend.readOther(name).map(state -> {
+                    Map<String, Value> outputs = new HashMap<>();
+                    StateFile.parse(state)
+                            .outputs()
+                            .forEach((key, output) -> outputs.put(key, StoredOutputs.decode(output)));
+                    return outputs;
+                }),
+                address);
     }
 
     public StackConfig configuration() {

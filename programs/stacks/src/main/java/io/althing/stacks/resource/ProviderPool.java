@@ -30,6 +30,7 @@ public final class ProviderPool implements AutoCloseable {
     private record Validated(String source, boolean isData, String type, Value config) {}
 
     private final Function<String, Provider> starter;
+    private final RemoteStates states;
     private final Set<Validated> validated = ConcurrentHashMap.newKeySet();
     // The monitor guards all fields below.
     @GuardedBy("this")
@@ -50,7 +51,8 @@ public final class ProviderPool implements AutoCloseable {
     /// Creates an empty pool.
     ///
     /// @param starter starts the provider for a given source address
-    public ProviderPool(Function<String, Provider> starter) {
+    public ProviderPool(Function<String, Provider> starter, RemoteStates states) {
+        this.states = states;
         this.starter = starter;
     }
 
@@ -61,7 +63,7 @@ public final class ProviderPool implements AutoCloseable {
     @GuardedBy("this")
     private Provider start(ProviderAddress address) {
         Provider provider = address.source().equals(ProviderAddress.BUILT_IN)
-                ? new TerraformData()
+                ? new TerraformData(states)
                 : starter.apply(address.source());
         started.add(provider);
         return provider;

@@ -7,13 +7,13 @@ import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.provider.BlockSchema;
 import io.althing.stacks.provider.Provider;
-import io.althing.stacks.provider.ProviderException;
 import io.althing.stacks.provider.ProviderSchema;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/// The built-in provider, with its resource `terraform_data`.
+/// The built-in provider, with its resource `terraform_data` and its data source
+/// `terraform_remote_state`.
 final class TerraformData implements Provider {
     private static final String TRIGGERS = "triggers_replace";
     private static final BlockSchema RESOURCE = new BlockSchema(
@@ -28,8 +28,16 @@ final class TerraformData implements Provider {
                     TRIGGERS,
                     BlockSchema.Field.of(Type.DYNAMIC, "", BlockSchema.Flag.OPTIONAL)),
             Map.of());
-    private static final ProviderSchema SCHEMA =
-            new ProviderSchema(new BlockSchema(0, Map.of(), Map.of()), Map.of("terraform_data", RESOURCE), Map.of());
+    private static final ProviderSchema SCHEMA = new ProviderSchema(
+            new BlockSchema(0, Map.of(), Map.of()),
+            Map.of("terraform_data", RESOURCE),
+            Map.of("terraform_remote_state", RemoteStates.SCHEMA));
+
+    private final RemoteStates states;
+
+    TerraformData(RemoteStates states) {
+        this.states = states;
+    }
 
     @Override
     public ProviderSchema schema() {
@@ -43,7 +51,9 @@ final class TerraformData implements Provider {
     public void validateResource(String type, Value configuration) {}
 
     @Override
-    public void validateDataSource(String type, Value configuration) {}
+    public void validateDataSource(String type, Value configuration) {
+        RemoteStates.validate(configuration);
+    }
 
     @Override
     public Value upgradeState(String type, long version, String json) {
@@ -93,6 +103,6 @@ final class TerraformData implements Provider {
 
     @Override
     public Value readDataSource(String type, Value configuration) {
-        throw new ProviderException("the built-in provider has no data sources here");
+        return states.read(configuration);
     }
 }

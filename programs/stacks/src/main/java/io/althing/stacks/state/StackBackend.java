@@ -1,6 +1,7 @@
 package io.althing.stacks.state;
 
 import java.util.List;
+import java.util.Optional;
 
 /// Stores the state, the lock and the journal of one stack. Each method returns only after its
 /// effect is durable, and throws an unchecked exception if it fails.
@@ -32,6 +33,9 @@ public interface StackBackend {
     }
 
     Contents read();
+
+    /// Returns the state file of another stack, or empty if that stack has no state.
+    Optional<byte[]> readOther(String name);
 
     /// Acquires the stack's lock, and returns the writer that holds it.
     ///

@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.stacks.state.StackBackend;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// A backend in memory that can lose its client.
 final class MemoryBackend implements StackBackend {
     private final List<byte[]> entries = new ArrayList<>();
     private byte[] stored = new byte[0];
+    final Map<String, byte[]> others = new ConcurrentHashMap<>();
     volatile boolean isLocked;
 
     /// Runs before and after each write, and may throw.
@@ -30,6 +34,11 @@ final class MemoryBackend implements StackBackend {
                 return journal;
             }
         };
+    }
+
+    @Override
+    public Optional<byte[]> readOther(String name) {
+        return Optional.ofNullable(others.get(name));
     }
 
     private synchronized void change(Runnable change) {

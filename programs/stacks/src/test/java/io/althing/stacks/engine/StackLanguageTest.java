@@ -220,4 +220,35 @@ class StackLanguageTest {
                 .hasMessageContaining("only inside its check block");
         assertThatThrownBy(() -> open(BOX + check.replace(".note", ".colour"))).hasMessageContaining("colour");
     }
+
+    @Test
+    void remoteStateReadsTheOutputsOfAnotherStackOfTheSameCluster() {
+        apply("output \"zone\" { value = \"a\" }\noutput \"key\" {\n value = \"hunter2\"\n sensitive = true\n}");
+        backend.others.put("shop/network", backend.read().state());
+        String text = """
+                terraform {
+                  backend "http" { address = "http://here/terraform/state/own" }
+                }
+                data "terraform_remote_state" "n" {
+                  backend  = "http"
+                  config   = { address = "http://here/terraform/state/shop/network" }
+                  defaults = { zone = "b", size = 1 }
+                }
+                locals { n = data.terraform_remote_state.n.outputs }
+                resource "fake_box" "a" {
+                  name = "${local.n.zone}${local.n.size}"
+                  note = local.n.key
+                }
+                """;
+        assertThat(plan(text).text()).doesNotContain("hunter2");
+        apply(text);
+        assertThat(cloud.calls).containsExactly("create a1");
+        assertThat(plan(text).hasChanges()).isFalse();
+        assertThatThrownBy(() -> plan(text.replace("shop/", ""))).hasMessageContaining("network has no state");
+        assertThatThrownBy(() -> plan(text.replace("= \"http\"", "= \"s3\""))).hasMessageContaining("only the backend");
+        assertThatThrownBy(() -> plan(text.replace("here/terraform/state/shop", "there/terraform/state/shop")))
+                .hasMessageContaining("another host");
+        assertThatThrownBy(() -> plan(text.replace("/terraform/state/shop", "/api/v4/terraform/state/shop")))
+                .hasMessageContaining("must be a state in Althing");
+    }
 }
