@@ -63,7 +63,8 @@ abstract class StackCommand extends ClusterCommand {
         json.add(
                 "outputs", array(plan.outputs().stream().map(OutputChange::name).toList()));
         json.add("drifted", array(plan.drifted()));
-        json.add("unknown_creations", array(plan.basis().unknownCreations()));
+        json.add("unknown_creations", array(plan.unknownCreations()));
+        json.add("imports", array(plan.imports().keySet()));
         commonOptions.print(json);
     }
 
