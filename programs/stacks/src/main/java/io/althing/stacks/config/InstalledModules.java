@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 /// Finds the modules that `tofu init` or `terraform init` has downloaded, through the manifest that
 /// both programs write.
 final class InstalledModules {
-    private static final String MANIFEST = ".terraform/modules/modules.json";
+    private static final String MANIFEST =
+            System.getenv().getOrDefault("TF_DATA_DIR", ".terraform") + "/modules/modules.json";
 
     private record Installed(String source, String version, String folder) {}
 
