@@ -9,10 +9,13 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.RunningProgram;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -148,6 +151,66 @@ class StackParityTest {
             }
             System.out.println(file + ": " + verdict);
         }
+    }
+
+    /// `-Dalthing.aws=FOLDER`: three unchanged modules of terraform-aws-modules with the real AWS
+    /// provider, and moto as the cloud. `docs/use/stacks.md` lists what the folder must contain.
+    @Test
+    void awsModulesArePlannedAndAppliedAlike() throws IOException {
+        String given = System.getProperty("althing.aws", "");
+        assumeTrue(!given.isEmpty(), "-Dalthing.aws names no folder");
+        Path aws = Path.of(given).toAbsolutePath();
+        Duration limit = Duration.ofMinutes(10);
+        try (RunningProgram moto = ChildProgram.of(aws.resolve("bin/moto_server"), "-H", "127.0.0.1", "-p", "0")
+                        .environment("MOTO_EC2_LOAD_DEFAULT_AMIS", "false")
+                        .limit(limit)
+                        .start()
+                        .awaitOutput("CTRL+C");
+                InputStream in = requireNonNull(getClass().getResourceAsStream("/aws-modules.tf"))) {
+            String endpoint = moto.output().replaceFirst("(?s).*Running on (http://[\\d.:]+).*", "$1");
+            TerraformProgram tofu = new TerraformProgram("tofu", folder.resolve("aws"))
+                    .withLimit(limit)
+                    .useBackend(cluster.endpoint(), "aws")
+                    .write(
+                            "main.tf",
+                            new String(in.readAllBytes(), UTF_8)
+                                    .replace("MOTO", endpoint)
+                                    .replace("CLONES", aws.toString()))
+                    .write("terraform.tfvars", "v = 1");
+            tofu.succeed(
+                    "init",
+                    "-no-color",
+                    "-plugin-dir=" + underOpenTofusRegistry(aws.resolve("plugins/registry.terraform.io")));
+            Set<String> created = samePlan(tofu);
+            System.out.println("first plan, " + created.size() + " actions: " + created);
+            assertThat(created).hasSizeGreaterThan(30);
+            ctl(tofu, "apply --auto-approve");
+            tofu.succeed("plan", "-no-color", "-detailed-exitcode");
+
+            Set<String> changed = samePlan(tofu.write("terraform.tfvars", "v = 2"));
+            System.out.println("second plan, " + changed.size() + " actions: " + changed);
+            assertThat(changed).hasSizeGreaterThan(10);
+            tofu.succeed("apply", "-no-color", "tofu.plan");
+            ctl(tofu, "plan --detailed-exitcode");
+
+            ctl(tofu, "destroy --auto-approve");
+            assertThat(tofu.succeed("state", "list")).isBlank();
+        }
+    }
+
+    /// Returns a folder that links the same providers under OpenTofu's registry, where the
+    /// unchanged modules look for them.
+    private Path underOpenTofusRegistry(Path providers) throws IOException {
+        Path mirror = folder.resolve("mirror");
+        try (Stream<Path> all = Files.walk(providers, 4)) {
+            for (Path platform : all.filter(each -> providers.relativize(each).getNameCount() == 4)
+                    .toList()) {
+                Path link = mirror.resolve("registry.opentofu.org").resolve(providers.relativize(platform));
+                Files.createDirectories(link.getParent());
+                Files.createSymbolicLink(link, platform);
+            }
+        }
+        return mirror;
     }
 
     private static void writeCases(TerraformProgram tofu, int round) throws IOException {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.Map;
 public final class TerraformProgram {
     private final Path program;
     private final Path folder;
+    private Duration limit = Duration.ofSeconds(60);
     private final Map<String, String> environment = new HashMap<>(Map.of(
             "TF_IN_AUTOMATION",
             "1",
@@ -92,6 +94,12 @@ public final class TerraformProgram {
         return this;
     }
 
+    /// Sets how long each command may take.
+    public TerraformProgram withLimit(Duration time) {
+        limit = time;
+        return this;
+    }
+
     /// Writes `backend.tf` for the `http` backend of a member.
     ///
     /// @param endpoint such as `http://127.0.0.1:2379`
@@ -119,6 +127,7 @@ public final class TerraformProgram {
     public Started start(String... arguments) throws IOException {
         return new Started(ChildProgram.of(program, arguments)
                 .in(folder)
+                .limit(limit)
                 .separateErrors()
                 .environment(environment)
                 .start());
