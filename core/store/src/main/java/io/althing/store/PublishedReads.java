@@ -10,7 +10,7 @@ import io.althing.store.command.RangePageQuery;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.StoreInvariant;
 import io.althing.store.data.WorkBudget;
-import io.althing.store.engine.Engine;
+import io.althing.store.engine.ReportingEngine;
 import io.althing.store.index.MissingPageException;
 import io.althing.store.index.StoreIndex;
 import io.althing.store.keyspace.PastIndexCache;
@@ -27,14 +27,15 @@ import java.util.function.Supplier;
 /// Serves reads from the last published state, while the apply thread goes on with later entries.
 /// Thread-safe.
 final class PublishedReads {
-    private final Engine engine;
+    private final ReportingEngine engine;
     private final StoreIndex index;
     private final Supplier<PublishedState> view;
     private final VersionReader versionReader;
     private final PastVersionReader pastVersionReader;
     private final PastIndexCache pastIndexCache;
 
-    PublishedReads(Engine engine, StoreIndex index, VersionReader versionReader, Supplier<PublishedState> view) {
+    PublishedReads(
+            ReportingEngine engine, StoreIndex index, VersionReader versionReader, Supplier<PublishedState> view) {
         this.engine = engine;
         this.index = index;
         this.view = view;
@@ -66,7 +67,7 @@ final class PublishedReads {
                 // The shared cache is not used, because other readers can fill it from older states.
                 return read.apply(before, new PastIndexCache(engine));
             } catch (MissingPageException e) {
-                throw e.asDamage();
+                throw engine.report(e.asDamage());
             } catch (VersionCompactedException _) {
                 StoreInvariant.check(
                         view.get().applied().index() > before.applied().index(),

@@ -21,6 +21,8 @@ import io.althing.store.data.StoreSize;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.encoding.MetaRows;
 import io.althing.store.engine.Engine;
+import io.althing.store.engine.EngineFailure;
+import io.althing.store.engine.ReportingEngine;
 import io.althing.store.index.CacheUsage;
 import io.althing.store.index.MissingPageException;
 import io.althing.store.index.StoreIndex;
@@ -41,6 +43,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +55,7 @@ public final class Store implements StoreView, AutoCloseable {
     /// The maximum total size in bytes of the results of one log entry.
     public static final long ENTRY_RESULT_BYTES_MAX = EntryResultBudget.BYTES_MAX;
 
-    private final Engine engine;
+    private final ReportingEngine engine;
     private final PublishedReads reads;
     private final StateMachineModules modules;
     private final StoreKeyspaces keyspaces;
@@ -63,15 +66,16 @@ public final class Store implements StoreView, AutoCloseable {
     private final VersionCache versionCache;
     private final CompactionTask compactionTask;
     private volatile PublishedState publishedState;
+    private Consumer<EngineFailure> failureListener = _ -> {};
     private boolean hasUnpublished;
 
     /// Loads the store from the engine.
     ///
     /// @param watches the watchers to take over from an earlier store, by keyspace number
     private Store(
-            Engine engine, StateMachineModules modules, StoreOptions options, SortedMap<Integer, WatchHub> watches) {
+            Engine opened, StateMachineModules modules, StoreOptions options, SortedMap<Integer, WatchHub> watches) {
+        this.engine = new ReportingEngine(opened);
         var position = StoreLoader.loadPosition(engine);
-        this.engine = engine;
         this.modules = modules;
         this.options = options;
         this.storeIndex = new StoreIndex(engine, options);
@@ -112,7 +116,17 @@ public final class Store implements StoreView, AutoCloseable {
     /// and the watchers, and each watcher continues at its own next revision. Close this store
     /// first.
     public Store reopenWith(Engine other) {
-        return new Store(other, modules, options, keyspaces.watches());
+        var next = new Store(other, modules, options, keyspaces.watches());
+        next.onReadFailure(failureListener);
+        return next;
+    }
+
+    /// Sets the listener for reads that fail or find damage, in this store and in those that
+    /// replace it. The listener is called on the reading thread, before the failure is thrown. Call
+    /// this method before other threads use the store.
+    public void onReadFailure(Consumer<EngineFailure> listener) {
+        failureListener = listener;
+        engine.reportTo(listener);
     }
 
     /// Applies one log entry that carries no timestamp.

@@ -15,6 +15,7 @@ import io.althing.store.encoding.MetaRows;
 import io.althing.store.encoding.RollingHash;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
+import io.althing.store.engine.ReportingEngine;
 import io.althing.store.index.StoreIndex;
 import io.althing.store.index.StoreOptions;
 import io.althing.store.keyspace.KeyspaceImporter;
@@ -51,7 +52,7 @@ public final class StoreImporter {
         StoreInvariant.check(
                 engine.get(Column.META, MetaRows.stateKey()) == null, "a state is imported into an empty engine only");
         this.engine = engine;
-        this.storeIndex = new StoreIndex(engine, options);
+        this.storeIndex = new StoreIndex(new ReportingEngine(engine), options);
         this.batch = engine.newBatch();
     }
 

@@ -2,7 +2,8 @@ package io.althing.store;
 
 import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.KeyspaceId;
-import io.althing.store.engine.Engine;
+import io.althing.store.engine.ReportingEngine;
+import io.althing.store.index.MissingPageException;
 import io.althing.store.keyspace.Keyspace;
 import io.althing.store.keyspace.KeyspaceHistory;
 import io.althing.store.keyspace.KeyspaceState;
@@ -12,6 +13,7 @@ import io.althing.store.keyspace.VersionCache;
 import io.althing.store.keyspace.VersionReader;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModules;
+import io.althing.store.module.VersionCompactedException;
 import io.althing.store.watch.WatchHub;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,6 +24,7 @@ import java.util.function.Supplier;
 final class StoreKeyspaces {
     private final SortedMap<Integer, Keyspace> all = new TreeMap<>();
     private final Supplier<PublishedState> published;
+    private final ReportingEngine engine;
     private final VersionCache cache;
     private final Keyspace clients;
 
@@ -29,20 +32,21 @@ final class StoreKeyspaces {
     ///
     /// @param watches the watchers to take over from an earlier store, by keyspace number
     StoreKeyspaces(
-            Engine engine,
+            ReportingEngine engine,
             VersionCache cache,
             StateMachineModules modules,
             SortedMap<Integer, WatchHub> watches,
             Supplier<PublishedState> published) {
         this.published = published;
+        this.engine = engine;
         this.cache = cache;
-        this.clients = open(engine, KeyspaceId.CLIENTS, watches.getOrDefault(KeyspaceId.CLIENTS, new WatchHub()));
+        this.clients = open(KeyspaceId.CLIENTS, watches.getOrDefault(KeyspaceId.CLIENTS, new WatchHub()));
         for (int module : modules.numbers()) {
-            open(engine, module, watches.getOrDefault(module, WatchHub.forModule()));
+            open(module, watches.getOrDefault(module, WatchHub.forModule()));
         }
     }
 
-    private Keyspace open(Engine engine, int number, WatchHub watches) {
+    private Keyspace open(int number, WatchHub watches) {
         var versionReader = new VersionReader(engine, number, cache);
         var history = new KeyspaceHistory(
                 engine,
@@ -83,10 +87,20 @@ final class StoreKeyspaces {
                         now.applied().revision(),
                         now.membershipState().featureLevel(),
                         now.authState().tokenKey(),
-                        WorkBudget.NONE);
+                        WorkBudget.NONE,
+                        missing -> checkNotDamaged(missing, now));
             }
         }
         throw new IllegalArgumentException("keyspace " + module + " is not one of a state machine module");
+    }
+
+    /// Throws if a page of the latest state is missing. Only the pages of older states are deleted,
+    /// so this is damage, and repeating the read would never succeed.
+    private void checkNotDamaged(VersionCompactedException missing, PublishedState read) {
+        if (missing instanceof MissingPageException page
+                && read.applied().index() == published.get().applied().index()) {
+            throw engine.report(page.asDamage());
+        }
     }
 
     /// Passes the newly published revisions to the watchers.

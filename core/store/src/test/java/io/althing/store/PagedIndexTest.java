@@ -222,6 +222,20 @@ class PagedIndexTest {
         assertDamage(() -> apply(deleteOf("key 1")));
     }
 
+    /// Callers repeat a read whose view is too old. They would do that forever here.
+    @Test
+    void aMissingPageInAViewOfTheCurrentStateIsDamage() {
+        replaceModulePage();
+        changePages((batch, row) -> batch.delete(Column.INDEX, row.key()));
+        restart();
+        KeyspaceView view = store.keys(MODULE.number());
+
+        assertDamage(() -> view.get(Bytes.EMPTY));
+        assertDamage(() -> view.count(ALL));
+        assertDamage(() -> view.range(ALL, 1));
+        assertDamage(() -> view.rangeWithoutValues(ALL, 1));
+    }
+
     private void changePages(BiConsumer<Engine.Batch, Engine.Cursor> change) {
         Engine.Batch batch = store.engine().newBatch();
         try (var rows = store.engine().scan(Column.INDEX, new byte[] {'P'}, new byte[] {'P' + 1})) {
@@ -230,6 +244,23 @@ class PagedIndexTest {
             }
         }
         store.engine().write(batch);
+    }
+
+    @Test
+    void readersReportDamageAlsoAfterTheStoreWasReplaced() {
+        var reported = new AtomicInteger();
+        store.onReadFailure(_ -> reported.incrementAndGet());
+        apply(putOf("a", "1"));
+        replaceModulePage();
+        changePages((batch, row) -> batch.delete(Column.INDEX, row.key()));
+        store.flush();
+        store.close();
+        store = store.reopenWith(home.open());
+
+        assertDamage(() -> get("a"));
+        assertThat(reported).hasValue(1);
+        assertDamage(() -> store.keys(MODULE.number()).count(ALL));
+        assertThat(reported).hasValue(2);
     }
 
     private static void assertDamage(ThrowingCallable call) {

@@ -157,7 +157,7 @@ public final class Simulation {
         String failure = null;
         try {
             runPhases();
-            checkModules();
+            checkStores();
             checkHistory();
         } catch (Throwable thrown) {
             failure = FailureText.of(thrown);
@@ -179,7 +179,7 @@ public final class Simulation {
         faultInjector.start();
         scheduler.run(simulationScript.simConditions().safetyNanos(), this::afterEvent, () -> false);
         // Check the invariants now too, because leases still exist here, unlike in the final state.
-        checkModules();
+        checkStores();
         Probe.disableChances();
         recorder.deliverAllReplies();
         cluster.network.conditions(LinkConditions.GOOD);
@@ -201,10 +201,11 @@ public final class Simulation {
         }
     }
 
-    /// Lets every state machine module check its invariants on every running member.
-    private void checkModules() {
+    /// Checks the index and the invariants of every state machine module, on every running member.
+    private void checkStores() {
         StateMachineModules modules = Features.stateMachines();
         for (SimMember member : cluster.up()) {
+            member.member().store().verifyIndex();
             modules.all()
                     .forEach(module ->
                             module.checkInvariants(member.member().store().keys(module.number())));
@@ -276,6 +277,7 @@ public final class Simulation {
             if (member.takeHasRun()) {
                 Raft.RaftStatus consensus = member.member().control().consensus();
                 if (member.takeHasStarted()) {
+                    member.member().store().verifyIndex();
                     members.started(member.id, member.disk.isDamaged());
                     raftSafety.started(consensus, member.disk.isDamaged());
                 }

@@ -50,7 +50,11 @@ public final class StartupRecovery {
                     engine.close();
                     throw new MemberStartException(refusal);
                 }
-                return Store.open(engine, environment.modules(), options.store());
+                Store store = Store.open(engine, environment.modules(), options.store());
+                store.onReadFailure(failure -> environment
+                        .fatalErrorHandler()
+                        .halt("a read of the store failed: " + failure.getMessage(), failure));
+                return store;
             } catch (IllegalArgumentException e) {
                 engine.close();
                 throw new MemberStartException(

@@ -6,6 +6,7 @@ import io.althing.store.data.UnreadableDataException;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.EngineFailure;
+import io.althing.store.engine.ReportingEngine;
 import io.althing.store.tree.PageStorage;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -14,7 +15,7 @@ import java.util.zip.CRC32C;
 
 /// Stores pages as rows of the engine's index column. Each row ends with a CRC-32C of its key and
 /// its content, so a damaged or misplaced page is never used.
-record IndexPages(Engine engine) implements PageStorage {
+record IndexPages(ReportingEngine engine) implements PageStorage {
     private static final int PAGE = 'P';
 
     static byte[] rowKey(long pageId) {
@@ -32,7 +33,11 @@ record IndexPages(Engine engine) implements PageStorage {
         if (row == null) {
             throw new MissingPageException(pageId);
         }
-        return checked(key, row);
+        try {
+            return checked(key, row);
+        } catch (EngineFailure e) {
+            throw engine.report(e);
+        }
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.althing.store.encoding.ChangeKey;
 import io.althing.store.encoding.ChangeRecord;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
+import io.althing.store.engine.ReportingEngine;
 import io.althing.store.index.IndexCheckpoint.KeyspaceRoot;
 import io.althing.store.keyspace.KeyEntry;
 import io.althing.store.keyspace.KeyspaceIndex;
@@ -42,7 +43,7 @@ public final class StoreIndex {
     private List<Tree<?>> checkpointTrees;
 
     /// Opens the index at its last checkpoint, without reading a page. Call [#catchUp] next.
-    public StoreIndex(Engine engine, StoreOptions options) {
+    public StoreIndex(ReportingEngine engine, StoreOptions options) {
         this.engine = engine;
         this.options = options;
         this.checkpoint = IndexCheckpoint.load(engine);

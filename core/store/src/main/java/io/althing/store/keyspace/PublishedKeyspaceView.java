@@ -10,9 +10,13 @@ import io.althing.store.module.VersionCompactedException;
 import io.althing.store.tree.Tree;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A read-only view of a module's keyspace in one published state.
+///
+/// @param onMissingPage is called if a page of the index is missing, before the exception is thrown
 public record PublishedKeyspaceView(
         KeyspaceState state,
         VersionReader versionReader,
@@ -21,18 +25,28 @@ public record PublishedKeyspaceView(
         long revision,
         int featureLevel,
         Bytes secret,
-        WorkBudget budget)
+        WorkBudget budget,
+        Consumer<VersionCompactedException> onMissingPage)
         implements KeyspaceView {
     @Override
     public KeyspaceView charging(WorkBudget other) {
         return new PublishedKeyspaceView(
-                state, versionReader, leases, attachments, revision, featureLevel, secret, other);
+                state, versionReader, leases, attachments, revision, featureLevel, secret, other, onMissingPage);
+    }
+
+    private <T extends @Nullable Object> T readIndex(Supplier<T> read) {
+        try {
+            return read.get();
+        } catch (VersionCompactedException e) {
+            onMissingPage.accept(e);
+            throw e;
+        }
     }
 
     @Override
     public @Nullable KeyValue get(Bytes key) {
         budget.lookUp(key.length());
-        var entry = state.keys().get(key.array());
+        KeyEntry entry = this.<@Nullable KeyEntry>readIndex(() -> state.keys().get(key.array()));
         if (entry == null) {
             return null;
         }
@@ -54,14 +68,14 @@ public record PublishedKeyspaceView(
     @Override
     public List<KeyValue> range(KeyRange range, int limit) {
         var stored = new ArrayList<KeyValue>();
-        var pairs = IndexRanges.pairs(state.keys(), range, limit, budget, entry -> {
+        var pairs = readIndex(() -> IndexRanges.pairs(state.keys(), range, limit, budget, entry -> {
             budget.load(entry.valueBytes, true);
             KeyValue bare = entry.withoutValue();
             if (entry.valueBytes > 0) {
                 stored.add(bare);
             }
             return bare;
-        });
+        }));
         // Many rows, such as those of indexes, have empty values, which need not be read.
         List<KeyValue> loaded = withValues(stored);
         for (int i = 0, next = 0; next < loaded.size(); i++) {
@@ -74,7 +88,7 @@ public record PublishedKeyspaceView(
 
     @Override
     public List<KeyValue> rangeWithoutValues(KeyRange range, int limit) {
-        return IndexRanges.pairs(state.keys(), range, limit, budget, KeyEntry::withoutValue);
+        return readIndex(() -> IndexRanges.pairs(state.keys(), range, limit, budget, KeyEntry::withoutValue));
     }
 
     private List<KeyValue> withValues(List<KeyValue> bare) {
@@ -88,7 +102,7 @@ public record PublishedKeyspaceView(
     @Override
     public int count(KeyRange range) {
         budget.lookUp(range.from().length());
-        return IndexRanges.count(state.keys(), range);
+        return readIndex(() -> IndexRanges.count(state.keys(), range));
     }
 
     @Override
@@ -104,7 +118,7 @@ public record PublishedKeyspaceView(
 
     @Override
     public List<Bytes> leaseKeys(long id) {
-        return LeaseAttachment.keysOf(attachments, id, state.number());
+        return readIndex(() -> LeaseAttachment.keysOf(attachments, id, state.number()));
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,34 @@ class EngineDirectoryTest {
             assertThat(get(again, "k")).isEqualTo("old");
         }
         assertThat(directory.resolve("staging")).doesNotExist();
+    }
+
+    @Test
+    void everyKindOfReadReportsADamagedFile() throws IOException {
+        var home = new RocksDbDirectory(directory);
+        try (var engine = home.open()) {
+            put(engine, "k", "value");
+            engine.flush();
+        }
+        try (Stream<Path> files = Files.walk(directory)) {
+            Path table = files.filter(file -> file.toString().endsWith(".sst"))
+                    .findFirst()
+                    .orElseThrow();
+            byte[] content = Files.readAllBytes(table);
+            content[3] ^= 1;
+            Files.write(table, content);
+        }
+        var reported = new ArrayList<EngineFailure>();
+        try (var engine = new ReportingEngine(home.open());
+                var cursor = engine.scan(Column.CHANGES, new byte[0], null)) {
+            engine.reportTo(reported::add);
+
+            assertThatThrownBy(() -> get(engine, "k")).isInstanceOf(EngineFailure.class);
+            assertThatThrownBy(() -> engine.getAll(Column.CHANGES, List.of(new byte[] {'k'})))
+                    .isInstanceOf(EngineFailure.class);
+            assertThatThrownBy(cursor::next).isInstanceOf(EngineFailure.class);
+        }
+        assertThat(reported).hasSize(3).allMatch(EngineFailure::isDamage);
     }
 
     /// The directories after each step of a promotion: name and content.

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /// with the same applied index have the same state, and indexes, term and revision of a running
 /// member never decrease.
 public final class ReplicaCheck {
-    private record State(long revision, long stateHash) {}
+    private record State(long revision, long stateHash, long liveBytes) {}
 
     private final SimScheduler scheduler;
     private final Map<Long, Long> leaders = new HashMap<>();
@@ -46,7 +46,8 @@ public final class ReplicaCheck {
                     other == null || other == id,
                     () -> "members " + other + " and " + id + " lead term " + status.term());
         }
-        State state = new State(status.revision(), status.stateHash());
+        State state = new State(
+                status.revision(), status.stateHash(), member.member().store().liveBytes());
         State known = states.putIfAbsent(status.appliedIndex(), state);
         Checks.require(
                 known == null || known.equals(state),
