@@ -23,6 +23,7 @@ import io.althing.platform.grpc.LearnerInterceptor;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.platform.grpc.WriteSourceInterceptor;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.read.CacheFirstReads;
 import io.althing.platform.read.ReadQueue;
 import io.althing.platform.read.Revocations;
 import io.althing.platform.read.StateAccess;
@@ -87,6 +88,7 @@ public final class ProtocolContext implements AutoCloseable {
     private final CompletableFuture<Void> modulesReady;
     private final ExecutorService blockingExecutor = Executors.newVirtualThreadPerTaskExecutor();
     private final StateReaders stateReaders;
+    private final CacheFirstReads cacheFirstReads;
     private final MemberControllers controllers;
     private final Map<Class<?>, Object> shared = new HashMap<>();
 
@@ -122,6 +124,7 @@ public final class ProtocolContext implements AutoCloseable {
         Background.scheduleWithFixedDelay(
                 timers, userMeters::sample, sampleMillis, sampleMillis, TimeUnit.MILLISECONDS);
         this.stateReaders = new StateReaders(member, userMeters, threads("state-reads"), watchExecutor, timers);
+        this.cacheFirstReads = new CacheFirstReads(threads("cache-misses"));
         this.controllers = new MemberControllers(member, blockingExecutor, timers, this::provided);
         this.modulesReady = ModuleReadiness.await(member, timers);
     }
@@ -154,6 +157,11 @@ public final class ProtocolContext implements AutoCloseable {
     /// to create, so callers need not keep it.
     public <O> StateAccess<O> access(TypedStateMachine<O> stateMachine) {
         return new StateAccess<>(stateMachine, stateReaders);
+    }
+
+    /// Returns the object with which event loops and timers read this member's local state.
+    public CacheFirstReads cacheFirstReads() {
+        return cacheFirstReads;
     }
 
     /// Returns the runner of this member's controllers. Controllers get their settings and their

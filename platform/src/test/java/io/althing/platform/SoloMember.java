@@ -1,5 +1,6 @@
 package io.althing.platform;
 
+import io.althing.store.index.StoreOptions;
 import io.althing.node.ClusterHealth;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
@@ -45,6 +46,10 @@ public final class SoloMember implements Member, AutoCloseable {
     public static final long TERM = 3;
     public static final long ELECTION_TIMEOUT_MILLIS = 100;
 
+    /// Options with which every read of a key goes to the engine.
+    public static final StoreOptions WITHOUT_CACHE = new StoreOptions(0, 4, 1, 60_000);
+
+    private final StallableReads stallableReads = new StallableReads();
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
     private final Store store;
     private final AtomicLong lastId = new AtomicLong(1000);
@@ -83,7 +88,12 @@ public final class SoloMember implements Member, AutoCloseable {
     }
 
     public SoloMember(StateMachineModules modules) {
-        store = Store.open(new MemoryDirectory().open(), modules);
+    this(modules, StoreOptions.DEFAULT);
+    }
+
+    public SoloMember(StateMachineModules modules, StoreOptions options) {
+    var engine = new MemoryDirectory().open();
+store = Store.open(options.cacheBytes() == 0 ? stallableReads.around(engine) : engine, modules, options);
         store.apply(TERM, 1, List.of(new Command.CheckState()));
         store.publish();
     }
@@ -147,6 +157,12 @@ public final class SoloMember implements Member, AutoCloseable {
             return;
         }
         thread.execute(() -> reply.accept(new Outcome.Answered<>(answer.get())));
+    }
+
+    /// Stalls the next read from the engine that the class with this simple name causes. The
+    /// member must have been created [#WITHOUT_CACHE].
+    public StallableReads.Stall stallReadOf(String caller) {
+        return stallableReads.stallNext(caller);
     }
 
     /// Blocks the thread until the returned permit is released.

@@ -1,5 +1,9 @@
 package io.althing.platform;
 
+import io.althing.node.metrics.NodeMetrics;
+import io.althing.platform.feature.Features;
+import io.althing.node.metrics.EventLoopGuard;
+import io.althing.store.index.StoreOptions;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.platform.endpoint.HttpExchange;
@@ -50,7 +54,7 @@ import java.util.function.Consumer;
 /// Closing it closes everything in the reverse order of its start. A protocol's tests may extend it with
 /// their clients. Tests that need several members or the real server use the test kit's `TestCluster`.
 public class SoloServer implements AutoCloseable {
-    public final SoloMember member = new SoloMember();
+    public final SoloMember member;
     public final ProtocolContext context;
 
     /// Where protocols believe that requests come from.
@@ -59,7 +63,8 @@ public class SoloServer implements AutoCloseable {
     /// The user that protocols believe a client certificate names; empty for none.
     public volatile String certificateUser = "";
 
-    private final Deque<AutoCloseable> started = new ArrayDeque<>();
+    private final boolean hasCache;
+private final Deque<AutoCloseable> started = new ArrayDeque<>();
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final List<Channel> ports = new ArrayList<>();
 
@@ -68,6 +73,16 @@ public class SoloServer implements AutoCloseable {
     }
 
     public SoloServer(ProtocolOptions options) {
+    this(options, StoreOptions.DEFAULT);
+    }
+
+    /// Creates a server with other options for its store. If the store has no cache, [#close] fails
+    /// if the event loop has read from the disk.
+    public SoloServer(ProtocolOptions options, StoreOptions storeOptions) {
+    member = new SoloMember(Features.stateMachines(), storeOptions);
+    hasCache = storeOptions.cacheBytes() > 0;
+    NodeMetrics nodeMetrics = member.metrics();
+    loops.execute(() -> EventLoopGuard.install(nodeMetrics));
         context = new ProtocolContext(member, options);
     }
 
@@ -207,6 +222,9 @@ public class SoloServer implements AutoCloseable {
             }
         }
         context.close();
-        member.close();
+member.close();
+    if (!hasCache && member.metrics().eventLoopReads.sum() > 0) {
+    throw new AssertionError("the event loop has read from the disk: see event=event_loop_read in the log");
+    }
     }
 }

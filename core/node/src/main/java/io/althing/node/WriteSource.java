@@ -23,6 +23,13 @@ public final class WriteSource {
         ScopedValue.where(CONNECTION, System.identityHashCode(connection)).run(task);
     }
 
+    /// Continues the work of a connection on another thread.
+    ///
+    /// @param connection the result of [#current] on the original thread
+    public static void resume(int connection, Runnable task) {
+        ScopedValue.where(CONNECTION, connection).run(task);
+    }
+
     /// Runs a task whose writes belong to no connection, so that they need not wait behind the
     /// earlier writes of the current connection.
     public static void runWithoutConnection(Runnable task) {

@@ -5,6 +5,7 @@ import io.althing.node.Outcome;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
+import io.althing.platform.read.OwnState;
 import io.althing.platform.state.RefusalException;
 import io.althing.store.StoreView;
 import io.althing.store.command.CommandResult;
@@ -44,9 +45,10 @@ public final class UnaryResponses {
     }
 
     /// Waits until this member has applied everything that was committed before, and then responds
-    /// with `answer` applied to the store. This is a linearizable read.
+    /// with `answer` applied to the store. This is a linearizable read. `answer` is called again if a
+    /// compaction removes the state that it is reading.
     public static <A> void respondLinearizable(Member member, StreamObserver<A> call, Function<StoreView, A> answer) {
-        whenLinearizable(member, call, store -> complete(call, answer.apply(store)));
+        whenLinearizable(member, call, _ -> complete(call, OwnState.read(() -> answer.apply(member.store()))));
     }
 
     /// Calls `next` once this member has applied everything that was committed before. If the

@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Writes, reads and subscribes to the state of one state machine on behalf of callers. Get an
-/// instance from `ProtocolContext.access`. Thread-safe. Only [#readNow] and [#sizedFor] read on the
-/// calling thread, and can block.
+/// instance from `ProtocolContext.access`. Thread-safe. Only [#readNow] reads on the calling thread,
+/// and can block.
 ///
 /// The futures fail with a [RequestException]. A protocol translates it by its
 /// [RequestException#kind] and [RequestException#reason].
@@ -57,10 +57,11 @@ public final class StateAccess<O> {
 
     /// Returns a [StateAccess] for reading a whole range without paging. If the range now has more
     /// than 2,000 keys, the reads of the returned object run on a separate thread for long reads.
-    /// So a few clients that read everything do not delay the others.
+    /// So a few clients that read everything do not delay the others. If the count is not cached,
+    /// the reads start as short reads, and move to that thread when they exceed their budget.
     public StateAccess<O> sizedFor(Function<KeyspaceView, KeyRange> range) {
-        return new StateAccess<>(
-                stateMachine, readers, readNow(keys -> keys.count(range.apply(keys))) > LONG_READ_KEYS);
+        Integer count = CacheFirstReads.ifCached(() -> readNow(keys -> keys.count(range.apply(keys))));
+        return new StateAccess<>(stateMachine, readers, count != null && count > LONG_READ_KEYS);
     }
 
     /// Validates an operation, proposes it, and returns its response. The store checks the caller's
@@ -164,7 +165,8 @@ public final class StateAccess<O> {
     }
 
     /// Reads this member's local state on the calling thread, without checking permissions. Use it
-    /// for metrics, and to look up the details of a change that a subscription has reported.
+    /// for metrics, and to look up the details of a change that a subscription has reported. It may
+    /// wait for the disk, so an event loop or a timer must call it through [CacheFirstReads].
     public <T> T readNow(Function<KeyspaceView, T> read) {
         return OwnState.read(readers.member, stateMachine.number(), read);
     }

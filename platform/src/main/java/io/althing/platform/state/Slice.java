@@ -97,7 +97,7 @@ public record Slice<K, V>(Table<K, V> table, KeyRange range) {
         return map(rows(keys, limit), Row::value);
     }
 
-    /// Returns the keys of the first `limit` rows. This reads nothing from the disk.
+    /// Returns the keys of the first `limit` rows. This loads no values.
     public List<K> keys(KeyspaceView keys, int limit) {
         return map(pairs(keys, limit), pair -> table.keyOf(pair.key()));
     }

@@ -117,7 +117,7 @@ public final class Table<K, V> {
         return pair == null ? null : new Row<>(this, pair, keys.budget(), null);
     }
 
-    /// Returns whether a row exists. This reads nothing from the disk.
+    /// Returns whether a row exists. This does not load its value.
     public boolean contains(KeyspaceView keys, K key) {
         return keys.count(KeyRange.single(bytesOf(key))) > 0;
     }

@@ -71,6 +71,10 @@ public final class NodeMetrics {
     public final LongAdder failedWrites = new LongAdder();
     public final LongAdder failedReads = new LongAdder();
     public final LongAdder repeatedReads = new LongAdder();
+
+    /// Reads from the disk that have blocked an event loop; see [EventLoopGuard].
+    public final LongAdder eventLoopReads = new LongAdder();
+
     public final AtomicInteger snapshotsInstalling = new AtomicInteger();
 
     /// Snapshots sent between members.

@@ -1,12 +1,18 @@
 package io.althing.store.engine;
 
+import org.jspecify.annotations.Nullable;
 import java.util.function.Supplier;
 
 /// Lets a thread that must not block, such as an event loop, try a read of the store. The read
 /// succeeds if the caches have all that it needs, and fails at once instead of waiting for the
 /// disk.
 public final class CacheOnly {
-    private static final ThreadLocal<boolean[]> IS_ACTIVE = ThreadLocal.withInitial(() -> new boolean[1]);
+    private static final class ThreadState {
+        boolean isActive;
+        @Nullable Runnable onEngineRead;
+    }
+
+    private static final ThreadLocal<ThreadState> STATE = ThreadLocal.withInitial(ThreadState::new);
 
     private CacheOnly() {}
 
@@ -15,20 +21,30 @@ public final class CacheOnly {
     ///
     /// @throws CacheMiss if the read needs the engine. Repeat it on a thread that may block
     public static <T> T call(Supplier<T> read) {
-        boolean[] isActive = IS_ACTIVE.get();
-        boolean wasActive = isActive[0];
-        isActive[0] = true;
+        ThreadState state = STATE.get();
+        boolean wasActive = state.isActive;
+        state.isActive = true;
         try {
             return read.get();
         } finally {
-            isActive[0] = wasActive;
+            state.isActive = wasActive;
         }
+    }
+
+    /// Registers a listener that runs whenever the current thread reads from an engine. The read
+    /// still takes place.
+    public static void reportEngineReads(Runnable listener) {
+        STATE.get().onEngineRead = listener;
     }
 
     /// Engines call this before each read.
     static void beforeRead() {
-        if (IS_ACTIVE.get()[0]) {
-            throw new CacheMiss();
-        }
+        ThreadState state = STATE.get();
+if (state.isActive) {
+throw new CacheMiss();
+}
+if (state.onEngineRead != null) {
+state.onEngineRead.run();
+}
     }
 }

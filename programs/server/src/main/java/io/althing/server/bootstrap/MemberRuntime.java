@@ -1,5 +1,6 @@
 package io.althing.server.bootstrap;
 
+import io.althing.node.metrics.EventLoopGuard;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
@@ -71,6 +72,7 @@ public final class MemberRuntime implements AutoCloseable {
                 fatalErrorHandler,
                 nodeMetrics,
                 Features.stateMachines()));
+environment.core().execute(() -> EventLoopGuard.install(nodeMetrics));
     }
 
     public static MemberRuntime start(

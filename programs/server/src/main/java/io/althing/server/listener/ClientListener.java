@@ -1,5 +1,6 @@
 package io.althing.server.listener;
 
+import io.althing.node.metrics.EventLoopGuard;
 import io.althing.node.Member;
 import io.althing.node.environment.Peer;
 import io.althing.node.maintenance.DiskSpaceMonitor;
@@ -52,6 +53,8 @@ import org.jspecify.annotations.Nullable;
 /// of individual protocols. On the client port, the first bytes of a connection decide between gRPC
 /// and HTTP/1.1.
 public final class ClientListener implements AutoCloseable {
+    private static final int SCRAPES_WAITING_MAX = 1_024;
+
     private static final long DRAIN_MILLIS = 500;
     private static final long STOP_MILLIS = 2_000;
 
@@ -106,8 +109,8 @@ public final class ClientListener implements AutoCloseable {
             throws IOException {
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("client-" + config.name(), true), NettyChannels.ioHandlerFactory());
-        Tracing tracing =
-                config.tracing() == null ? null : Tracing.start(config.tracing(), member.metrics().writeLatencyMetrics);
+        loops.execute(() -> EventLoopGuard.install(member.metrics()));
+Tracing tracing = config.tracing() == null ? null : Tracing.start(config.tracing(), member.metrics().writeLatencyMetrics);
         ClientListener listener = new ClientListener(loops, tls, tracing, config, member);
         String version = EtcdOptions.DEFAULT.version();
         GrpcMetrics calls = new GrpcMetrics(
@@ -133,7 +136,8 @@ public final class ClientListener implements AutoCloseable {
         sources.addAll(protocols.metrics());
         MetricsPage page = new MetricsPage(sources);
         var metricsAccess = new MetricsAccess(protocols.context());
-        HttpPages pages = new HttpPages(member, version, page, metricsAccess, etcdMetrics);
+        var scrapes = protocols.context().newRequestQueue("metrics", 1, SCRAPES_WAITING_MAX);
+        HttpPages pages = new HttpPages(member, version, page, scrapes, metricsAccess, etcdMetrics);
         ClusterOverview clusterOverview = ClusterOverview.of(
                 member, network, page::text, protocols::activityJson, protocols.traffic(), InstantSource.system());
         listener.clusterOverview = clusterOverview;

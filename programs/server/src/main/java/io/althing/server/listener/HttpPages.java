@@ -9,10 +9,12 @@ import io.althing.platform.endpoint.RoutePattern;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.gateway.JsonGateway;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.platform.read.ReadQueue;
 import io.althing.server.telemetry.DebugVars;
 import io.althing.server.telemetry.EtcdMetrics;
 import io.althing.server.telemetry.MetricsAccess;
 import io.althing.server.telemetry.MetricsPage;
+import io.althing.store.auth.Caller;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
@@ -64,18 +66,26 @@ final class HttpPages {
     private final Member member;
     private final String version;
     private final MetricsPage metrics;
+    private final ReadQueue scrapes;
     private final EtcdMetrics etcdMetrics;
 
     /// Creates the pages of a member.
     ///
+    /// @param scrapes builds the page of metrics, which may read from the disk
     /// @param etcdMetrics counts the results of health checks
     HttpPages(
-            Member member, String version, MetricsPage metrics, MetricsAccess metricsAccess, EtcdMetrics etcdMetrics) {
+            Member member,
+            String version,
+            MetricsPage metrics,
+            ReadQueue scrapes,
+            MetricsAccess metricsAccess,
+            EtcdMetrics etcdMetrics) {
         this.metricsAccess = metricsAccess;
         this.etcdMetrics = etcdMetrics;
         this.member = member;
         this.version = version;
         this.metrics = metrics;
+        this.scrapes = scrapes;
     }
 
     /// Returns the routes of the pages, each with the access that it requires.
@@ -109,7 +119,10 @@ final class HttpPages {
     private void metrics(Request request, Consumer<Page> reply) {
         Background.logFailure(metricsAccess
                 .showsAll(request.headers, request.client)
-                .thenApply(showsAll -> showsAll ? metrics.text() : MetricsAccess.publicPart(metrics.text()))
+                .thenCompose(showsAll -> scrapes.submit(
+                        Caller.ANONYMOUS,
+                        0,
+                        () -> showsAll ? metrics.text() : MetricsAccess.publicPart(metrics.text())))
                 .whenComplete((text, failure) -> reply.accept(
                         failure == null
                                 ? new Page(HttpResponseStatus.OK, "text/plain; version=0.0.4; charset=utf-8", text)

@@ -36,8 +36,8 @@ final class ApolloProtocol implements Protocol {
         boolean isEncrypted =
                 settings.get(ApolloProtocolModule.LISTEN_URLS).stream().allMatch(ListenUrl::isEncrypted);
         var authentication = context.authentication("apollo");
-        var accessKeys = new AccessKeys(
-                context.member(), authentication, context.member().majorityClock(), namespaces);
+        var accessKeys =
+                new AccessKeys(context, authentication, context.member().majorityClock(), namespaces);
         var notifications = new NotificationRoutes(
                 context, access, accessKeys, namespaces, settings.get(ApolloProtocolModule.NOTIFICATION_TIMEOUT));
         var sentReleases = SentReleases.of(context);
@@ -50,7 +50,7 @@ final class ApolloProtocol implements Protocol {
                                 .all(),
                         new ConfigRoutes(access, accessKeys, namespaces, sentReleases).all(),
                         notifications.all(),
-                        new OpenApi(context.member(), access, namespaces, callers).routes())
+                        new OpenApi(context.member(), context.cacheFirstReads(), access, namespaces, callers).routes())
                 .flatMap(List::stream)
                 .toList();
         this.api = new ApolloApi(context.responseBudget(), metrics, routes);

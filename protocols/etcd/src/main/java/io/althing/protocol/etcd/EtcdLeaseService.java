@@ -9,6 +9,7 @@ import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.LeaseRules;
 import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.read.CacheFirstReads;
 import io.althing.protocol.etcd.message.EtcdResponses;
 import io.althing.protocol.etcd.message.NewerFields;
 import io.althing.protocol.etcd.message.NewerMethods;
@@ -35,9 +36,11 @@ import java.util.Optional;
 /// leases.
 public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
     private final Member member;
+    private final CacheFirstReads reads;
     private final EtcdResponses responses;
 
-    EtcdLeaseService(Member member) {
+    EtcdLeaseService(Member member, CacheFirstReads reads) {
+        this.reads = reads;
         this.member = member;
         this.responses = new EtcdResponses(member);
     }
@@ -78,7 +81,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> call) {
         var out = (ServerCallStreamObserver<LeaseKeepAliveResponse>) call;
-        return new KeepAliveStream(member, AuthenticationInterceptor.currentCaller(), responses, out);
+        return new KeepAliveStream(member, reads, AuthenticationInterceptor.currentCaller(), responses, out);
     }
 
     @Override

@@ -41,8 +41,8 @@ public final class EtcdProtocol implements Protocol {
         Member member = context.member();
         EtcdLockQueues lockQueues = new EtcdLockQueues(member, context.waitingCalls(), context.revocations());
         List<ServerServiceDefinition> services = List.of(
-                new KvService(member, options, context.responseBudget(), context.timers()).definition(),
-                new EtcdLeaseService(member).definition(),
+                new KvService(context, options).definition(),
+                new EtcdLeaseService(member, context.cacheFirstReads()).definition(),
                 new WatchService(
                                 member,
                                 context.userMeters(),

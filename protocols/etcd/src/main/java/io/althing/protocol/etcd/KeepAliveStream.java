@@ -8,10 +8,10 @@ import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
+import io.althing.platform.read.CacheFirstReads;
 import io.althing.protocol.etcd.message.EtcdResponses;
 import io.althing.protocol.etcd.message.NewerFields;
 import io.althing.store.auth.Caller;
-import io.althing.store.command.CommandResult.Failure;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
 import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -26,6 +26,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private static final int IN_PROGRESS_MAX = 64;
 
     private final Member member;
+    private final CacheFirstReads reads;
     private final Caller caller;
     private final EtcdResponses responses;
     private final ServerCallStreamObserver<LeaseKeepAliveResponse> out;
@@ -46,10 +47,12 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
     KeepAliveStream(
             Member member,
+            CacheFirstReads reads,
             Caller caller,
             EtcdResponses responses,
             ServerCallStreamObserver<LeaseKeepAliveResponse> out) {
         this.member = member;
+        this.reads = reads;
         this.caller = caller;
         this.responses = responses;
         this.out = out;
@@ -62,35 +65,46 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
     @Override
     public void onNext(LeaseKeepAliveRequest request) {
-        Failure refusal = SessionsService.toRenew(member, request.getID())
-                .check(member.store().authorizer(), caller);
-        if (refusal != null) {
-            fail(RequestErrors.of(refusal));
-            return;
-        }
-        long revision = member.store().revision();
+        long id = request.getID();
         synchronized (this) {
             inProgress++;
         }
-        member.keepAlive(request.getID(), outcome -> respond(request.getID(), revision, outcome));
+        reads.readInOrder(this, caller, () -> checkPermission(id), revision -> renew(id, revision), this::fail);
     }
 
-    private synchronized void respond(long id, long revision, Outcome<Long> outcome) {
+    /// Checks that the caller may renew a lease, and returns the store's revision.
+    private long checkPermission(long id) {
+        RequestErrors.throwIfFailed(
+                SessionsService.toRenew(member, id).check(member.store().authorizer(), caller));
+        return member.store().revision();
+    }
+
+    private void renew(long id, long revision) {
+        member.keepAlive(id, outcome -> {
+            switch (outcome) {
+                // The responses are a sequence of their own, so that they do not wait for later requests.
+                case Outcome.Answered<Long>(var ttlSeconds) ->
+                    reads.readInOrder(out, caller, () -> renewed(id, revision, ttlSeconds), this::respond, this::fail);
+                case Outcome.Unavailable<Long>(var reason, var _) -> fail(RequestErrors.of(reason));
+            }
+        });
+    }
+
+    private LeaseKeepAliveResponse renewed(long id, long revision, long ttlSeconds) {
+        return NewerFields.renewed(
+                LeaseKeepAliveResponse.newBuilder()
+                        .setHeader(responses.header(revision))
+                        .setID(id)
+                        .setTTL(ttlSeconds),
+                new CoordinationQueries(member.store().keys(CoordinationModule.NUMBER)).forcedReleaseRevision(id));
+    }
+
+    private synchronized void respond(LeaseKeepAliveResponse response) {
         inProgress--;
         if (isOver) {
             return;
         }
-        switch (outcome) {
-            case Outcome.Answered<Long>(var ttlSeconds) ->
-                out.onNext(NewerFields.renewed(
-                        LeaseKeepAliveResponse.newBuilder()
-                                .setHeader(responses.header(revision))
-                                .setID(id)
-                                .setTTL(ttlSeconds),
-                        new CoordinationQueries(member.store().keys(CoordinationModule.NUMBER))
-                                .forcedReleaseRevision(id)));
-            case Outcome.Unavailable<Long>(var reason, var isDefinite) -> fail(RequestErrors.of(reason));
-        }
+        out.onNext(response);
         completeIfDone();
         finished++;
         requestMore();

@@ -3,11 +3,14 @@ package io.althing.protocol.etcd;
 import com.google.protobuf.MessageLite;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.node.WriteSource;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.read.CacheFirstReads;
 import io.althing.protocol.etcd.message.DuplicateKeyCheck;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.EtcdRequests;
@@ -51,17 +54,19 @@ final class KvService extends KVGrpc.KVImplBase {
     private static final long COMPACTION_POLL_MILLIS = 20;
 
     private final Member member;
+    private final CacheFirstReads reads;
     private final EtcdOptions options;
     private final EtcdResponses responses;
     private final ResponseBudget budget;
     private final ScheduledExecutorService timers;
 
-    KvService(Member member, EtcdOptions options, ResponseBudget budget, ScheduledExecutorService timers) {
-        this.timers = timers;
-        this.member = member;
+    KvService(ProtocolContext context, EtcdOptions options) {
+        this.timers = context.timers();
+        this.member = context.member();
+        this.reads = context.cacheFirstReads();
         this.options = options;
         this.responses = new EtcdResponses(member);
-        this.budget = budget;
+        this.budget = context.responseBudget();
     }
 
     /// Returns the service with the method `RangeStream` added, which the generated base class
@@ -136,9 +141,15 @@ final class KvService extends KVGrpc.KVImplBase {
             if (request.getPrevKv()) {
                 write(command, call, CommandResult.Put.class, responses::put);
             } else {
-                member.write(
-                        command.onBehalfOf(AuthenticationInterceptor.currentCaller()),
-                        UnaryResponses.respondWith(call, CommandResult.Put.class, responses::put));
+                Caller caller = AuthenticationInterceptor.currentCaller();
+                var reply = UnaryResponses.respondWith(call, CommandResult.Put.class, responses::put);
+                // The put reads nothing, but must not overtake a write of its connection that waits for the disk.
+                reads.readInOrder(
+                        WriteSource.current(),
+                        caller,
+                        () -> command.onBehalfOf(caller),
+                        put -> member.write(put, reply),
+                        call::onError);
             }
         });
     }
@@ -177,8 +188,24 @@ final class KvService extends KVGrpc.KVImplBase {
     private <R extends CommandResult, A extends MessageLite> void write(
             Command command, StreamObserver<A> call, Class<R> type, Function<R, A> response) {
         ResponseBudget.Reservation reservation = budget.open(call);
-        long expected =
-                command instanceof KeyOperation operation ? member.store().estimateResultBytes(operation) : 0;
+        reads.readInOrder(
+                WriteSource.current(),
+                AuthenticationInterceptor.currentCaller(),
+                () -> command instanceof KeyOperation operation ? member.store().estimateResultBytes(operation) : 0L,
+                expected -> UnaryResponses.checked(call, () -> {
+                    reserve(reservation, expected);
+                    member.write(
+                            command.onBehalfOf(AuthenticationInterceptor.currentCaller()),
+                            UnaryResponses.respondWith(call, type, result -> {
+                                A message = response.apply(result);
+                                reservation.resize(message.getSerializedSize());
+                                return message;
+                            }));
+                }),
+                call::onError);
+    }
+
+    private static void reserve(ResponseBudget.Reservation reservation, long expected) {
         if (expected > Store.ENTRY_RESULT_BYTES_MAX) {
             throw RequestErrors.of(CommandResult.Failure.RESPONSE_TOO_LARGE);
         }
@@ -187,13 +214,6 @@ final class KvService extends KVGrpc.KVImplBase {
         } catch (MemoryBudget.Refused e) {
             throw ResponseBudget.error(e);
         }
-        member.write(
-                command.onBehalfOf(AuthenticationInterceptor.currentCaller()),
-                UnaryResponses.respondWith(call, type, result -> {
-                    A message = response.apply(result);
-                    reservation.resize(message.getSerializedSize());
-                    return message;
-                }));
     }
 
     /// Returns whether a read-only transaction may read this member's possibly stale state. This

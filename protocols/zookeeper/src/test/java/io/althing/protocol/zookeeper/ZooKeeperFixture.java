@@ -1,5 +1,7 @@
 package io.althing.protocol.zookeeper;
 
+import io.althing.platform.TestOptions;
+import io.althing.store.index.StoreOptions;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.althing.platform.Protocol;
@@ -36,6 +38,11 @@ final class ZooKeeperFixture extends SoloServer {
     }
 
     ZooKeeperFixture(Map<ProtocolSetting<?>, String> given) throws IOException {
+this(given, StoreOptions.DEFAULT);
+}
+
+ZooKeeperFixture(Map<ProtocolSetting<?>, String> given, StoreOptions storeOptions) throws IOException {
+super(TestOptions.DEFAULT, storeOptions);
         protocol = start(new ZooKeeperProtocolModule(), given);
         port = listen(protocol.tcpEndpoints().getFirst()).getPort();
     }

@@ -16,6 +16,8 @@ import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.ModuleRequests;
 import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.read.CacheFirstReads;
+import io.althing.platform.read.OwnState;
 import io.althing.platform.read.Revocations;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
@@ -62,8 +64,11 @@ final class AcquireCall {
     void start() {
         Command command = CoordinationModule.MACHINE.command(caller, acquire);
         var reply = UnaryResponses.onSuccess(call, result -> onResult((CommandResult.ModuleResult) result));
-        if (new CoordinationQueries(member.store().keys(CoordinationModule.NUMBER))
-                .mustWaitBehind(acquire, LONG_QUEUE)) {
+        // A long queue is in use, so it is cached.
+        Boolean mustWait = CacheFirstReads.ifCached(
+                () -> new CoordinationQueries(member.store().keys(CoordinationModule.NUMBER))
+                        .mustWaitBehind(acquire, LONG_QUEUE));
+        if (Boolean.TRUE.equals(mustWait)) {
             member.writeDeferred(command, reply);
         } else {
             member.write(command, reply);
@@ -75,8 +80,13 @@ final class AcquireCall {
             respond(result.response(), result.revision());
             return;
         }
-        KeyspaceView keys = member.store().keys(CoordinationModule.NUMBER);
-        if (checkOutcome(keys)) {
+        UnaryResponses.checked(call, () -> OwnState.read(member, CoordinationModule.NUMBER, this::awaitOutcome));
+    }
+
+    /// Sends the response, or starts to wait for it. Returns true if the request is still waiting.
+    private boolean awaitOutcome(KeyspaceView keys) {
+        boolean isWaiting = checkOutcome(keys);
+        if (isWaiting) {
             waits.follow(
                     call,
                     KeyRange.single(WAITS.bytesOf(acquire.ownerId())),
@@ -85,6 +95,7 @@ final class AcquireCall {
                     this::checkOutcome);
             call.setTimeout(waitMillis, this::onTimeout);
         }
+        return isWaiting;
     }
 
     /// Sends the response if the request has been granted or cancelled, or its session has ended.

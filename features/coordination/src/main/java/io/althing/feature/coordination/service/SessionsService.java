@@ -62,7 +62,8 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
     }
 
     /// Returns the permission that is needed to renew a lease or a session. No caller may renew a
-    /// lease that a state machine has created for its own use, such as a timer.
+    /// lease that a state machine has created for its own use, such as a timer. Checking the permission
+    /// reads the store.
     public static ReadPermission toRenew(Member member, long lease) {
         return (authorizer, caller) -> {
             KeyspaceView keys = member.store().keys(CoordinationModule.NUMBER);
@@ -99,17 +100,30 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
     @Override
     public void keepAlive(KeepSessionAliveRequest request, StreamObserver<KeepSessionAliveResponse> call) {
         long session = request.getSession();
-        UnaryResponses.checked(call, () -> {
-            access.require(currentCaller(), toRenew(member, session));
-            member.keepAlive(session, outcome -> {
-                switch (outcome) {
-                    case Outcome.Answered<Long>(var ttlSeconds)
-                    when ttlSeconds > 0 -> UnaryResponses.complete(call, renewed(session, ttlSeconds));
-                    case Outcome.Answered<Long>(var _) -> call.onError(sessionLost(session));
-                    case Outcome.Unavailable<Long>(var reason, var _) -> call.onError(RequestErrors.of(reason));
-                }
-            });
+        Caller caller = currentCaller();
+        var reads = context.cacheFirstReads();
+        respond(
+                call,
+                () -> reads.read(caller, () -> {
+                            access.require(caller, toRenew(member, session));
+                            return session;
+                        })
+                        .thenCompose(this::renew)
+                        .thenCompose(ttlSeconds -> reads.read(caller, () -> renewed(session, ttlSeconds))));
+    }
+
+    /// Renews a session, and returns its time to live in seconds.
+    private CompletableFuture<Long> renew(long session) {
+        var renewal = new CompletableFuture<Long>();
+        member.keepAlive(session, outcome -> {
+            switch (outcome) {
+                case Outcome.Answered<Long>(var ttlSeconds) when ttlSeconds > 0 -> renewal.complete(ttlSeconds);
+                case Outcome.Answered<Long>(var _) -> renewal.completeExceptionally(sessionLost(session));
+                case Outcome.Unavailable<Long>(var reason, var _) ->
+                    renewal.completeExceptionally(RequestErrors.of(reason));
+            }
         });
+        return renewal;
     }
 
     private KeepSessionAliveResponse renewed(long session, long ttlSeconds) {

@@ -43,7 +43,7 @@ final class StateWaits {
     void follow(
             WaitingCall<?> call, KeyRange range, long after, Supplier<Runnable> guard, Consumer<KeyspaceView> check) {
         call.hold(() -> {
-            var feed = feed(range, after, check);
+            var feed = feed(call, range, after, check);
             Runnable endGuard = guard.get();
             return () -> {
                 endGuard.run();
@@ -65,7 +65,7 @@ final class StateWaits {
                 () -> call.hold(() -> {
                     var counter = context.userMeters().watchCounter();
                     counter.add(caller);
-                    var feed = feed(range, after, check);
+                    var feed = feed(call, range, after, check);
                     Runnable endGuard = guard.get();
                     return () -> {
                         endGuard.run();
@@ -75,10 +75,15 @@ final class StateWaits {
                 }));
     }
 
-    private ChangeFeed feed(KeyRange range, long after, Consumer<KeyspaceView> check) {
+    private ChangeFeed feed(WaitingCall<?> call, KeyRange range, long after, Consumer<KeyspaceView> check) {
         Member member = context.member();
         var listener = ChangeFeed.waking(
-                () -> check.accept(member.store().keys(CoordinationModule.NUMBER)),
+                () -> UnaryResponses.checked(
+                        call,
+                        () -> access.readNow(keys -> {
+                            check.accept(keys);
+                            return true;
+                        })),
                 () -> member.store().revision());
         var executor = context.waitingCalls().callbackExecutor();
         return new ChangeFeed(member.store().watches(CoordinationModule.NUMBER), executor, range, after + 1, listener);
@@ -122,7 +127,11 @@ final class StateWaits {
                                 respond.accept(now);
                             }
                         });
-                        call.setTimeout(waitMillis, () -> respond.accept(access.readNow(response)));
+                        call.setTimeout(
+                                waitMillis,
+                                () -> context.cacheFirstReads()
+                                        .readInOrder(
+                                                call, caller, () -> access.readNow(response), respond, call::onError));
                     }
                 }));
     }

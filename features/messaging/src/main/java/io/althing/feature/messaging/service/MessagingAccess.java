@@ -87,17 +87,20 @@ public final class MessagingAccess implements AutoCloseable {
     ///     reason
     public CompletableFuture<List<Result>> send(Caller caller, MessagingOperation... operations) {
         var request = MessagingRequest.of(operations);
-        try {
-            admit(request);
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(RequestErrors.of(e));
-        }
-        return state.write(caller, request, MessagingResponse.class).thenApply(MessagingResponse::results);
+        return context.cacheFirstReads()
+                .read(caller, () -> {
+                    admit(request);
+                    return request;
+                })
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(RequestErrors.of(failure)))
+                .thenCompose(_ -> state.write(caller, request, MessagingResponse.class))
+                .thenApply(MessagingResponse::results);
     }
 
     /// Throws if a request has messages that are delayed too far, or adds messages while the
     /// cluster's storage is nearly full. Messages must not exhaust the storage quota, because its
-    /// alarm would also refuse keys, leases and consumers. [#send] calls this method.
+    /// alarm would also refuse keys, leases and consumers. [#send] calls this method. It reads the store
+    /// only while the storage is nearly full.
     public void admit(MessagingRequest request) {
         request.checkDelays(Math.max(clock.millis(), member.majorityClock().millis()));
         long quotaBytes = context.options().quotaBytes();

@@ -27,11 +27,17 @@ public final class ZnodeTree {
         this.keys = keys;
     }
 
-    /// Returns the zxid of the latest change of the tree, or 0 if there was none. It does not
-    /// decode the events of that change, which can be many.
+    /// Returns the zxid of the latest change of the tree, or 0 if there was none.
     public long zxid() {
-        var last = TreeTables.LAST_EVENTS.row(keys, Empty.VALUE);
-        return last == null ? 0 : last.modRevision() + zxidOffset();
+        long revision = lastChangeRevision();
+        return revision == 0 ? 0 : revision + zxidOffset();
+    }
+
+    /// Returns the store's revision at the latest change of the tree, or 0 if there was none. It
+    /// does not load the events of that change, which can be many.
+    public long lastChangeRevision() {
+        var last = TreeTables.LAST_EVENTS.all().first(keys);
+        return last == null ? 0 : last.modRevision();
     }
 
     long zxidOffset() {
@@ -48,6 +54,13 @@ public final class ZnodeTree {
                         node.kind(),
                         node.ttlMillis(),
                         node.stat(childCounts(path, node)));
+    }
+
+    /// Reads a node, except for large data, so that a later [#find] can use the store's cache.
+    public void preload(String path) {
+        if (node(path) instanceof NodeRecord node) {
+            childCounts(path, node);
+        }
     }
 
     /// Returns the ACL of a node without loading its data; null if there is no such node.

@@ -3,10 +3,12 @@ package io.althing.protocol.apollo.client;
 import com.ctrip.framework.apollo.core.signature.Signature;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.node.Member;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.platform.read.CacheFirstReads;
 import io.althing.platform.read.OwnState;
 import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.protocol.apollo.http.ApolloResponse;
@@ -51,14 +53,17 @@ public final class AccessKeys {
     private static final int STORED_MAX = 16;
 
     private final Member member;
+    private final CacheFirstReads reads;
     private final Namespaces namespaces;
     private final ClientAuthentication authentication;
     private final InstantSource clock;
 
-    public AccessKeys(Member member, ClientAuthentication authentication, InstantSource clock, Namespaces namespaces) {
+    public AccessKeys(
+            ProtocolContext context, ClientAuthentication authentication, InstantSource clock, Namespaces namespaces) {
         this.namespaces = namespaces;
         this.authentication = authentication;
-        this.member = member;
+        this.member = context.member();
+        this.reads = context.cacheFirstReads();
         this.clock = clock;
     }
 
@@ -99,16 +104,14 @@ public final class AccessKeys {
             Function<ApolloRequest, String> application,
             BiFunction<ApolloRequest, Caller, CompletableFuture<ApolloResponse>> handler) {
         RouteAccess access = RouteAccess.USER;
-        return new ApolloRoute(
-                "GET",
-                pattern,
-                access,
-                request -> handler.apply(
-                        request,
-                        authentication.require(
-                                access,
-                                caller(request, application.apply(request)),
-                                request.client().meter())));
+        return new ApolloRoute("GET", pattern, access, request -> {
+            String appId = application.apply(request);
+            return reads.read(Caller.ANONYMOUS, () -> caller(request, appId))
+                    .thenCompose(caller -> handler.apply(
+                            request,
+                            authentication.require(
+                                    access, caller, request.client().meter())));
+        });
     }
 
     /// Returns the user on whose behalf an application reads. For a signed request, this is the

@@ -12,6 +12,7 @@ import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.User;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -155,16 +156,21 @@ final class AppRoutes {
         if (user == null || !user.name().equals(caller.user())) {
             RequestErrors.throwIfFailed(api.member().store().authorizer().checkRoot(caller));
         }
+        return api.reads()
+                .read(caller, () -> secrets(auth.isEnabled() ? user : null, request.part(1)))
+                .thenApply(secrets -> ApolloResponse.json(IntStream.range(0, secrets.size())
+                        .mapToObj(i -> new AccessKey(i + 1L, application, secrets.get(i), 0, true))
+                        .toList()));
+    }
+
+    private List<String> secrets(@Nullable User user, String environment) {
         List<String> secrets = new ArrayList<>();
-        if (auth.isEnabled() && user != null) {
+        if (user != null) {
             if (user.hasPassword()) {
                 secrets.add(AccessKeys.of(user));
             }
-            secrets.addAll(
-                    AccessKeys.stored(api.member(), api.namespaces().environmentOf(request.part(1)), user.name()));
+            secrets.addAll(AccessKeys.stored(api.member(), api.namespaces().environmentOf(environment), user.name()));
         }
-        return CompletableFuture.completedFuture(ApolloResponse.json(IntStream.range(0, secrets.size())
-                .mapToObj(i -> new AccessKey(i + 1L, application, secrets.get(i), 0, true))
-                .toList()));
+        return secrets;
     }
 }

@@ -5,6 +5,7 @@ import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.node.Member;
 import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.platform.read.CacheFirstReads;
 import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
@@ -18,7 +19,8 @@ import java.util.stream.Stream;
 
 /// Holds what all routes of the open API need, and creates these routes. A request acts as the user
 /// of its token. The operator that a request names is ignored.
-public record OpenApi(Member member, ConfigAccess access, Namespaces namespaces, TokenCallers callers) {
+public record OpenApi(
+        Member member, CacheFirstReads reads, ConfigAccess access, Namespaces namespaces, TokenCallers callers) {
     private static final String PATH = "/openapi/v1";
     private static final String NAMESPACE = "/envs/{}/apps/{}/clusters/{}/namespaces/{}";
     private static final int NAMESPACE_PARTS = 4;

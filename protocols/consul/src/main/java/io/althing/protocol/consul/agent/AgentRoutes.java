@@ -39,7 +39,7 @@ public final class AgentRoutes {
     public static List<ApiRoute> all() {
         var readings = new MemberReadings();
         var own = List.of(
-                aboutAgent("/v1/agent/self", AgentRoutes::self),
+                aboutAgent("/v1/agent/self", call -> call.onReader(() -> self(call))),
                 ApiRoute.ofPublic("/v1/agent/version", AgentRoutes::version),
                 aboutAgent("/v1/agent/host", AgentRoutes::host),
                 aboutAgent("/v1/agent/metrics", call -> readings.respond(call, hostName())),

@@ -47,9 +47,11 @@ public final class CatalogRoutes {
     }
 
     private static void datacenters(ApiCall call) {
-        var names = new ArrayList<>(List.of(call.environment().datacenter()));
-        new DatacentersView(call.environment().member().store()).nearestFirst().forEach(each -> names.add(each.name()));
-        call.respond(JsonLists.of(names));
+        call.lookUp(() -> new DatacentersView(call.environment().member().store()).nearestFirst(), others -> {
+            var names = new ArrayList<>(List.of(call.environment().datacenter()));
+            others.forEach(each -> names.add(each.name()));
+            call.respond(JsonLists.of(names));
+        });
     }
 
     private static void nodes(ApiCall call) {

@@ -2,6 +2,7 @@ package io.althing.protocol.consul.http;
 
 import com.google.gson.JsonElement;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
+import io.althing.node.Member;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.error.RequestErrors;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One HTTP request that is being handled. A handler uses it to read the request, to access the
@@ -41,6 +43,7 @@ public final class ApiCall {
     private final ApiRequest request;
     private final Caller caller;
     private final RegistryLocation registry;
+    private final String otherAgent;
     private final Disconnection disconnection;
 
     ApiCall(
@@ -49,12 +52,14 @@ public final class ApiCall {
             ApiRequest request,
             Caller caller,
             RegistryLocation registry,
+            String otherAgent,
             Disconnection disconnection) {
         this.environment = environment;
         this.exchange = exchange;
         this.request = request;
         this.caller = caller;
         this.registry = registry;
+        this.otherAgent = otherAgent;
         this.disconnection = disconnection;
     }
 
@@ -135,10 +140,7 @@ public final class ApiCall {
     /// Returns the node of the agent that forwarded the request, or an empty string if the client
     /// talks directly to this member.
     public String otherAgent() {
-        String node = parameter("agent-node");
-        return node.isEmpty()
-                ? ""
-                : RegistryLocation.LOCAL.view(environment.member().store()).spellingOfNode(node);
+        return otherAgent;
     }
 
     /// Authenticates the agent that forwarded the request, and passes its user to `next`. Without
@@ -190,6 +192,18 @@ public final class ApiCall {
 
     /// Sends the response. If a response was already sent, this one is ignored.
     public void respond(ApiResponse response) {
+        if (registry.isCopy() && response.headers().containsKey(ApiResponse.INDEX)) {
+            Member member = environment.member();
+            lookUp(
+                    () -> registry.ageMillis(
+                            member.store(), member.clusterClock().millis()),
+                    ageMillis -> respond(response, ageMillis));
+        } else {
+            respond(response, 0);
+        }
+    }
+
+    private void respond(ApiResponse response, long ageOfCopyMillis) {
         ByteBuf body;
         try {
             body = environment.memory().body(response);
@@ -200,7 +214,7 @@ public final class ApiCall {
         environment.metrics().countResponse(response.status());
         FullHttpResponse http = response.toHttp(body);
         if (response.headers().containsKey(ApiResponse.INDEX)) {
-            addAge(http.headers());
+            addAge(http.headers(), ageOfCopyMillis);
         }
         if (environment.member().store().auth().isEnabled()) {
             http.headers().set("X-Consul-Default-ACL-Policy", "deny");
@@ -208,10 +222,8 @@ public final class ApiCall {
         exchange.respond(http);
     }
 
-    private void addAge(HttpHeaders headers) {
-        StoreView store = environment.member().store();
-        long ageMillis =
-                registry.ageMillis(store, environment.member().clusterClock().millis());
+    private void addAge(HttpHeaders headers, long ageOfCopyMillis) {
+        long ageMillis = ageOfCopyMillis;
         boolean hasSource = registry.isCopy()
                 ? ageMillis <= CONFIRMED_MILLIS_MAX
                 : environment.member().status().leaderId() != 0;
@@ -263,6 +275,26 @@ public final class ApiCall {
     ///     that it was reading
     public void read(Consumer<StoreView> read) {
         read(Consistency.LINEARIZABLE, () -> read.accept(environment.member().store()));
+    }
+
+    /// Reads a few keys of this member's local state without blocking the event loop. If the read
+    /// fails, the client gets the error.
+    ///
+    /// @param read follows the rules of [io.althing.platform.read.CacheFirstReads]; it may throw an
+    ///     [ApiException]
+    /// @param next receives the result and responds
+    public <T> void lookUp(Supplier<T> read, Consumer<T> next) {
+        Background.logFailure(environment
+                .context()
+                .cacheFirstReads()
+                .read(caller, read)
+                .whenComplete((result, failure) -> {
+                    if (failure == null) {
+                        run(() -> next.accept(result));
+                    } else {
+                        respond(ApiErrors.ofRead(failure));
+                    }
+                }));
     }
 
     /// Runs a step of the handler on a reader thread. Use this for work that takes too long for a

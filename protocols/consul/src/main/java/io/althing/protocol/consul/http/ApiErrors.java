@@ -6,6 +6,7 @@ import io.althing.platform.error.RequestException;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.ModuleRejection;
+import java.util.concurrent.CompletionException;
 
 /// Translates failures of the member into Consul's HTTP statuses. Consul's clients retry a request
 /// only after the status 500.
@@ -68,5 +69,11 @@ final class ApiErrors {
             case ENTRY_FULL -> new ApiException(429, failure.budgetText());
             default -> new ApiException(500, "refused: " + failure);
         };
+    }
+
+    /// Returns the error for the failure of a read, which may itself have thrown an [ApiException].
+    static ApiException ofRead(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof ApiException error ? error : of(RequestErrors.of(failure));
     }
 }

@@ -5,6 +5,7 @@ import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
@@ -21,6 +22,9 @@ public final class ConsulApi {
             unit = Limit.Unit.BYTES,
             beyond = "it counts as any other write")
     private static final int RELEASE_BYTES_MAX = 4 << 10;
+
+    /// What a request concerns: see [ApiCall#registry] and [ApiCall#otherAgent].
+    private record Target(RegistryLocation registry, String otherAgent) {}
 
     private final ApiEnvironment environment;
     private final HttpRouter<ApiRoute> router;
@@ -63,23 +67,47 @@ public final class ConsulApi {
         ParameterRules.check(request.path(), name -> request.parameters().getOrDefault(name, List.of()));
         var disconnection = new Disconnection();
         exchange.onDisconnect(disconnection::happened);
-        var others = environment.otherDatacenters();
-        var registry = others.locate(http.method().name(), group, request);
-        if (registry == null) {
+        if (environment.otherDatacenters().isForwarded(http.method().name(), group, request)) {
             if (http.headers().contains(RequestForwarder.MARK)) {
                 throw new ApiException(500, "No path to datacenter");
             }
             forward(exchange, request, match.route(), disconnection);
             return;
         }
+        Background.logFailure(environment
+                .context()
+                .cacheFirstReads()
+                .read(Caller.ANONYMOUS, () -> targetOf(group, request))
+                .whenComplete((target, failure) -> {
+                    if (failure == null) {
+                        respondWhenReady(() -> respond(exchange, request, match.route(), target, disconnection));
+                    } else {
+                        refuse(exchange, ApiErrors.ofRead(failure));
+                    }
+                }));
+    }
+
+    /// Reads the store only for requests that name another data centre or come from an agent.
+    private Target targetOf(String group, ApiRequest request) {
+        List<String> nodes = request.parameters().getOrDefault("agent-node", List.of());
+        String node = nodes.isEmpty() ? "" : nodes.getFirst();
+        return new Target(
+                environment.otherDatacenters().locate(group, request),
+                node.isEmpty()
+                        ? ""
+                        : RegistryLocation.LOCAL
+                                .view(environment.member().store())
+                                .spellingOfNode(node));
+    }
+
+    private void respondWhenReady(Runnable respond) {
         var ready = environment.ready().get();
         if (ready.isDone()) {
-            respond(exchange, request, match.route(), registry, disconnection);
+            respond.run();
         } else {
             // Wait for this member's node to be registered. In a new cluster that takes two or three seconds.
-            Background.logFailure(ready.thenRunAsync(
-                    () -> respond(exchange, request, match.route(), registry, disconnection),
-                    environment.context().watchExecutor()));
+            Background.logFailure(
+                    ready.thenRunAsync(respond, environment.context().watchExecutor()));
         }
     }
 
@@ -100,11 +128,7 @@ public final class ConsulApi {
     }
 
     private void respond(
-            HttpExchange exchange,
-            ApiRequest request,
-            ApiRoute route,
-            RegistryLocation registry,
-            Disconnection disconnection) {
+            HttpExchange exchange, ApiRequest request, ApiRoute route, Target target, Disconnection disconnection) {
         if (route.isRenewal() || isRelease(route, request)) {
             exchange.client().meter().markRenewal();
         } else if (route.method().equals("GET") && request.parameters().containsKey("index")) {
@@ -117,7 +141,14 @@ public final class ConsulApi {
                         request.token(),
                         exchange.client(),
                         caller -> {
-                            var call = new ApiCall(environment, exchange, request, caller, registry, disconnection);
+                            var call = new ApiCall(
+                                    environment,
+                                    exchange,
+                                    request,
+                                    caller,
+                                    target.registry,
+                                    target.otherAgent,
+                                    disconnection);
                             call.run(() -> route.handler().accept(call));
                         },
                         refusal -> refuse(exchange, refusal));

@@ -13,6 +13,7 @@ import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.platform.read.CacheFirstReads;
 import io.althing.store.auth.Caller;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,11 +23,13 @@ import java.util.function.Consumer;
 /// the token from a login, or `user:password`.
 public final class ConsulAuthenticator {
     private final Member member;
+    private final CacheFirstReads reads;
     private final ClientAuthentication authentication;
     private final TokenCallers callers;
 
     public ConsulAuthenticator(ProtocolContext context) {
         this.member = context.member();
+        this.reads = context.cacheFirstReads();
         this.authentication = context.authentication("consul");
         this.callers = new TokenCallers(member, authentication);
     }
@@ -57,11 +60,14 @@ public final class ConsulAuthenticator {
         if (token.isEmpty() || token.contains(":") || !member.store().auth().isEnabled()) {
             return callers.find(access, token, client);
         }
-        Optional<Caller> known = holderOf(token);
-        if (known.isPresent()) {
-            return CompletableFuture.completedFuture(known.get())
-                    .thenApply(caller -> authentication.require(access, caller, client.meter()));
-        }
+        return holderOf(token)
+                .thenCompose(known -> known.isPresent()
+                        ? CompletableFuture.completedFuture(authentication.require(access, known.get(), client.meter()))
+                        : identifyUnknown(access, token, client));
+    }
+
+    /// Identifies a token that is not the secret of an ACL token in this member's state.
+    private CompletableFuture<Caller> identifyUnknown(RouteAccess access, String token, ClientConnection client) {
         return callers.find(access, token, client).exceptionallyCompose(error -> {
             if (RequestErrors.kindOf(error) != ErrorKind.UNAUTHENTICATED) {
                 return CompletableFuture.failedFuture(error);
@@ -69,25 +75,27 @@ public final class ConsulAuthenticator {
             // Catch up with the leader and look again: the token may just have been created through another member.
             var read = new CompletableFuture<Outcome<?>>();
             member.awaitLinearizable(read::complete);
-            return read.thenApply(outcome -> authentication.require(
-                    access,
-                    holderOf(token)
-                            .orElseThrow(() -> outcome instanceof Outcome.Answered<?>
+            return read.thenCompose(outcome -> holderOf(token)
+                    .thenApply(known -> authentication.require(
+                            access,
+                            known.orElseThrow(() -> outcome instanceof Outcome.Answered<?>
                                     ? RequestErrors.invalidToken()
                                     : RequestErrors.noLeader()),
-                    client.meter()));
+                            client.meter())));
         });
     }
 
     /// Returns the user of the ACL token with this secret. The user must still exist, so that an
     /// operator can revoke a token by deleting its user.
-    private Optional<Caller> holderOf(String secret) {
-        var store = member.store();
-        return new AclView(store.keys(ConsulModule.NUMBER))
-                .accessorOf(secret, member.majorityClock().millis())
-                .map(AclToken::userOf)
-                .filter(user -> store.auth().user(user) != null)
-                .map(Caller::of);
+    private CompletableFuture<Optional<Caller>> holderOf(String secret) {
+        return reads.read(Caller.ANONYMOUS, () -> {
+            var store = member.store();
+            return new AclView(store.keys(ConsulModule.NUMBER))
+                    .accessorOf(secret, member.majorityClock().millis())
+                    .map(AclToken::userOf)
+                    .filter(user -> store.auth().user(user) != null)
+                    .map(Caller::of);
+        });
     }
 
     private static ApiException errorOf(Throwable error, String token) {

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Decides how to answer requests that name another data centre with the parameter `dc`. Reads of
 /// services and their health use a local copy of the other registry. All other requests are
@@ -32,23 +31,27 @@ public final class OtherDatacenters implements AutoCloseable {
         }
     }
 
-    /// Returns the registry from which to answer a request, or null if the request must be
-    /// forwarded.
+    /// Returns whether a request must be forwarded to another cluster.
     ///
     /// @param group the segment of the path after `/v1`, such as `health`
-    /// @throws ApiException if the request needs the copy of a data centre that is unknown
-    @Nullable
-    RegistryLocation locate(String method, String group, ApiRequest request) {
-        String name = request.datacenter();
-        String local = Datacenters.of(context).local();
-        // An agent belongs to one data centre, so its routes ignore the parameter.
-        if (name.isEmpty() || name.equalsIgnoreCase(local) || group.equals("agent")) {
-            return RegistryLocation.LOCAL;
-        }
+    boolean isForwarded(String method, String group, ApiRequest request) {
         boolean isCopied = method.equals("GET")
                 && COPIED.contains(group)
                 && !request.parameters().containsKey("consistent");
-        return isCopied ? copyOf(name) : null;
+        return !isLocal(group, request) && !isCopied;
+    }
+
+    private boolean isLocal(String group, ApiRequest request) {
+        String name = request.datacenter();
+        // An agent belongs to one data centre, so its routes ignore the parameter.
+        return name.isEmpty() || name.equalsIgnoreCase(Datacenters.of(context).local()) || group.equals("agent");
+    }
+
+    /// Returns the registry from which to answer a request that is not forwarded.
+    ///
+    /// @throws ApiException if the request needs the copy of a data centre that is unknown
+    RegistryLocation locate(String group, ApiRequest request) {
+        return isLocal(group, request) ? RegistryLocation.LOCAL : copyOf(request.datacenter());
     }
 
     private RegistryLocation copyOf(String name) {

@@ -52,7 +52,10 @@ final class SessionCreation {
         }
         var body = call.parsedBody();
         var fields = BodySchema.SESSION.read(body == null ? new JsonObject() : body, "");
-        var session = session(call, fields);
+        call.lookUp(() -> session(call, fields), session -> create(call, session));
+    }
+
+    private static void create(ApiCall call, ConsulSession session) {
         List<String> checks = new ArrayList<>(session.checks());
         checks.addAll(session.serviceChecks());
         var batch = new Command.Batch(List.of(

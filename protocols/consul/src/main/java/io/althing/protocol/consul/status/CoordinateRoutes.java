@@ -55,11 +55,17 @@ public final class CoordinateRoutes {
     }
 
     private static void datacenters(ApiCall call) {
+        call.lookUp(
+                () -> new DatacentersView(call.environment().member().store()).nearestFirst(),
+                others -> datacenters(call, others));
+    }
+
+    private static void datacenters(ApiCall call, List<Datacenter> others) {
         var members = new JsonArray();
         call.environment().member().members().forEach(member -> members.add(entry(member.name())));
         var datacenters = new JsonArray();
         datacenters.add(datacenter(call.environment().datacenter(), members));
-        for (Datacenter other : new DatacentersView(call.environment().member().store()).nearestFirst()) {
+        for (Datacenter other : others) {
             var coordinates = new JsonArray();
             coordinates.add(entry(other.name(), other.roundTripMicros() / MICROS_PER_SECOND));
             datacenters.add(datacenter(other.name(), coordinates));

@@ -25,9 +25,15 @@ public final class StatusRoutes {
     /// registered, because clients start using a server as soon as it names a leader.
     private static void leader(ApiCall call) {
         Member member = call.environment().member();
+        String node = call.environment().agentNode();
+        call.lookUp(
+                () -> new RegistryView(member.store().keys(RegistryModule.NUMBER)).node(node) != null,
+                isReady -> leader(call, isReady));
+    }
+
+    private static void leader(ApiCall call, boolean isReady) {
+        Member member = call.environment().member();
         long leader = member.status().leaderId();
-        var view = new RegistryView(member.store().keys(RegistryModule.NUMBER));
-        boolean isReady = view.node(call.environment().agentNode()) != null;
         String address = member.members().stream()
                 .filter(each -> isReady && each.id() == leader)
                 .map(StatusRoutes::address)

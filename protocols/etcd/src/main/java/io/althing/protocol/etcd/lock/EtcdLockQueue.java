@@ -2,6 +2,7 @@ package io.althing.protocol.etcd.lock;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.Member;
+import io.althing.platform.read.OwnState;
 import io.althing.platform.waiting.CallbackExecutor;
 import io.althing.platform.waiting.WatchSubscription;
 import io.althing.store.command.CommandResult;
@@ -90,7 +91,7 @@ final class EtcdLockQueue {
     /// Reads the whole queue from this member's state. The caller holds the lock.
     @GuardedBy("this")
     private void reload(Notifications notifications) {
-        CommandResult.Range range = member.store().rangeWithoutValues(keys);
+        CommandResult.Range range = OwnState.read(() -> member.store().rangeWithoutValues(keys));
         order.replace(range.pairs());
         revision = range.revision();
         if (!isClosed) {

@@ -68,9 +68,24 @@ record OperationGroups(RedisEnvironment environment) {
     }
 
     private CompletableFuture<List<RedisReply>> write(Object connection, Caller caller, List<Awaited> group) {
+        return environment
+                .context
+                .cacheFirstReads()
+                .read(caller, () -> group.stream().map(this::withSubscribers).toList())
+                .thenCompose(operations -> propose(connection, caller, group, operations))
+                .exceptionally(failure -> Collections.nCopies(group.size(), failed(failure, false)));
+    }
+
+    /// Returns the operation to propose. Counting the subscribers reads the sources of scripts.
+    private RedisOperation.Execute withSubscribers(Awaited awaited) {
+        return awaited.countsSubscribers() ? environment.hub.withSubscribers(awaited.operation()) : awaited.operation();
+    }
+
+    private CompletableFuture<List<RedisReply>> propose(
+            Object connection, Caller caller, List<Awaited> group, List<RedisOperation.Execute> operations) {
         var outcome = new CompletableFuture<Outcome<List<CommandResult>>>();
-        List<Command> commands = group.stream()
-                .map(each -> RedisModule.MACHINE.command(caller, each.operation()))
+        List<Command> commands = operations.stream()
+                .map(each -> RedisModule.MACHINE.command(caller, each))
                 .toList();
         WriteSource.run(connection, () -> environment.context.member().write(commands, outcome::complete));
         return outcome.thenApply(known -> switch (known) {

@@ -14,7 +14,15 @@ sealed interface PlannedReply {
     record Known(RedisReply reply) implements PlannedReply {}
 
     /// A reply that is computed from the result of an operation of the state machine.
-    record Awaited(RedisOperation.Execute operation, Function<RedisResult, RedisReply> reply) implements PlannedReply {}
+    ///
+    /// @param countsSubscribers whether the operation needs this member's subscriber counts, because
+    ///     it is a script or a transaction that may publish
+    record Awaited(RedisOperation.Execute operation, Function<RedisResult, RedisReply> reply, boolean countsSubscribers)
+            implements PlannedReply {
+        Awaited(RedisOperation.Execute operation, Function<RedisResult, RedisReply> reply) {
+            this(operation, reply, false);
+        }
+    }
 
     /// A reply that consists of push messages, such as the confirmations of a subscription.
     record Pushed(List<List<RedisReply>> messages) implements PlannedReply {}

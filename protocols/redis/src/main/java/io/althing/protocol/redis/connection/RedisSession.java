@@ -192,8 +192,9 @@ final class RedisSession {
                                 : integer(environment.hub.receiversOf(words.get(1))));
             case "eval", "evalsha" ->
                 new PlannedReply.Awaited(
-                        environment.hub.withSubscribers(RedisOperation.Execute.of(database, words, rights())),
-                        result -> result.replies().getFirst());
+                        RedisOperation.Execute.of(database, words, rights()),
+                        result -> result.replies().getFirst(),
+                        !environment.hub.isEmpty());
             default -> awaited(words, result -> result.replies().getFirst());
         };
     }
@@ -253,7 +254,7 @@ final class RedisSession {
             case SUBSCRIBE, PSUBSCRIBE -> subscriptions.subscribe(words, command == MemberCommand.PSUBSCRIBE);
             case UNSUBSCRIBE, PUNSUBSCRIBE -> subscriptions.unsubscribe(words, command == MemberCommand.PUNSUBSCRIBE);
             case PUBSUB -> new Known(subscriptions.describe(words));
-            case INFO -> new Known(server.info(words));
+            case INFO -> server.info(words);
             case COMMAND -> new Known(ServerCommands.command(words));
             case CONFIG -> new Known(ServerCommands.config(words));
             case ROLE ->

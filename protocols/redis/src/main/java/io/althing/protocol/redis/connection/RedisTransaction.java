@@ -113,9 +113,10 @@ final class RedisTransaction {
             planned = new PlannedReply.Known(RedisReplies.NULL_ARRAY);
         } else {
             planned = new PlannedReply.Awaited(
-                    session.environment.hub.withSubscribers(new RedisOperation.Execute(
-                            session.database, List.copyOf(commands), List.copyOf(watched), session.rights())),
-                    result -> result.isExecuted() ? new RedisReply.Array(result.replies()) : RedisReplies.NULL_ARRAY);
+                    new RedisOperation.Execute(
+                            session.database, List.copyOf(commands), List.copyOf(watched), session.rights()),
+                    result -> result.isExecuted() ? new RedisReply.Array(result.replies()) : RedisReplies.NULL_ARRAY,
+                    !session.environment.hub.isEmpty());
         }
         reset();
         return planned;

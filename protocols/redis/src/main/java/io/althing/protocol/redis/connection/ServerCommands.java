@@ -55,19 +55,29 @@ record ServerCommands(RedisSession session) {
         return new RedisReply.Verbatim(Bytes.utf8(text));
     }
 
-    RedisReply info(RedisWords words) {
+    PlannedReply info(RedisWords words) {
+        int databases = session.rights().allowsAllKeys(false) ? RedisDatabase.COUNT : 0;
+        return new PlannedReply.Deferred(session.environment
+                .context
+                .cacheFirstReads()
+                .read(session.caller(), () -> keyCounts(databases))
+                .handle((counts, failure) -> () -> new PlannedReply.Known(
+                        failure == null ? info(words, counts) : RedisFailures.replyTo(failure, false))));
+    }
+
+    private RedisReply info(RedisWords words, List<String> keyCounts) {
         Set<String> wanted =
                 IntStream.range(1, words.size()).mapToObj(words::option).collect(Collectors.toSet());
         boolean isAll =
                 wanted.isEmpty() || Stream.of("all", "default", "everything").anyMatch(wanted::contains);
-        return verbatim(sections().stream()
+        return verbatim(sections(keyCounts).stream()
                 .filter(lines -> isAll || wanted.contains(lines.getFirst().toLowerCase(Locale.ROOT)))
                 .map(lines -> "# " + String.join("\r\n", lines) + "\r\n")
                 .collect(Collectors.joining("\r\n")));
     }
 
     /// Returns the sections of `INFO`. Each list has the section's name, followed by its lines.
-    private List<List<String>> sections() {
+    private List<List<String>> sections(List<String> keyCounts) {
         RedisEnvironment environment = session.environment;
         Member member = environment.context.member();
         return List.of(
@@ -91,17 +101,19 @@ record ServerCommands(RedisSession session) {
                 // Report no replicas, because a client that sees replicas waits for them after each lock.
                 List.of("Replication", "role:master", "connected_slaves:0"),
                 List.of("Cluster", "cluster_enabled:0"),
-                Stream.concat(Stream.of("Keyspace"), databases()).toList());
+                Stream.concat(Stream.of("Keyspace"), keyCounts.stream()).toList());
     }
 
-    private Stream<String> databases() {
-        return IntStream.range(0, session.rights().allowsAllKeys(false) ? RedisDatabase.COUNT : 0)
+    /// Returns a line for each of the first databases that has keys. Reads the store.
+    private List<String> keyCounts(int databases) {
+        return IntStream.range(0, databases)
                 .boxed()
                 .flatMap(index -> {
                     int count = session.environment.state.readNow(
                             keys -> RedisTables.KEYS.where(index).count(keys));
                     return count == 0 ? Stream.empty() : Stream.of("db" + index + ":keys=" + count);
-                });
+                })
+                .toList();
     }
 
     /// Executes `WAIT` without waiting. It returns the number of other members that are guaranteed

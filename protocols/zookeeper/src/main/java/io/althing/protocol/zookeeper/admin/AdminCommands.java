@@ -1,7 +1,9 @@
 package io.althing.protocol.zookeeper.admin;
 
 import com.google.gson.GsonBuilder;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpExchange;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.zookeeper.connection.ConnectionEnvironment;
 import io.althing.protocol.zookeeper.connection.ConnectionState;
@@ -12,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the HTTP commands of ZooKeeper's admin server, which respond in JSON. A command is
@@ -63,21 +66,29 @@ public record AdminCommands(ConnectionEnvironment environment, TextCommands text
             // ZooKeeper sends this error with the status 200.
             respond(http, HttpResponseStatus.OK, Map.of("command", name, "error", ServerFigures.NOT_SERVING));
         } else {
-            var values = new LinkedHashMap<String, @Nullable Object>();
-            values.put("command", name);
-            values.put("error", null);
-            values.putAll(values(name));
-            respond(http, HttpResponseStatus.OK, values);
+            Background.logFailure(values(name).whenComplete((found, failure) -> {
+                var values = new LinkedHashMap<String, @Nullable Object>();
+                values.put("command", name);
+                values.put("error", failure == null ? null : RequestErrors.plainText(RequestErrors.of(failure)));
+                values.putAll(failure == null ? found : Map.of());
+                respond(http, HttpResponseStatus.OK, values);
+            }));
         }
     }
 
-    private Map<String, Object> values(String name) {
+    private CompletableFuture<Map<String, Object>> values(String name) {
         return switch (name) {
             case "monitor" -> ServerFigures.all(environment);
-            case "stats", "server_stats" -> {
-                var figures = ServerFigures.all(environment);
-                yield Map.of("server_stats", figures, "node_count", figures.get("znode_count"));
-            }
+            case "stats", "server_stats" ->
+                ServerFigures.all(environment)
+                        .thenApply(
+                                figures -> Map.of("server_stats", figures, "node_count", figures.get("znode_count")));
+            default -> CompletableFuture.completedFuture(valuesWithoutTree(name));
+        };
+    }
+
+    private Map<String, Object> valuesWithoutTree(String name) {
+        return switch (name) {
             case "is_read_only" ->
                 Map.of("read_only", environment.readOnlyMode().isOn());
             case "leader" -> Map.of("is_leader", environment.member().status().role() == RaftRole.LEADER);

@@ -1,6 +1,7 @@
 package io.althing.protocol.zookeeper.admin;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.feature.zookeeper.state.ZooKeeperSession;
 import io.althing.node.Member;
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /// Collects the statistics of this member under ZooKeeper's metric names, so that existing
 /// dashboards work.
@@ -63,19 +65,33 @@ final class ServerFigures {
     }
 
     /// Returns the number of nodes in the tree, including the root.
-    static int nodeCount(ConnectionEnvironment environment) {
-        return 1 + environment.tree().latest().tree().descendantCount("/");
+    static int nodeCount(ZnodeTree tree) {
+        return 1 + tree.descendantCount("/");
     }
 
-    static Map<String, Object> all(ConnectionEnvironment environment) {
-        var member = environment.member();
-        var counts = environment.counts();
-        var tree = environment.tree().latest().tree();
+    /// Collects all figures. Call this on the event loop. The future may complete on another thread.
+    static CompletableFuture<Map<String, Object>> all(ConnectionEnvironment environment) {
+        Map<String, Object> figures = ofMember(environment);
+        return environment.readLatest(ServerFigures::ofTree).thenApply(ofTree -> {
+            figures.putAll(ofTree);
+            return figures;
+        });
+    }
+
+    private static Map<String, Object> ofTree(ZnodeTree tree) {
         var sessions = tree.sessions();
         int ephemerals = 0;
         for (ZooKeeperSession session : sessions) {
             ephemerals += tree.ephemerals(session.attachment().session()).size();
         }
+        return Map.of(
+                "znode_count", nodeCount(tree), "ephemerals_count", ephemerals, "global_sessions", sessions.size());
+    }
+
+    /// Returns all figures in their order, with 0 for those of [#ofTree].
+    private static Map<String, Object> ofMember(ConnectionEnvironment environment) {
+        var member = environment.member();
+        var counts = environment.counts();
         var figures = new LinkedHashMap<String, Object>();
         figures.put("version", VERSION);
         String mode = mode(environment);
@@ -89,10 +105,10 @@ final class ServerFigures {
         figures.put("outstanding_tls_handshake", counts.openHandshakeCount());
         figures.put("unsuccessful_handshake", counts.failedHandshakeCount());
         figures.put("outstanding_requests", outstanding(environment));
-        figures.put("znode_count", nodeCount(environment));
+        figures.put("znode_count", 0);
         figures.put("watch_count", environment.watches().count());
-        figures.put("ephemerals_count", ephemerals);
-        figures.put("global_sessions", sessions.size());
+        figures.put("ephemerals_count", 0);
+        figures.put("global_sessions", 0);
         figures.put("local_sessions", environment.connections().localSessions());
         figures.put("uptime", ManagementFactory.getRuntimeMXBean().getUptime());
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {

@@ -1,5 +1,6 @@
 package io.althing.protocol.zookeeper.admin;
 
+import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.node.Member;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.settings.ListenUrl;
@@ -13,9 +14,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Responds to four-letter words such as `ruok`, which operators and health checks send instead of
 /// a first frame. Runs on the event loop of the connections.
@@ -42,8 +45,24 @@ public record TextCommands(
     private static final String TRACE_MASK = "306";
 
     /// Returns the response to a four-letter word, or an empty string if the word is unknown.
-    public String respond(
+    public CompletableFuture<String> respond(
             ConnectionEnvironment environment, ConnectionState asking, String word, Predicate<RouteAccess> isAdmitted) {
+        String refusal = refusal(environment, word, isAdmitted);
+        return refusal != null
+                ? CompletableFuture.completedFuture(refusal)
+                : switch (word) {
+                    case "dump" -> dump(environment, asking);
+                    case "mntr" -> ServerFigures.all(environment).thenApply(TextCommands::monitor);
+                    case "srvr" -> server(environment, version());
+                    case "stat" ->
+                        server(environment, version() + "Clients:\n" + connections(environment, asking, false) + "\n");
+                    default -> CompletableFuture.completedFuture(respondWithoutTree(environment, asking, word));
+                };
+    }
+
+    /// Returns the response to a word that is not executed, or null if the word is executed.
+    private @Nullable String refusal(
+            ConnectionEnvironment environment, String word, Predicate<RouteAccess> isAdmitted) {
         RouteAccess access = ACCESS.get(word);
         if (access == null) {
             return "";
@@ -57,6 +76,10 @@ public record TextCommands(
         if (!ServerFigures.isServing(environment) && !WITHOUT_STATE.contains(word)) {
             return word.equals("isro") ? "null" : ServerFigures.NOT_SERVING + "\n";
         }
+        return null;
+    }
+
+    private String respondWithoutTree(ConnectionEnvironment environment, ConnectionState asking, String word) {
         return switch (word) {
             case "conf" -> configuration(environment.member());
             case "cons" -> connections(environment, asking, true);
@@ -70,19 +93,15 @@ public record TextCommands(
             case "dirs" ->
                 "datadir_size: " + environment.member().store().size().fileBytes() + "\nlogdir_size: "
                         + environment.member().metrics().journalFileBytes.get() + "\n";
-            case "dump" -> dump(environment, asking);
             case "envi" -> environmentText();
             case "gtmk" -> TRACE_MASK;
             case "isro" -> environment.readOnlyMode().isOn() ? "ro" : "rw";
-            case "mntr" -> monitor(environment);
+
             case "ruok" -> "imok";
             case "srst" -> {
                 environment.counts().reset();
                 yield "Server stats reset.\n";
             }
-            case "srvr" -> version() + server(environment);
-            case "stat" ->
-                version() + "Clients:\n" + connections(environment, asking, false) + "\n" + server(environment);
             case "wchc" -> watchesBySession(environment);
             case "wchp" -> watchesByPath(environment);
             default -> watchSummary(environment);
@@ -123,16 +142,17 @@ public record TextCommands(
         return text.toString();
     }
 
-    private static String server(ConnectionEnvironment environment) {
+    private static CompletableFuture<String> server(ConnectionEnvironment environment, String heading) {
         RequestCounts counts = environment.counts();
-        return "Latency min/avg/max: " + counts.minMillis() + "/" + counts.averageMillis() + "/" + counts.maxMillis()
-                + "\nReceived: " + counts.receivedCount()
-                + "\nSent: " + counts.sentCount()
-                + "\nConnections: " + environment.connections().states().size()
-                + "\nOutstanding: " + ServerFigures.outstanding(environment)
-                + "\nZxid: " + hex(environment.tree().latest().zxid())
-                + "\nMode: " + ServerFigures.mode(environment)
-                + "\nNode count: " + ServerFigures.nodeCount(environment) + "\n";
+        String traffic =
+                "Latency min/avg/max: " + counts.minMillis() + "/" + counts.averageMillis() + "/" + counts.maxMillis()
+                        + "\nReceived: " + counts.receivedCount()
+                        + "\nSent: " + counts.sentCount()
+                        + "\nConnections: " + environment.connections().states().size()
+                        + "\nOutstanding: " + ServerFigures.outstanding(environment);
+        String mode = ServerFigures.mode(environment);
+        return environment.readLatest(tree -> heading + traffic + "\nZxid: " + hex(tree.zxid()) + "\nMode: " + mode
+                + "\nNode count: " + ServerFigures.nodeCount(tree) + "\n");
     }
 
     private static String connections(ConnectionEnvironment environment, ConnectionState asking, boolean isDetailed) {
@@ -161,19 +181,19 @@ public record TextCommands(
         return text.toString();
     }
 
-    private static String monitor(ConnectionEnvironment environment) {
+    private static String monitor(Map<String, Object> figures) {
         var text = new StringBuilder();
-        ServerFigures.all(environment)
-                .forEach((name, value) -> text.append("zk_")
-                        .append(name)
-                        .append('\t')
-                        .append(value)
-                        .append('\n'));
+        figures.forEach((name, value) ->
+                text.append("zk_").append(name).append('\t').append(value).append('\n'));
         return text.toString();
     }
 
-    private static String dump(ConnectionEnvironment environment, ConnectionState asking) {
-        var tree = environment.tree().latest().tree();
+    private static CompletableFuture<String> dump(ConnectionEnvironment environment, ConnectionState asking) {
+        String connections = connections(environment, asking, false);
+        return environment.readLatest(tree -> sessions(tree) + "Connections dump:\n" + connections);
+    }
+
+    private static String sessions(ZnodeTree tree) {
         var sessions = tree.sessions();
         var text = new StringBuilder("SessionTracker dump:\nGlobal Sessions(" + sessions.size() + "):\n");
         sessions.forEach(session -> text.append(hex(session.attachment().session()))
@@ -189,7 +209,7 @@ public record TextCommands(
         });
         text.append("ephemeral nodes dump:\nSessions with Ephemerals (" + owned.size() + "):\n");
         owned.forEach((session, paths) -> append(text, hex(session), paths));
-        text.append("Connections dump:\n").append(connections(environment, asking, false));
+
         return text.toString();
     }
 

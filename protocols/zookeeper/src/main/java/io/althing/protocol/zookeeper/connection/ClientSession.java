@@ -3,9 +3,9 @@ package io.althing.protocol.zookeeper.connection;
 import io.althing.feature.zookeeper.state.SessionAttachment;
 import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.feature.zookeeper.state.ZooKeeperError;
-import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.feature.zookeeper.state.ZooKeeperRequest;
 import io.althing.feature.zookeeper.state.ZooKeeperResponse;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.grpc.LeaseRules;
 import io.althing.protocol.zookeeper.wire.ConnectRequest;
 import io.althing.protocol.zookeeper.wire.Request;
@@ -20,6 +20,7 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Manages the ZooKeeper session of one connection. A session is a lease, which the member renews
@@ -34,7 +35,17 @@ final class ClientSession {
 
     /// The caller for creating and closing sessions. The member acts as root here, because a client
     /// can log in only after it has a session.
-    private static final Caller MEMBER = Caller.of(User.ROOT);
+    static final Caller MEMBER = Caller.of(User.ROOT);
+
+    /// What the replicated state says about a session that is due for renewal.
+    enum Standing {
+        RENEWABLE,
+        /// The client is not logged in and owns ephemeral nodes. If the session were renewed, the
+        /// client could keep the locks of a deleted user.
+        NOT_RENEWABLE,
+        /// The session has expired, or has moved to another connection.
+        LOST
+    }
 
     private final ConnectionEnvironment environment;
     private final SessionConnection connection;
@@ -76,14 +87,28 @@ final class ClientSession {
     /// earlier connection.
     void connect(ByteBuf frame) throws IOException {
         var request = ConnectRequest.read(frame);
-        if (request.lastZxidSeen() > environment.tree().latest().zxid()) {
+        acceptsReadOnly = request.acceptsReadOnly() && !environment.options().isLinearizable();
+        boolean isReadOnlyMode = acceptsReadOnly && environment.readOnlyMode().isOn();
+        environment.tree().latest();
+        connection.treeReads().read(false, state -> {
+            boolean isKnown =
+                    isReadOnlyMode && state.tree().hasSession(request.session(), Bytes.wrap(request.password()));
+            long zxid = state.zxid();
+            return () -> connect(request, zxid, isReadOnlyMode, isKnown);
+        });
+    }
+
+    /// Continues [#connect(ByteBuf)] after the state was read.
+    ///
+    /// @param isKnown whether this member knows the client's session; only used in read-only mode
+    private void connect(ConnectRequest request, long zxid, boolean isReadOnlyMode, boolean isKnown) {
+        if (request.lastZxidSeen() > zxid) {
             // The client has seen a newer state than this member has. After the close, it tries another member.
             connection.close();
             return;
         }
-        acceptsReadOnly = request.acceptsReadOnly() && !environment.options().isLinearizable();
-        if (acceptsReadOnly && environment.readOnlyMode().isOn()) {
-            connectReadOnly(request);
+        if (isReadOnlyMode) {
+            connectReadOnly(request, isKnown);
             return;
         }
         byte[] password = request.password();
@@ -117,14 +142,14 @@ final class ClientSession {
     /// Accepts a client in read-only mode, in which sessions cannot be created or renewed. A new
     /// client gets a local session that exists only on this connection. A client with a session
     /// keeps its id, and can resume the session later at a member that reaches a majority.
-    private void connectReadOnly(ConnectRequest request) {
+    private void connectReadOnly(ConnectRequest request, boolean isKnown) {
         long id = request.session();
         byte[] password = request.password();
         if (id == 0) {
             isLocal = true;
             id = environment.member().randomId();
             password = newPassword();
-        } else if (!environment.tree().latest().tree().hasSession(id, Bytes.wrap(password))) {
+        } else if (!isKnown) {
             // This member may lag behind and not know the session yet, so it must not report the session as
             // expired.
             connection.close();
@@ -231,8 +256,8 @@ final class ClientSession {
     }
 
     /// Returns whether the session must be renewed now, because the client was active since the
-    /// last renewal. If it returns true, the caller must renew the session and call
-    /// [#renewalEnded]. It also closes a connection that timed out or can no longer use its
+    /// last renewal. If it returns true, the caller must run [#standingCheck] and call
+    /// [#beginRenewal]. It also closes a connection that timed out or can no longer use its
     /// session. Called several times per session timeout.
     boolean isRenewalDue(long now) {
         if (now - lastActivityNanos > timeoutNanos) {
@@ -261,28 +286,34 @@ final class ClientSession {
         if (isEnding || isRenewing || lastActivityNanos - renewedNanos <= 0 || now - renewedNanos < pauseNanos) {
             return false;
         }
-        var known = new ZnodeTree(environment.member().store().keys(ZooKeeperModule.NUMBER))
-                .session(attachment().session());
-        if (known == null || !known.attachment().equals(attachment)) {
-            connection.close();
-            return false;
-        }
-        if (!mayRenew()) {
-            return false;
-        }
         isRenewing = true;
-        if (!isOverdue) {
-            isOverdue = true;
-            overdueNanos = now;
-        }
         return true;
     }
 
-    /// Returns whether the session may be renewed. It may not if the client is not logged in and
-    /// owns ephemeral nodes. Otherwise the client could keep the locks of a deleted user.
-    private boolean mayRenew() {
-        return connection.credentials().isLoggedIn()
-                || environment.tree().latest().tree().ephemerals(id()).isEmpty();
+    /// Returns a read that finds the session's standing. It can run on any thread.
+    Function<ZnodeTree, Standing> standingCheck() {
+        SessionAttachment own = attachment();
+        boolean isLoggedIn = connection.credentials().isLoggedIn();
+        return tree -> {
+            var known = tree.session(own.session());
+            if (known == null || !known.attachment().equals(own)) {
+                return Standing.LOST;
+            }
+            return isLoggedIn || tree.ephemerals(own.session()).isEmpty() ? Standing.RENEWABLE : Standing.NOT_RENEWABLE;
+        };
+    }
+
+    /// Returns whether a session that is due may be renewed. If so, the caller must renew it and call
+    /// [#renewalEnded]. Closes the connection if its session is lost.
+    boolean beginRenewal(Standing standing, long now) {
+        isRenewing = standing == Standing.RENEWABLE;
+        if (standing == Standing.LOST) {
+            connection.close();
+        } else if (isRenewing && !isOverdue) {
+            isOverdue = true;
+            overdueNanos = now;
+        }
+        return isRenewing;
     }
 
     /// Records the result of a renewal.
@@ -299,9 +330,14 @@ final class ClientSession {
     void disconnected() {
         if (attachment != null) {
             environment.connections().remove(attachment.session(), connection);
-            if (!isEnding && !isReadOnly && lastActivityNanos - renewedNanos > 0 && mayRenew()) {
+            if (!isEnding && !isReadOnly && lastActivityNanos - renewedNanos > 0) {
                 // Renew once more: the last renewal can be a third of the timeout older than the last request.
-                environment.member().keepAlive(attachment.session(), _ -> {});
+                long session = attachment.session();
+                Background.logFailure(environment.readLatest(standingCheck()).thenAccept(standing -> {
+                    if (standing != Standing.NOT_RENEWABLE) {
+                        environment.member().keepAlive(session, _ -> {});
+                    }
+                }));
             }
         }
     }

@@ -1,15 +1,19 @@
 package io.althing.protocol.zookeeper.connection;
 
+import io.althing.feature.zookeeper.state.ZnodeTree;
+import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.platform.concurrent.Background;
+import io.althing.platform.read.CacheFirstReads;
 import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -31,20 +35,33 @@ public final class ConnectionRegistry implements AutoCloseable {
     private static final long HELD_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
 
     private final Member member;
+    private final CacheFirstReads reads;
     private final ClientEventLoop eventLoop;
     private final TrafficCounts traffic;
     private final Map<Long, SessionConnection> bySession = new HashMap<>();
     private volatile @Nullable ScheduledFuture<?> checks;
 
-    ConnectionRegistry(Member member, ClientEventLoop eventLoop, TrafficCounts traffic) {
+    ConnectionRegistry(Member member, CacheFirstReads reads, ClientEventLoop eventLoop, TrafficCounts traffic) {
+        this.reads = reads;
         this.member = member;
         this.eventLoop = eventLoop;
         this.traffic = traffic;
     }
 
-    void start(EventExecutor timers, Duration sessionTimeoutMin) {
+    /// Starts the periodic checks.
+    ///
+    /// @param afterCheck runs after each check
+    void start(EventExecutor timers, Duration sessionTimeoutMin, Runnable afterCheck) {
         long periodNanos = Math.min(sessionTimeoutMin.toNanos() / CHECKS, CHECK_NANOS_MAX);
-        checks = timers.scheduleAtFixedRate(this::check, periodNanos, periodNanos, TimeUnit.NANOSECONDS);
+        checks = Background.scheduleAtFixedRate(
+                timers,
+                () -> {
+                    check();
+                    afterCheck.run();
+                },
+                periodNanos,
+                periodNanos,
+                TimeUnit.NANOSECONDS);
     }
 
     private void check() {
@@ -57,7 +74,7 @@ public final class ConnectionRegistry implements AutoCloseable {
             }
         }
         for (int from = 0; from < due.size(); from += RENEWED_TOGETHER_MAX) {
-            renew(due.subList(from, Math.min(due.size(), from + RENEWED_TOGETHER_MAX)), now);
+            review(due.subList(from, Math.min(due.size(), from + RENEWED_TOGETHER_MAX)), now);
         }
     }
 
@@ -80,6 +97,30 @@ public final class ConnectionRegistry implements AutoCloseable {
             traffic.count(TrafficCounts.Event.LARGE_REQUESTS_REJECTED, 1);
             connection.abort();
         }
+    }
+
+    /// Looks up the sessions that are due, and renews those that may be renewed.
+    private void review(List<SessionConnection> due, long now) {
+        var checks = due.stream().map(each -> each.session().standingCheck()).toList();
+        var standings = reads.read(ClientSession.MEMBER, () -> {
+            var tree = new ZnodeTree(member.store().keys(ZooKeeperModule.NUMBER));
+            return checks.stream().map(check -> check.apply(tree)).toList();
+        });
+        Background.logFailure(standings.whenCompleteAsync(
+                (found, failure) -> {
+                    var renewable = new ArrayList<SessionConnection>();
+                    for (int i = 0; i < due.size(); i++) {
+                        if (failure != null) {
+                            due.get(i).session().renewalEnded(now, false);
+                        } else if (due.get(i).session().beginRenewal(found.get(i), now)) {
+                            renewable.add(due.get(i));
+                        }
+                    }
+                    if (!renewable.isEmpty()) {
+                        renew(renewable, now);
+                    }
+                },
+                eventLoop));
     }
 
     private void renew(List<SessionConnection> due, long now) {

@@ -9,7 +9,9 @@ import io.althing.protocol.zookeeper.watch.WatchSet;
 import io.althing.protocol.zookeeper.wire.ErrorCode;
 import io.althing.protocol.zookeeper.wire.Records;
 import io.althing.protocol.zookeeper.wire.Response;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.zookeeper.proto.AddWatchRequest;
 import org.apache.zookeeper.proto.CheckWatchesRequest;
 import org.apache.zookeeper.proto.ErrorResponse;
@@ -41,7 +43,8 @@ final class ConnectionWatches {
         this.environment = environment;
         this.connection = connection;
         this.credentials = credentials;
-        this.watches = new WatchSet(client, this::send, environment.userMeters().watchCounter());
+        this.watches = new WatchSet(
+                client, this::send, connection::abort, environment.userMeters().watchCounter());
     }
 
     WatchSet set() {
@@ -72,7 +75,6 @@ final class ConnectionWatches {
         if (mode < 0 || mode >= ADDED_MODES.length) {
             return Response.failed(ErrorCode.MARSHALLING_ERROR);
         }
-        environment.tree().follow();
         return add(Records.text(request.getPath()), ADDED_MODES[mode])
                 ? Response.of(new ErrorResponse(ErrorCode.OK))
                 : Response.failed(ZooKeeperError.QUOTA_EXCEEDED.code());
@@ -101,49 +103,57 @@ final class ConnectionWatches {
         return Response.EMPTY;
     }
 
-    Response restore(SetWatches request) {
-        return restore(new SetWatches2(
-                request.getRelativeZxid(),
-                request.getDataWatches(),
-                request.getExistWatches(),
-                request.getChildWatches(),
-                List.of(),
-                List.of()));
+    Supplier<Response> restore(ZnodeTree tree, SetWatches request) {
+        return restore(
+                tree,
+                new SetWatches2(
+                        request.getRelativeZxid(),
+                        request.getDataWatches(),
+                        request.getExistWatches(),
+                        request.getChildWatches(),
+                        List.of(),
+                        List.of()));
     }
 
     /// Restores the watches that the client had on its previous connection. A one-time watch whose
     /// node has changed in the meantime fires at once. As in ZooKeeper, the node's ACL is not
     /// checked for that event. Clients log in before they send this request.
-    Response restore(SetWatches2 request) {
+    ///
+    /// This method only reads. The result sets the watches, and must be called on the event loop.
+    Supplier<Response> restore(ZnodeTree tree, SetWatches2 request) {
         if (!credentials.isLoggedIn()) {
-            return Response.failed(ZooKeeperError.NO_AUTH.code());
+            return () -> Response.failed(ZooKeeperError.NO_AUTH.code());
         }
-        ZnodeTree tree = environment.tree().follow().tree();
+        record Restored(String path, int mode, int missedEvent) {}
+        var all = new ArrayList<Restored>();
         long seen = request.getRelativeZxid();
         for (String path : readablePaths(request.getDataWatches())) {
             Znode node = tree.find(path);
-            restore(
+            all.add(new Restored(
                     path,
                     WatchMode.DATA,
                     node == null
                             ? WatchNotification.NODE_DELETED
-                            : node.stat().mzxid() > seen ? WatchNotification.NODE_DATA_CHANGED : 0);
+                            : node.stat().mzxid() > seen ? WatchNotification.NODE_DATA_CHANGED : 0));
         }
         for (String path : readablePaths(request.getExistWatches())) {
-            restore(path, WatchMode.DATA, tree.find(path) == null ? 0 : WatchNotification.NODE_CREATED);
+            all.add(new Restored(path, WatchMode.DATA, tree.acl(path) == null ? 0 : WatchNotification.NODE_CREATED));
         }
         for (String path : readablePaths(request.getChildWatches())) {
             Znode node = tree.find(path);
-            restore(
+            all.add(new Restored(
                     path,
                     WatchMode.CHILDREN,
                     node == null
                             ? WatchNotification.NODE_DELETED
-                            : node.stat().pzxid() > seen ? WatchNotification.NODE_CHILDREN_CHANGED : 0);
+                            : node.stat().pzxid() > seen ? WatchNotification.NODE_CHILDREN_CHANGED : 0));
         }
-        paths(request.getPersistentWatches()).forEach(path -> restore(path, WatchMode.PERSISTENT, 0));
-        paths(request.getPersistentRecursiveWatches()).forEach(path -> restore(path, WatchMode.RECURSIVE, 0));
-        return Response.EMPTY;
+        return () -> {
+            all.forEach(each -> restore(each.path, each.mode, each.missedEvent));
+            paths(request.getPersistentWatches()).forEach(path -> restore(path, WatchMode.PERSISTENT, 0));
+            paths(request.getPersistentRecursiveWatches()).forEach(path -> restore(path, WatchMode.RECURSIVE, 0));
+            return Response.EMPTY;
+        };
     }
 
     /// Sends the event that a watch has missed, or sets the watch again if it has missed none.

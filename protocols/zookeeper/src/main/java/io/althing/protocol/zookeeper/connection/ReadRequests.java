@@ -1,11 +1,12 @@
 package io.althing.protocol.zookeeper.connection;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.althing.feature.zookeeper.state.AclCheck;
 import io.althing.feature.zookeeper.state.AclEntry;
 import io.althing.feature.zookeeper.state.Identity;
 import io.althing.feature.zookeeper.state.Znode;
+import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.feature.zookeeper.state.ZooKeeperError;
-import io.althing.protocol.zookeeper.watch.TreeSnapshot;
 import io.althing.protocol.zookeeper.watch.WatchMode;
 import io.althing.protocol.zookeeper.wire.ErrorCode;
 import io.althing.protocol.zookeeper.wire.OpCode;
@@ -17,6 +18,7 @@ import io.althing.protocol.zookeeper.wire.Response.Part;
 import io.althing.store.data.Limit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.jute.Record;
 import org.apache.zookeeper.data.ClientInfo;
 import org.apache.zookeeper.data.Stat;
@@ -44,7 +46,9 @@ import org.apache.zookeeper.proto.SyncResponse;
 import org.apache.zookeeper.proto.WhoAmIResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Responds to the reads of one connection, and sets their watches.
+/// Responds to the reads of one connection, and sets their watches. A read has two steps. The first
+/// reads the tree, has no side effects, and may run on any thread. The second runs on the event loop,
+/// sets the watches, and returns the response.
 final class ReadRequests {
     /// Signals that a read failed, and carries the ZooKeeper error code for the response.
     private static final class RefusedException extends Exception {
@@ -58,69 +62,126 @@ final class ReadRequests {
         }
     }
 
+    /// The result of reading one node.
+    ///
+    /// @param record the body of the response; null if the read has failed
+    /// @param error the error code if the read has failed
+    /// @param watchMode the [WatchMode] of the watch to set on `path`; 0 for none
+    private record Found(@Nullable Record record, int error, String path, int watchMode) {
+        static Found of(Record record) {
+            return new Found(record, ErrorCode.OK, "", 0);
+        }
+
+        static Found failed(int error) {
+            return new Found(null, error, "", 0);
+        }
+
+        Found watching(boolean withWatch, String watched, int mode) {
+            return withWatch ? new Found(record, error, watched, mode) : this;
+        }
+    }
+
     /// The most bytes of node data and child names in the response to one `multiRead`.
     @Limit(of = "nodes in the response to one `multiRead`", unit = Limit.Unit.BYTES)
     private static final long TOGETHER_BYTES_MAX = 16 << 20;
 
-    private final ConnectionEnvironment environment;
     private final Credentials credentials;
     private final ConnectionWatches watches;
 
-    ReadRequests(ConnectionEnvironment environment, Credentials credentials, ConnectionWatches watches) {
-        this.environment = environment;
+    ReadRequests(Credentials credentials, ConnectionWatches watches) {
+
         this.credentials = credentials;
         this.watches = watches;
     }
 
-    Response answer(Request request, long session) {
-        try {
-            return switch (request.type()) {
-                case OpCode.MULTI_READ -> readAll(request.operations());
-                case OpCode.WHO_AM_I -> Response.of(new WhoAmIResponse(clientInfos()));
-                case OpCode.GET_EPHEMERALS -> Response.of(ephemerals(request.body(), session));
-                case OpCode.RECONFIG -> Response.failed(ErrorCode.RECONFIG_DISABLED);
-                default -> answer(request.body());
+    /// Returns whether a request may set watches.
+    static boolean setsWatches(Request request) {
+        for (Operation operation : request.operations()) {
+            boolean isWatching = switch (operation.body()) {
+                case ExistsRequest exists -> exists.getWatch();
+                case GetDataRequest get -> get.getWatch();
+                case GetChildrenRequest get -> get.getWatch();
+                case GetChildren2Request get -> get.getWatch();
+                case AddWatchRequest _, SetWatches _, SetWatches2 _ -> true;
+                case null, default -> false;
             };
-        } catch (RefusedException e) {
-            return Response.failed(e.error);
+            if (isWatching) {
+                return true;
+            }
         }
+        return false;
     }
 
-    private Response answer(@Nullable Record body) throws RefusedException {
+    /// Returns the path of an `exists` or `getData` request, or null for any other request.
+    static @Nullable String pathOf(Request request) {
+        return switch (request.type() == OpCode.EXISTS || request.type() == OpCode.GET_DATA ? request.body() : null) {
+            case ExistsRequest exists -> path(exists.getPath());
+            case GetDataRequest get -> path(get.getPath());
+            case null, default -> null;
+        };
+    }
+
+    /// Runs the first step of a read, and returns the second.
+    Supplier<Response> lookUp(ZnodeTree tree, Request request, long session) {
+        return switch (request.type()) {
+            case OpCode.MULTI_READ -> readAll(tree, request.operations());
+            case OpCode.WHO_AM_I -> () -> Response.of(new WhoAmIResponse(clientInfos()));
+            case OpCode.GET_EPHEMERALS -> {
+                Record paths = ephemerals(tree, request.body(), session);
+                yield () -> Response.of(paths);
+            }
+            case OpCode.RECONFIG -> () -> Response.failed(ErrorCode.RECONFIG_DISABLED);
+            default -> lookUp(tree, request.body());
+        };
+    }
+
+    private Supplier<Response> lookUp(ZnodeTree tree, @Nullable Record body) {
         return switch (body) {
-            case AddWatchRequest add -> watches.add(add);
-            case CheckWatchesRequest check -> watches.check(check);
-            case RemoveWatchesRequest remove -> watches.remove(remove);
-            case SetWatches set -> watches.restore(set);
-            case SetWatches2 set -> watches.restore(set);
+            case AddWatchRequest add -> () -> watches.add(add);
+            case CheckWatchesRequest check -> () -> watches.check(check);
+            case RemoveWatchesRequest remove -> () -> watches.remove(remove);
+            case SetWatches set -> watches.restore(tree, set);
+            case SetWatches2 set -> watches.restore(tree, set);
             case null, default -> {
-                @Nullable Record record = read(body);
-                yield record == null ? Response.failed(ZooKeeperError.UNIMPLEMENTED.code()) : Response.of(record);
+                Found found = read(tree, body);
+                yield () -> {
+                    Found result = setWatch(found);
+                    return result.record == null ? Response.failed(result.error) : Response.of(result.record);
+                };
             }
         };
     }
 
-    /// Answers a `multiRead`. An operation that fails does not affect the other operations.
-    private Response readAll(List<Operation> operations) {
-        var parts = new ArrayList<Part>(operations.size());
+    /// Sets the watch of a read, and returns its result, or an error if no more watches are allowed.
+    private Found setWatch(Found found) {
+        return found.watchMode == 0 || watches.add(found.path, found.watchMode)
+                ? found
+                : Found.failed(ZooKeeperError.QUOTA_EXCEEDED.code());
+    }
+
+    /// Reads for a `multiRead`. An operation that fails does not affect the other operations.
+    private Supplier<Response> readAll(ZnodeTree tree, List<Operation> operations) {
+        var all = new ArrayList<Found>(operations.size());
         long bytes = 0;
         for (Operation operation : operations) {
-            try {
-                boolean isAllowed = operation.type() == OpCode.GET_DATA || operation.type() == OpCode.GET_CHILDREN;
-                @Nullable Record record = isAllowed ? read(operation.body()) : null;
-                bytes += sizeBytes(record);
-                if (bytes > TOGETHER_BYTES_MAX) {
-                    return Response.failed(ErrorCode.MARSHALLING_ERROR);
-                }
-                parts.add(
-                        record == null
-                                ? Part.failed(ZooKeeperError.UNIMPLEMENTED.code())
-                                : new Part(operation.type(), record));
-            } catch (RefusedException e) {
-                parts.add(Part.failed(e.error));
+            boolean isAllowed = operation.type() == OpCode.GET_DATA || operation.type() == OpCode.GET_CHILDREN;
+            all.add(read(tree, isAllowed ? operation.body() : null));
+            bytes += sizeBytes(all.getLast().record);
+            if (bytes > TOGETHER_BYTES_MAX) {
+                return () -> Response.failed(ErrorCode.MARSHALLING_ERROR);
             }
         }
-        return Response.of(parts);
+        return () -> {
+            var parts = new ArrayList<Part>(all.size());
+            for (int i = 0; i < all.size(); i++) {
+                Found result = setWatch(all.get(i));
+                parts.add(
+                        result.record == null
+                                ? Part.failed(result.error)
+                                : new Part(operations.get(i).type(), result.record));
+            }
+            return Response.of(parts);
+        };
     }
 
     private static long sizeBytes(@Nullable Record record) {
@@ -132,34 +193,39 @@ final class ReadRequests {
         };
     }
 
-    private @Nullable Record read(@Nullable Record body) throws RefusedException {
-        return switch (body) {
-            case ExistsRequest exists -> exists(path(exists.getPath()), exists.getWatch());
-            case GetDataRequest get -> {
-                var node = watched(get.getPath(), get.getWatch(), WatchMode.DATA);
-                yield new GetDataResponse(Records.array(node.data()), Records.stat(node.stat()));
-            }
-            case GetChildrenRequest get -> {
-                watched(get.getPath(), get.getWatch(), WatchMode.CHILDREN);
-                yield new GetChildrenResponse(children(get.getPath()));
-            }
-            case GetChildren2Request get -> {
-                var node = watched(get.getPath(), get.getWatch(), WatchMode.CHILDREN);
-                yield new GetChildren2Response(children(get.getPath()), Records.stat(node.stat()));
-            }
-            case GetACLRequest get -> acl(path(get.getPath()));
-            case GetAllChildrenNumberRequest get -> {
-                watched(get.getPath(), false, 0);
-                yield new GetAllChildrenNumberResponse(
-                        environment.tree().current().tree().descendantCount(path(get.getPath())));
-            }
-            case SyncRequest sync -> new SyncResponse(sync.getPath());
-            case null, default -> null;
-        };
-    }
-
-    private List<String> children(@Nullable String path) {
-        return environment.tree().current().tree().children(path(path));
+    private Found read(ZnodeTree tree, @Nullable Record body) {
+        try {
+            return switch (body) {
+                case ExistsRequest exists -> exists(tree, path(exists.getPath()), exists.getWatch());
+                case GetDataRequest get -> {
+                    String path = path(get.getPath());
+                    var node = readable(tree, path);
+                    yield Found.of(new GetDataResponse(Records.array(node.data()), Records.stat(node.stat())))
+                            .watching(get.getWatch(), path, WatchMode.DATA);
+                }
+                case GetChildrenRequest get -> {
+                    String path = path(get.getPath());
+                    readable(tree, path);
+                    yield Found.of(new GetChildrenResponse(tree.children(path)))
+                            .watching(get.getWatch(), path, WatchMode.CHILDREN);
+                }
+                case GetChildren2Request get -> {
+                    String path = path(get.getPath());
+                    var node = readable(tree, path);
+                    yield Found.of(new GetChildren2Response(tree.children(path), Records.stat(node.stat())))
+                            .watching(get.getWatch(), path, WatchMode.CHILDREN);
+                }
+                case GetACLRequest get -> Found.of(acl(tree, path(get.getPath())));
+                case GetAllChildrenNumberRequest get -> {
+                    readable(tree, path(get.getPath()));
+                    yield Found.of(new GetAllChildrenNumberResponse(tree.descendantCount(path(get.getPath()))));
+                }
+                case SyncRequest sync -> Found.of(new SyncResponse(sync.getPath()));
+                case null, default -> Found.failed(ZooKeeperError.UNIMPLEMENTED.code());
+            };
+        } catch (RefusedException e) {
+            return Found.failed(e.error);
+        }
     }
 
     /// Returns the path that the client sent. As in ZooKeeper, a missing or empty path means the
@@ -168,66 +234,49 @@ final class ReadRequests {
         return sent == null || sent.isEmpty() ? "/" : sent;
     }
 
-    private TreeSnapshot snapshot(boolean withWatch) {
-        return withWatch ? environment.tree().follow() : environment.tree().current();
-    }
-
     /// Returns the node, or null if it does not exist. Checks the client's roles, but not the
     /// node's ACL.
-    private @Nullable Znode find(String path, boolean withWatch) throws RefusedException {
+    private @Nullable Znode find(ZnodeTree tree, String path) throws RefusedException {
         if (!credentials.hasRoleToRead(path)) {
             throw new RefusedException(ZooKeeperError.NO_AUTH);
         }
-        return snapshot(withWatch).tree().find(path);
+        return tree.find(path);
     }
 
-    /// Returns a node that must exist and be readable, and sets a watch on it if `withWatch` is
-    /// true.
-    private Znode watched(@Nullable String pathOrNull, boolean withWatch, int mode) throws RefusedException {
-        String path = path(pathOrNull);
-        var node = find(path, withWatch);
+    /// Returns a node that must exist and be readable.
+    @CanIgnoreReturnValue
+    private Znode readable(ZnodeTree tree, String path) throws RefusedException {
+        var node = find(tree, path);
         if (node == null) {
             throw new RefusedException(ZooKeeperError.NO_NODE);
         }
         if (!credentials.isAllowed(node.acl(), AclEntry.READ)) {
             throw new RefusedException(ZooKeeperError.NO_AUTH);
         }
-        if (withWatch) {
-            watch(path, mode);
-        }
         return node;
-    }
-
-    private void watch(String path, int mode) throws RefusedException {
-        if (!watches.add(path, mode)) {
-            throw new RefusedException(ZooKeeperError.QUOTA_EXCEEDED);
-        }
     }
 
     /// Answers an `exists` request. Unlike other reads, it sets the watch even if the node does not
     /// exist.
-    private Record exists(String path, boolean withWatch) throws RefusedException {
+    private Found exists(ZnodeTree tree, String path, boolean withWatch) throws RefusedException {
         if (path.indexOf('\0') >= 0) {
             throw new RefusedException(ZooKeeperError.BAD_ARGUMENTS);
         }
         // The Python client kazoo creates a path starting at its deepest existing ancestor. So a client may learn
         // whether the ancestors of its own nodes exist, but nothing else about them.
         boolean isOnlyAncestor = !withWatch && !credentials.hasRoleToRead(path) && credentials.hasRoleBelow(path);
-        var node = isOnlyAncestor ? snapshot(false).tree().find(path) : find(path, withWatch);
+        var node = isOnlyAncestor ? tree.find(path) : find(tree, path);
         if (node != null && !credentials.isAllowed(node.acl(), AclEntry.READ)) {
             throw new RefusedException(ZooKeeperError.NO_AUTH);
         }
-        if (withWatch) {
-            watch(path, WatchMode.DATA);
-        }
-        if (node == null) {
-            throw new RefusedException(ZooKeeperError.NO_NODE);
-        }
-        return new ExistsResponse(isOnlyAncestor ? new Stat() : Records.stat(node.stat()));
+        Found found = node == null
+                ? Found.failed(ZooKeeperError.NO_NODE.code())
+                : Found.of(new ExistsResponse(isOnlyAncestor ? new Stat() : Records.stat(node.stat())));
+        return found.watching(withWatch, path, WatchMode.DATA);
     }
 
-    private Record acl(String path) throws RefusedException {
-        var node = find(path, false);
+    private Record acl(ZnodeTree tree, String path) throws RefusedException {
+        var node = find(tree, path);
         if (node == null) {
             throw new RefusedException(ZooKeeperError.NO_NODE);
         }
@@ -241,9 +290,9 @@ final class ReadRequests {
         return new GetACLResponse(Records.acl(shown), Records.stat(node.stat()));
     }
 
-    private Record ephemerals(@Nullable Record body, long session) {
+    private Record ephemerals(ZnodeTree tree, @Nullable Record body, long session) {
         String prefix = body instanceof GetEphemeralsRequest get ? path(get.getPrefixPath()) : "/";
-        return new GetEphemeralsResponse(environment.tree().current().tree().ephemerals(session).stream()
+        return new GetEphemeralsResponse(tree.ephemerals(session).stream()
                 .filter(path -> path.startsWith(prefix) && credentials.hasRoleToRead(path))
                 .toList());
     }

@@ -6,6 +6,7 @@ import io.althing.store.data.Limit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /// A first-in, first-out queue of the unprocessed requests of one connection.
 final class RequestQueue {
@@ -50,6 +51,15 @@ final class RequestQueue {
         Request first = waiting.remove();
         waitingBytes -= first.sizeBytes();
         return first;
+    }
+
+    /// Returns the paths of the nodes that the first requests read, up to the first other request.
+    List<String> pathsOfReads(int countMax) {
+        return waiting.stream()
+                .limit(countMax)
+                .map(ReadRequests::pathOf)
+                .takeWhile(Objects::nonNull)
+                .toList();
     }
 
     /// Removes and returns the consecutive writes at the head of the queue that can be replicated

@@ -119,7 +119,7 @@ final class RequestThrottle {
         if (meter.pauseNanos() > 0) {
             connection.write(environment
                     .encoder()
-                    .response(PING_XID, environment.tree().current().zxid(), Response.EMPTY));
+                    .response(PING_XID, connection.treeReads().zxid(), Response.EMPTY));
         }
         resume.run();
     }

@@ -19,6 +19,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
@@ -55,6 +56,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
     private final ConnectionWatches watches;
     private final ReadRequests reads;
     private final RequestQueue requests = new RequestQueue();
+    private final TreeReads treeReads;
     private final RequestThrottle throttle;
     private final LoginRequests logins;
     private final ClientSession session;
@@ -83,7 +85,8 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
                 environment.authentication().caller(null, client.certificateUser()),
                 channel.pipeline().get(SslHandler.class));
         this.watches = new ConnectionWatches(environment, this, credentials, client.address());
-        this.reads = new ReadRequests(environment, credentials, watches);
+        this.reads = new ReadRequests(credentials, watches);
+        this.treeReads = new TreeReads(environment, this, watches.set(), requests, channel.eventLoop());
         this.throttle = new RequestThrottle(environment, this, channel, client.meter(), credentials);
         this.logins = new LoginRequests(environment, this, channel, client, credentials);
         this.session = new ClientSession(environment, this, client.address());
@@ -115,10 +118,24 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
                 process();
             }
         } else if (message instanceof String word) {
-            String text = environment.commands().respond(environment, state(), word, credentials::isAdmitted);
-            write(text.getBytes(StandardCharsets.UTF_8));
-            close();
+            respondToWord(word);
         }
+    }
+
+    private void respondToWord(String word) {
+        // Tools such as nc shut down their output after the word, possibly while the response waits for the disk.
+        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        Background.logFailure(environment
+                .commands()
+                .respond(environment, state(), word, credentials::isAdmitted)
+                .whenCompleteAsync(
+                        (text, failure) -> {
+                            if (failure == null) {
+                                write(text.getBytes(StandardCharsets.UTF_8));
+                            }
+                            close();
+                        },
+                        environment.eventLoop()));
     }
 
     /// Processes the queued requests once all available input is read. This lets writes that
@@ -177,8 +194,8 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         writes.commands().forEach(environment.traffic()::proposed);
         this.<List<CommandResult>>submit(reply -> environment.member().write(writes.commands(), reply), results -> {
             environment.tree().latest();
-            writes.respond(results, responder);
-            ready();
+            // The response to a rejected write shows the current zxid.
+            treeReads.read(false, _ -> () -> writes.respond(results, responder), this::ready);
         });
     }
 
@@ -234,7 +251,18 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
     }
 
     private void answer(Request request) {
-        Response response = reads.answer(request, session.attachment().session());
+        isBusy = true;
+        long id = session.attachment().session();
+        treeReads.read(
+                ReadRequests.setsWatches(request),
+                state -> {
+                    var response = reads.lookUp(state.tree(), request, id);
+                    return () -> answer(request, response.get());
+                },
+                this::ready);
+    }
+
+    private void answer(Request request, Response response) {
         respond(request, 0, response);
         environment.traffic().readLatency.observe(System.nanoTime() - request.arrivedNanos());
         if (response.error() == ZooKeeperError.UNIMPLEMENTED.code()) {
@@ -252,7 +280,6 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
             currentAsOfNanos = now;
             environment.tree().latest();
             answer(request);
-            ready();
         });
     }
 
@@ -268,6 +295,10 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
 
     Credentials credentials() {
         return credentials;
+    }
+
+    TreeReads treeReads() {
+        return treeReads;
     }
 
     ClientSession session() {
@@ -314,7 +345,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         WriteSource.run(channel, () -> attempt.accept(reply));
     }
 
-    private void closeUnserved() {
+    void closeUnserved() {
         if (!isClosed) {
             environment.counts().unavailable();
             environment.traffic().count(TrafficCounts.Event.CONNECTION_DROP_COUNT, 1);
@@ -339,7 +370,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
     ///
     /// @param zxid the zxid of the change that the request made, or 0 if it made no change
     void respond(Request request, long zxid, Response response) {
-        long shown = zxid == 0 ? environment.tree().current().zxid() : zxid;
+        long shown = zxid == 0 ? treeReads.zxid() : zxid;
         environment.traffic().responded(response, isOpen());
         write(environment.encoder().response(request.xid(), shown, response));
         long tookNanos = System.nanoTime() - request.arrivedNanos();

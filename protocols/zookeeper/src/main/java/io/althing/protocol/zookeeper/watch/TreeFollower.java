@@ -1,10 +1,19 @@
 package io.althing.protocol.zookeeper.watch;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.zookeeper.state.TreeEvents;
 import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.node.Member;
+import io.althing.platform.concurrent.Background;
+import io.althing.platform.read.CacheFirstReads;
+import io.althing.protocol.zookeeper.wire.ResponseEncoder;
 import io.althing.store.StoreView;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.User;
 import io.althing.store.data.KeyRange;
+import io.althing.store.engine.EngineClosedException;
+import io.althing.store.module.VersionCompactedException;
 import io.althing.store.watch.KeyEvent;
 import io.althing.store.watch.StoreWatcher;
 import io.althing.store.watch.StoreWatcher.PollResult;
@@ -35,6 +44,8 @@ public final class TreeFollower implements AutoCloseable {
     private static final int POLLS_MAX = 50;
 
     private final Member member;
+    private final CacheFirstReads reads;
+    private final ResponseEncoder encoder;
     private final WatchTable watches;
     private final Executor eventLoop;
     private final Runnable interrupted;
@@ -44,16 +55,34 @@ public final class TreeFollower implements AutoCloseable {
 
     private @Nullable TreeSnapshot current;
 
+    /// The newest state that is [#current] or is on its way to the event loop, while changes are
+    /// followed. The ACLs of deleted nodes are read from it.
+    @GuardedBy("this")
+    private @Nullable TreeSnapshot newest;
+
+    private boolean isRefreshing;
+
     /// @param interrupted called when events were lost, so that clients must set all their watches
     ///     again
-    public TreeFollower(Member member, WatchTable watches, Executor eventLoop, Runnable interrupted) {
+    public TreeFollower(
+            Member member,
+            CacheFirstReads reads,
+            ResponseEncoder encoder,
+            WatchTable watches,
+            Executor eventLoop,
+            Runnable interrupted) {
         this.member = member;
+        this.reads = reads;
+        this.encoder = encoder;
         this.watches = watches;
         this.eventLoop = eventLoop;
         this.interrupted = interrupted;
     }
 
     private void open() {
+        synchronized (this) {
+            newest = null;
+        }
         var opened = member.store()
                 .watches(ZooKeeperModule.NUMBER)
                 .open(KeyRange.single(TreeEvents.KEY), 0, true, false, false, this::published);
@@ -106,12 +135,30 @@ public final class TreeFollower implements AutoCloseable {
         }
         var store = member.store();
         var keyEvents = isReplaced(store) ? null : takeEvents(watcher);
-        if (keyEvents == null) {
-            eventLoop.execute(() -> interrupt(watcher));
-        } else {
-            var next = TreeSnapshot.of(store);
-            eventLoop.execute(() -> advance(next, keyEvents));
+        TreeSnapshot next = TreeSnapshot.of(store);
+        var changes = keyEvents == null ? null : changes(keyEvents, next);
+        eventLoop.execute(changes == null ? () -> interrupt(watcher) : () -> advance(next, changes));
+    }
+
+    /// Returns the watch events that lead to a new state, or null if the previous state can no longer
+    /// be read. The applying thread has just used these nodes, so they are usually cached.
+    private @Nullable List<TreeChanges.Change> changes(List<KeyEvent> keyEvents, TreeSnapshot next) {
+        TreeSnapshot before = replaceNewest(next);
+        try {
+            var changes = new TreeChanges(encoder, before.tree(), next.tree());
+            return keyEvents.stream().map(changes::of).toList();
+        } catch (VersionCompactedException | EngineClosedException _) {
+            return null;
         }
+    }
+
+    /// Records a state as [#newest] unless that is newer, and returns the earlier value, or `next` if
+    /// there was none.
+    @CanIgnoreReturnValue
+    private synchronized TreeSnapshot replaceNewest(TreeSnapshot next) {
+        TreeSnapshot before = newest == null ? next : newest;
+        newest = before.revision() > next.revision() ? before : next;
+        return before;
     }
 
     private void interrupt(StoreWatcher watcher) {
@@ -124,16 +171,16 @@ public final class TreeFollower implements AutoCloseable {
         }
     }
 
-    private void advance(TreeSnapshot next, List<KeyEvent> keyEvents) {
+    private void advance(TreeSnapshot next, List<TreeChanges.Change> changes) {
         var before = current;
         if (before == null || next.revision() <= before.revision()) {
             // The current state was read after these events were published, so it already includes them.
             return;
         }
-        for (KeyEvent keyEvent : keyEvents) {
+        for (TreeChanges.Change change : changes) {
             // Skip events that the current state already includes. The previous watcher may have fired them.
-            if (keyEvent.pair().modRevision() > before.revision()) {
-                watches.fire(TreeEvents.of(keyEvent.pair()), before.tree(), next.tree());
+            if (change.revision() > before.revision()) {
+                change.events().forEach(watches::fire);
             }
         }
         current = next;
@@ -145,8 +192,7 @@ public final class TreeFollower implements AutoCloseable {
             close();
         }
         var known = current;
-        if (known == null
-                || storeWatcher == null && known.revision() != member.store().revision()) {
+        if (known == null || storeWatcher == null && !known.isLatestOf(member.store())) {
             known = TreeSnapshot.of(member.store());
             current = known;
         }
@@ -167,9 +213,47 @@ public final class TreeFollower implements AutoCloseable {
             // Open the watcher before reading the state, so that every change is either in the state or arrives as
             // an event.
             open();
-            current = TreeSnapshot.of(member.store());
+            current = firstSnapshot();
         }
         return current();
+    }
+
+    /// Holds the lock, so that [#published] cannot miss the state that precedes its events.
+    private synchronized TreeSnapshot firstSnapshot() {
+        TreeSnapshot first = TreeSnapshot.of(member.store());
+        replaceNewest(first);
+        return first;
+    }
+
+    /// Replaces the current state by the latest published state if the tree is the same in both. The
+    /// store deletes the pages of old states, also while only sessions change and no event arrives.
+    /// So this must be called every few seconds.
+    public void refresh() {
+        TreeSnapshot known = latest();
+        if (isRefreshing || known.isLatestOf(member.store())) {
+            return;
+        }
+        isRefreshing = true;
+        // Compare on the event loop, because the current state may advance during the read.
+        Background.logFailure(reads.read(Caller.of(User.ROOT), () -> {
+                    var latest = TreeSnapshot.of(member.store());
+                    return new Candidate(latest, latest.tree().lastChangeRevision());
+                })
+                .whenCompleteAsync((candidate, _) -> adopt(candidate), eventLoop));
+    }
+
+    private record Candidate(TreeSnapshot state, long lastChangeRevision) {}
+
+    private void adopt(@Nullable Candidate candidate) {
+        isRefreshing = false;
+        var known = current;
+        if (candidate != null
+                && known != null
+                && candidate.lastChangeRevision <= known.revision()
+                && known.revision() <= candidate.state.revision()) {
+            current = candidate.state;
+            replaceNewest(candidate.state);
+        }
     }
 
     @Override

@@ -1,13 +1,12 @@
 package io.althing.protocol.zookeeper.watch;
 
 import io.althing.feature.zookeeper.state.AclEntry;
-import io.althing.feature.zookeeper.state.Znode;
-import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.protocol.zookeeper.wire.ResponseEncoder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A watch event for one path. Its frame is encoded once and sent to all watching clients.
+/// A watch event for one path. It is created on the applying thread, and then used on the event
+/// loop. Its frame is encoded once and sent to all watching clients.
 public final class WatchNotification {
     public static final int NODE_CREATED = 1;
     public static final int NODE_DELETED = 2;
@@ -18,18 +17,24 @@ public final class WatchNotification {
     private final int type;
     private final String path;
     private final long zxid;
-    private final ZnodeTree before;
-    private final ZnodeTree after;
+    private final List<AclEntry> acl;
     private byte @Nullable [] frame;
-    private @Nullable List<AclEntry> acl;
 
-    WatchNotification(ResponseEncoder encoder, int type, String path, long zxid, ZnodeTree before, ZnodeTree after) {
+    WatchNotification(ResponseEncoder encoder, int type, String path, long zxid, List<AclEntry> acl) {
         this.encoder = encoder;
         this.type = type;
         this.path = path;
         this.zxid = zxid;
-        this.before = before;
-        this.after = after;
+        this.acl = acl;
+    }
+
+    /// Returns the [WatchMode] flags of the watches on the event's own path that the event fires.
+    int modes() {
+        return switch (type) {
+            case NODE_DELETED -> WatchMode.ANY;
+            case NODE_CHILDREN_CHANGED -> WatchMode.CHILDREN | WatchMode.PERSISTENT;
+            default -> WatchMode.ANY & ~WatchMode.CHILDREN;
+        };
     }
 
     int type() {
@@ -51,17 +56,6 @@ public final class WatchNotification {
     /// that it had. For a node that was both created and deleted since the previous state, it is
     /// the ACL of the nearest existing ancestor.
     public List<AclEntry> acl() {
-        if (acl == null) {
-            acl = acl(path);
-        }
         return acl;
-    }
-
-    private List<AclEntry> acl(String of) {
-        Znode node = after.find(of);
-        if (node == null) {
-            node = before.find(of);
-        }
-        return node == null ? acl(WatchTable.parent(of)) : node.acl();
     }
 }

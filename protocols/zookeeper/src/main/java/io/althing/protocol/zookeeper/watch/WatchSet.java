@@ -20,9 +20,14 @@ public final class WatchSet {
     /// The approximate memory that these watches use.
     long bytes;
 
+    /// Disconnects the client, because it has missed events.
+    final Runnable overflowed;
+
     /// @param client the client's address, for the log
     /// @param receiver sends events to the client
-    public WatchSet(String client, Consumer<WatchNotification> receiver, WatchCounter counter) {
+    /// @param overflowed disconnects the client
+    public WatchSet(String client, Consumer<WatchNotification> receiver, Runnable overflowed, WatchCounter counter) {
+        this.overflowed = overflowed;
         this.counter = counter;
         this.client = client;
         this.receiver = receiver;

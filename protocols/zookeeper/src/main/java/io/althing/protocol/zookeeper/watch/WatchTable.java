@@ -1,20 +1,21 @@
 package io.althing.protocol.zookeeper.watch;
 
-import io.althing.feature.zookeeper.state.TreeEvent;
-import io.althing.feature.zookeeper.state.TreeEvents;
-import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.node.metrics.LogThrottle;
 import io.althing.platform.error.RequestException;
-import io.althing.protocol.zookeeper.wire.ResponseEncoder;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.Limit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SequencedMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -29,11 +30,16 @@ public final class WatchTable {
     /// The estimated memory of one watch, not counting its path.
     private static final int WATCH_BYTES = 160;
 
+    private static final int ONE_TIME = WatchMode.DATA | WatchMode.CHILDREN;
+
     /// The most watches that one task removes, so that other connections do not have to wait.
     private static final int REMOVED_AT_ONCE = 10_000;
 
+    @Limit(of = "changes of the tree while one read waits for the disk", beyond = "the connection is closed")
+    private static final int DEFERRED_MAX = 200_000;
+
     private final Executor eventLoop;
-    private final ResponseEncoder encoder;
+
     private final long bytesMax = Runtime.getRuntime().maxMemory() / 4;
 
     /// The paths that a single connection watches.
@@ -45,16 +51,23 @@ public final class WatchTable {
     private final LogThrottle throttle = new LogThrottle();
     private final AtomicLong count = new AtomicLong();
     private final Map<Integer, LongSummaryStatistics> fired = new HashMap<>();
+    /// The paused connections, each with the number of the first event that it has not seen.
+    private final SequencedMap<WatchSet, Long> paused = new LinkedHashMap<>();
+
+    /// The events since the oldest pause began, by their number.
+    private final NavigableMap<Long, WatchNotification> deferred = new TreeMap<>();
+
+    private long nextEventNumber;
     private long bytes;
     private long recursiveCount;
 
-    public WatchTable(Executor eventLoop, ResponseEncoder encoder) {
+    public WatchTable(Executor eventLoop) {
         this.eventLoop = eventLoop;
-        this.encoder = encoder;
     }
 
+    /// Returns whether no connection needs the events of the tree.
     public boolean isEmpty() {
-        return count.get() == 0;
+        return count.get() == 0 && paused.isEmpty();
     }
 
     /// Returns the number of watches, counting each path once per connection. Thread-safe.
@@ -183,42 +196,76 @@ public final class WatchTable {
         }
     }
 
-    /// Sends the watch events for one change of the tree.
-    ///
-    /// @param before a state from before the change
-    /// @param after a state that includes the change
-    void fire(TreeEvents events, ZnodeTree before, ZnodeTree after) {
-        for (TreeEvent event : events.events()) {
-            String path = event.path();
-            int type = switch (event.type()) {
-                case CREATED -> WatchNotification.NODE_CREATED;
-                case DELETED -> WatchNotification.NODE_DELETED;
-                case DATA_CHANGED -> WatchNotification.NODE_DATA_CHANGED;
-            };
-            fire(new WatchNotification(encoder, type, path, events.zxid(), before, after));
-            if (event.type() != TreeEvent.Type.DATA_CHANGED) {
-                fire(new WatchNotification(
-                        encoder, WatchNotification.NODE_CHILDREN_CHANGED, parent(path), events.zxid(), before, after));
+    /// Stops sending events to a connection, and keeps all events of the tree for it until [#resume].
+    /// Meanwhile the connection can read the state of this moment on another thread, and then set
+    /// watches as if no time had passed.
+    public void pause(WatchSet watches) {
+        paused.put(watches, nextEventNumber);
+    }
+
+    /// Fires the connection's watches for the events since [#pause]. Does nothing if the connection is
+    /// not paused.
+    public void resume(WatchSet watches) {
+        Long first = paused.remove(watches);
+        if (first == null) {
+            return;
+        }
+        for (WatchNotification event : List.copyOf(deferred.tailMap(first).values())) {
+            boolean isWatched = watches.has(event.path(), event.modes());
+            if (isWatched) {
+                remove(watches, event.path(), event.modes() & ONE_TIME);
             }
+            if (isWatched || watchesFromAbove(watches, event)) {
+                fired(event.type()).accept(1);
+                watches.receiver.accept(event);
+            }
+        }
+        dropUnneededEvents();
+    }
+
+    private static boolean watchesFromAbove(WatchSet watches, WatchNotification event) {
+        if (event.type() == WatchNotification.NODE_CHILDREN_CHANGED) {
+            return false;
+        }
+        for (String above = event.path(); !above.equals("/"); ) {
+            above = parent(above);
+            if (watches.has(above, WatchMode.RECURSIVE)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void dropUnneededEvents() {
+        deferred.headMap(
+                        paused.isEmpty() ? nextEventNumber : paused.firstEntry().getValue())
+                .clear();
+    }
+
+    private void defer(WatchNotification event) {
+        deferred.put(nextEventNumber++, event);
+        while (deferred.size() > DEFERRED_MAX) {
+            paused.pollFirstEntry().getKey().overflowed.run();
+            dropUnneededEvents();
         }
     }
 
-    private void fire(WatchNotification event) {
-        int modes = switch (event.type()) {
-            case WatchNotification.NODE_DELETED -> WatchMode.ANY;
-            case WatchNotification.NODE_CHILDREN_CHANGED -> WatchMode.CHILDREN | WatchMode.PERSISTENT;
-            default -> WatchMode.ANY & ~WatchMode.CHILDREN;
-        };
+    /// Sends an event to the connections that watch its path.
+    void fire(WatchNotification event) {
+        if (!paused.isEmpty()) {
+            defer(event);
+        }
+        int modes = event.modes();
         String path = event.path();
         // A connection receives an event once, however many of its watches match.
         var receivers = new ArrayList<WatchSet>();
         for (WatchSet watches : watching(path)) {
-            if (watches.has(path, modes)) {
+            if (watches.has(path, modes) && !paused.containsKey(watches)) {
                 receivers.add(watches);
             }
         }
         for (WatchSet watches : receivers) {
-            remove(watches, path, modes & (WatchMode.DATA | WatchMode.CHILDREN));
+            remove(watches, path, modes & ONE_TIME);
         }
         if (recursiveCount > 0 && event.type() != WatchNotification.NODE_CHILDREN_CHANGED) {
             addRecursive(path, receivers);
@@ -242,7 +289,7 @@ public final class WatchTable {
         for (String above = path; !above.equals("/"); ) {
             above = parent(above);
             for (WatchSet watches : watching(above)) {
-                if (watches.has(above, WatchMode.RECURSIVE) && known.add(watches)) {
+                if (watches.has(above, WatchMode.RECURSIVE) && !paused.containsKey(watches) && known.add(watches)) {
                     receivers.add(watches);
                 }
             }

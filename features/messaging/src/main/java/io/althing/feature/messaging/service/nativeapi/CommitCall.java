@@ -62,9 +62,11 @@ public final class CommitCall {
         return commands;
     }
 
+    /// Proposes a request.
+    ///
+    /// @param commands the result of [#commands]
     static CompletableFuture<CommitResponse> send(
-            Member member, MessagingAccess access, Caller caller, CommitRequest request) {
-        List<Command> commands = commands(member, access, caller, request);
+            Member member, Caller caller, CommitRequest request, List<Command> commands) {
         if (commands.isEmpty()) {
             throw new IllegalArgumentException("the request has no messages, no keys and no lock: add some");
         }

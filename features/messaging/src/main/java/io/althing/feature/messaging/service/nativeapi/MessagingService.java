@@ -192,7 +192,11 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
 
     @Override
     public void commit(CommitRequest request, StreamObserver<CommitResponse> call) {
-        respond(call, caller -> CommitCall.send(context.member(), access, caller, request));
+        respond(
+                call,
+                caller -> context.cacheFirstReads()
+                        .read(caller, () -> CommitCall.commands(context.member(), access, caller, request))
+                        .thenCompose(commands -> CommitCall.send(context.member(), caller, request, commands)));
     }
 
     @Override

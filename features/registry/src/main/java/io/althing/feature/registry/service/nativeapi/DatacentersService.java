@@ -61,6 +61,11 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
 
     @Override
     public void list(ListDatacentersRequest request, StreamObserver<ListDatacentersResponse> call) {
+        Caller caller = AuthenticationInterceptor.currentCaller();
+        UnaryResponses.respond(call, () -> context.cacheFirstReads().read(caller, this::datacenters));
+    }
+
+    private ListDatacentersResponse datacenters() {
         StoreView store = context.member().store();
         var response = ListDatacentersResponse.newBuilder()
                 .setLocal(Datacenters.of(context).local());
@@ -70,7 +75,7 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
                         .sorted(Comparator.comparing((Datacenter each) -> !each.hasCopy())
                                 .thenComparingLong(Datacenter::roundTripMicros))
                         .forEach(each -> response.addOthers(message(each, store)));
-        UnaryResponses.complete(call, response.build());
+        return response.build();
     }
 
     private io.althing.api.v1.Datacenter message(Datacenter datacenter, StoreView store) {

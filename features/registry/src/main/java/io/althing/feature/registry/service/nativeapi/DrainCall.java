@@ -9,6 +9,7 @@ import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.read.CacheFirstReads;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.Observed;
 import io.althing.platform.read.Observer;
@@ -19,11 +20,13 @@ import io.althing.store.auth.Caller;
 import io.althing.store.module.KeyspaceView;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// Serves a `Drain` call. It waits until every member has confirmed that its subscribers know that
 /// the instance is draining.
 final class DrainCall implements Observer<List<Long>> {
     private final Member member;
+    private final CacheFirstReads reads;
     private final StateAccess<RegistryRequest> registry;
     private final InstanceId id;
     private final WaitingCall<DrainInstanceResponse> call;
@@ -32,6 +35,7 @@ final class DrainCall implements Observer<List<Long>> {
     DrainCall(ProtocolContext context, InstanceId id, StreamObserver<DrainInstanceResponse> call) {
         this.member = context.member();
         this.registry = context.access(RegistryModule.MACHINE);
+        this.reads = context.cacheFirstReads();
         this.id = id;
         this.call = context.waitingCalls().movable(call, member.metrics().conditionWaits);
     }
@@ -40,7 +44,19 @@ final class DrainCall implements Observer<List<Long>> {
     ///
     /// @param waitMillis the time limit; 0 responds at once
     void start(Caller caller, long waitMillis) {
-        List<Long> missing = registry.readNow(this::missing);
+        readMissing(caller, missing -> await(caller, waitMillis, missing));
+    }
+
+    private void readMissing(Caller caller, Consumer<List<Long>> next) {
+        reads.readInOrder(
+                this,
+                caller,
+                () -> registry.readNow(this::missing),
+                missing -> UnaryResponses.checked(call, () -> next.accept(missing)),
+                call::onError);
+    }
+
+    private void await(Caller caller, long waitMillis, List<Long> missing) {
         if (waitMillis <= 0 || missing.isEmpty()) {
             respond(missing);
             return;
@@ -51,7 +67,7 @@ final class DrainCall implements Observer<List<Long>> {
                 Consistency.SERIALIZABLE,
                 keys -> Observed.of(missing(keys), RegistryView.changesOfDrain(id)),
                 this)::close);
-        call.setTimeout(waitMillis, () -> UnaryResponses.checked(call, () -> respond(registry.readNow(this::missing))));
+        call.setTimeout(waitMillis, () -> readMissing(caller, this::respond));
     }
 
     @Override

@@ -6,9 +6,11 @@ import io.althing.api.v1.SubscribeResponse;
 import io.althing.feature.registry.state.InstanceChange;
 import io.althing.feature.registry.state.RegistryResponse.Reason;
 import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.datacenter.Datacenter;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.platform.Datacenters;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.expansion.CallMemory;
 import io.althing.platform.read.ChangeFeed;
@@ -52,6 +54,9 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
     private final CallMemory memory = CallMemory.current();
     private long changesBytes;
     private long sentRevision;
+    /// The last known state of the data centre, if [#registry] is a copy.
+    private volatile Datacenter source = Datacenter.unknown("");
+
     private boolean isListDue;
     private boolean isListing;
     private boolean isIdle;
@@ -161,6 +166,9 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
     }
 
     private SubscribeResponse.Builder list(KeyspaceView keys) {
+        if (registry.isCopy()) {
+            source = registry.source(context.member().store());
+        }
         var response = response().setComplete(true).setRevision(keys.revision());
         registry.view(keys).instances(service).forEach(each -> response.addInstances(messages.message(each)));
         return response;
@@ -264,10 +272,16 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
     }
 
     private SubscribeResponse.Builder response() {
-        return SubscribeResponse.newBuilder()
-                .setStaleMillis(registry.ageMillis(
-                        context.member().store(),
-                        context.member().clusterClock().millis()));
+        return SubscribeResponse.newBuilder().setStaleMillis(registry.isCopy() ? ageOfCopyMillis() : 0);
+    }
+
+    /// Returns the age of the copy that is subscribed to. If the latest confirmation of the copy is
+    /// not cached, this response uses the previous one, which can only overstate the age.
+    private long ageOfCopyMillis() {
+        Background.logFailure(context.cacheFirstReads()
+                .read(caller, () -> registry.source(context.member().store()))
+                .thenAccept(latest -> source = latest));
+        return source.ageMillis(context.member().clusterClock().millis());
     }
 
     /// Sends the current revision again if nothing was sent since the previous call of this method.

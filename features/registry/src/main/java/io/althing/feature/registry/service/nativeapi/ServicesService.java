@@ -32,6 +32,7 @@ import io.althing.feature.registry.state.model.CheckDefinition;
 import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
+import io.althing.node.WriteSource;
 import io.althing.platform.Datacenters;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
@@ -41,7 +42,6 @@ import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
-import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -77,21 +77,40 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
 
     @Override
     public void register(RegisterInstanceRequest request, StreamObserver<RegisterInstanceResponse> call) {
+        Caller caller = AuthenticationInterceptor.currentCaller();
+        context.cacheFirstReads()
+                .readInOrder(
+                        WriteSource.current(),
+                        caller,
+                        () -> registration(request),
+                        changes -> register(caller, request, changes, call),
+                        call::onError);
+    }
+
+    /// Returns the operations that register an instance with its checks. Reads the store.
+    private RegistryRequest registration(RegisterInstanceRequest request) {
+        Instance instance = InstanceMessages.instance(request.getInstance());
+        List<RegistryOperation> operations = new ArrayList<>();
+        operations.add(new RegistryOperation.PutInstance(
+                instance, InstanceMessages.state(request.getState()), request.getLease(), RegistryOperation.ANY));
+        for (int i = 0; i < request.getChecksCount(); i++) {
+            Check check = InstanceMessages.check(instance.id(), i + 1, request.getChecks(i));
+            // Skip a check that is already registered, because registering it again would reset its health.
+            if (!registry.readNow(keys -> isRegistered(check, new RegistryView(keys)))) {
+                operations.add(new RegistryOperation.PutCheck(check, RegistryOperation.ANY));
+            }
+        }
+        return new RegistryRequest(operations);
+    }
+
+    private void register(
+            Caller caller,
+            RegisterInstanceRequest request,
+            RegistryRequest changes,
+            StreamObserver<RegisterInstanceResponse> call) {
         UnaryResponses.respond(call, () -> {
             Instance instance = InstanceMessages.instance(request.getInstance());
             InstanceId id = instance.id();
-            List<RegistryOperation> operations = new ArrayList<>();
-            operations.add(new RegistryOperation.PutInstance(
-                    instance, InstanceMessages.state(request.getState()), request.getLease(), RegistryOperation.ANY));
-            for (int i = 0; i < request.getChecksCount(); i++) {
-                Check check = InstanceMessages.check(id, i + 1, request.getChecks(i));
-                // Skip a check that is already registered, because registering it again would reset its health.
-                if (!registry.readNow(keys -> isRegistered(check, new RegistryView(keys)))) {
-                    operations.add(new RegistryOperation.PutCheck(check, RegistryOperation.ANY));
-                }
-            }
-            var changes = new RegistryRequest(operations);
-            Caller caller = AuthenticationInterceptor.currentCaller();
             CompletableFuture<RegistryResponse> written = InstanceMessages.isOnOwnNode(request.getInstance())
                     ? RegistrationRules.check(
                                     registry, caller, InstanceMessages.sharedNode(instance.service()), changes)
@@ -209,30 +228,37 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
     private <T> void list(
             String datacenter, ReadPermission permission, StreamObserver<T> call, Function<RegistryListing, T> read) {
         Caller caller = AuthenticationInterceptor.currentCaller();
-        UnaryResponses.respond(call, () -> {
-            StoreView store = context.member().store();
-            RegistryLocation location =
-                    RegistryLocation.find(datacenter, Datacenters.of(context).local(), store);
-            if (location == null) {
-                throw RequestErrors.withReason(
-                        ErrorKind.NOT_FOUND,
-                        "there is no copy of the services of the data centre " + datacenter
-                                + ": `ctl datacenters` lists those that are followed",
-                        "NO_SUCH_DATACENTER");
-            }
-            long staleMillis =
-                    location.ageMillis(store, context.member().clusterClock().millis());
-            return context.access(location.stateMachine())
-                    .read(
-                            caller,
-                            permission,
-                            InstanceSubscription.consistencyOf(location),
-                            keys -> read.apply(new RegistryListing(
-                                    location.view(keys),
-                                    staleMillis,
-                                    name -> registry.mayRead(caller, ReadPermission.of(name)),
-                                    messages)));
-        });
+        UnaryResponses.respond(
+                call,
+                () -> context.cacheFirstReads()
+                        .read(caller, () -> locate(datacenter))
+                        .thenCompose(location -> context.access(location.stateMachine())
+                                .read(
+                                        caller,
+                                        permission,
+                                        InstanceSubscription.consistencyOf(location),
+                                        keys -> read.apply(new RegistryListing(
+                                                location.view(keys),
+                                                location.ageMillis(
+                                                        context.member().store(),
+                                                        context.member()
+                                                                .clusterClock()
+                                                                .millis()),
+                                                name -> registry.mayRead(caller, ReadPermission.of(name)),
+                                                messages)))));
+    }
+
+    private RegistryLocation locate(String datacenter) {
+        RegistryLocation location = RegistryLocation.find(
+                datacenter, Datacenters.of(context).local(), context.member().store());
+        if (location == null) {
+            throw RequestErrors.withReason(
+                    ErrorKind.NOT_FOUND,
+                    "there is no copy of the services of the data centre " + datacenter
+                            + ": `ctl datacenters` lists those that are followed",
+                    "NO_SUCH_DATACENTER");
+        }
+        return location;
     }
 
     @Override

@@ -56,11 +56,13 @@ public final class RegistryLocation {
     /// Returns how long ago the copy was last known to equal its source, or 0 for this cluster's
     /// own registry.
     public long ageMillis(StoreView store, long nowMillis) {
-        if (!isCopy()) {
-            return 0;
-        }
+        return isCopy() ? source(store).ageMillis(nowMillis) : 0;
+    }
+
+    /// Returns what this member knows about the data centre that this registry is copied from.
+    public Datacenter source(StoreView store) {
         var known = new DatacentersView(store).find(datacenter);
-        return (known == null ? Datacenter.unknown(datacenter) : known.value()).ageMillis(nowMillis);
+        return known == null ? Datacenter.unknown(datacenter) : known.value();
     }
 
     /// Returns the state machine whose keyspace contains this registry.
