@@ -1,6 +1,5 @@
 package io.althing.platform;
 
-import io.althing.store.index.StoreOptions;
 import io.althing.node.ClusterHealth;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
@@ -18,6 +17,7 @@ import io.althing.store.command.MemoryBudget;
 import io.althing.store.command.RangePageQuery;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.index.StoreOptions;
 import io.althing.store.module.StateMachineModules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -88,12 +88,12 @@ public final class SoloMember implements Member, AutoCloseable {
     }
 
     public SoloMember(StateMachineModules modules) {
-    this(modules, StoreOptions.DEFAULT);
+        this(modules, StoreOptions.DEFAULT);
     }
 
     public SoloMember(StateMachineModules modules, StoreOptions options) {
-    var engine = new MemoryDirectory().open();
-store = Store.open(options.cacheBytes() == 0 ? stallableReads.around(engine) : engine, modules, options);
+        var engine = new MemoryDirectory().open();
+        store = Store.open(options.cacheBytes() == 0 ? stallableReads.around(engine) : engine, modules, options);
         store.apply(TERM, 1, List.of(new Command.CheckState()));
         store.publish();
     }

@@ -1,18 +1,18 @@
 package io.althing.platform;
 
-import io.althing.node.metrics.NodeMetrics;
-import io.althing.platform.feature.Features;
 import io.althing.node.metrics.EventLoopGuard;
-import io.althing.store.index.StoreOptions;
+import io.althing.node.metrics.NodeMetrics;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.TcpEndpoint;
 import io.althing.platform.endpoint.UdpEndpoint;
 import io.althing.platform.feature.Feature;
+import io.althing.platform.feature.Features;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
+import io.althing.store.index.StoreOptions;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -41,8 +41,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The fixture for unit tests of features and protocols: a [SoloMember] in this JVM, with the features
-/// and protocols that a test starts, and free loopback ports for their endpoints.
+/// The fixture for unit tests of features and protocols: a [SoloMember] in this JVM, with the
+/// features and protocols that a test starts, and free loopback ports for their endpoints.
 ///
 /// ```java
 /// try (var server = new SoloServer()) {
@@ -51,8 +51,9 @@ import java.util.function.Consumer;
 /// }
 /// ```
 ///
-/// Closing it closes everything in the reverse order of its start. A protocol's tests may extend it with
-/// their clients. Tests that need several members or the real server use the test kit's `TestCluster`.
+/// Closing it closes everything in the reverse order of its start. A protocol's tests may extend it
+/// with their clients. Tests that need several members or the real server use the test kit's
+/// `TestCluster`.
 public class SoloServer implements AutoCloseable {
     public final SoloMember member;
     public final ProtocolContext context;
@@ -64,7 +65,7 @@ public class SoloServer implements AutoCloseable {
     public volatile String certificateUser = "";
 
     private final boolean hasCache;
-private final Deque<AutoCloseable> started = new ArrayDeque<>();
+    private final Deque<AutoCloseable> started = new ArrayDeque<>();
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final List<Channel> ports = new ArrayList<>();
 
@@ -73,16 +74,16 @@ private final Deque<AutoCloseable> started = new ArrayDeque<>();
     }
 
     public SoloServer(ProtocolOptions options) {
-    this(options, StoreOptions.DEFAULT);
+        this(options, StoreOptions.DEFAULT);
     }
 
     /// Creates a server with other options for its store. If the store has no cache, [#close] fails
     /// if the event loop has read from the disk.
     public SoloServer(ProtocolOptions options, StoreOptions storeOptions) {
-    member = new SoloMember(Features.stateMachines(), storeOptions);
-    hasCache = storeOptions.cacheBytes() > 0;
-    NodeMetrics nodeMetrics = member.metrics();
-    loops.execute(() -> EventLoopGuard.install(nodeMetrics));
+        member = new SoloMember(Features.stateMachines(), storeOptions);
+        hasCache = storeOptions.cacheBytes() > 0;
+        NodeMetrics nodeMetrics = member.metrics();
+        loops.execute(() -> EventLoopGuard.install(nodeMetrics));
         context = new ProtocolContext(member, options);
     }
 
@@ -222,9 +223,9 @@ private final Deque<AutoCloseable> started = new ArrayDeque<>();
             }
         }
         context.close();
-member.close();
-    if (!hasCache && member.metrics().eventLoopReads.sum() > 0) {
-    throw new AssertionError("the event loop has read from the disk: see event=event_loop_read in the log");
-    }
+        member.close();
+        if (!hasCache && member.metrics().eventLoopReads.sum() > 0) {
+            throw new AssertionError("the event loop has read from the disk: see event=event_loop_read in the log");
+        }
     }
 }

@@ -28,7 +28,9 @@ public final class StallableReads {
         }
 
         private boolean isCalledByCaller() {
-            return StackWalker.getInstance().walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith("." + caller)));
+            return StackWalker.getInstance()
+                    .walk(frames ->
+                            frames.anyMatch(frame -> frame.getClassName().endsWith("." + caller)));
         }
 
         @Override
@@ -44,18 +46,21 @@ public final class StallableReads {
     }
 
     Engine around(Engine engine) {
-        return (Engine) Proxy.newProxyInstance(Engine.class.getClassLoader(), new Class<?>[] {Engine.class}, (_, method, arguments) -> {
-            Object result;
-            try {
-                result = method.invoke(engine, arguments);
-            } catch (InvocationTargetException e) {
-                throw e.getCause();
-            }
-            if (next.get() instanceof Stall stall && stall.isCalledByCaller() && next.compareAndSet(stall, null)) {
-                stall.begun.complete(true);
-                stall.ended.join();
-            }
-            return result;
-        });
+        return (Engine) Proxy.newProxyInstance(
+                Engine.class.getClassLoader(), new Class<?>[] {Engine.class}, (_, method, arguments) -> {
+                    Object result;
+                    try {
+                        result = method.invoke(engine, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                    if (next.get() instanceof Stall stall
+                            && stall.isCalledByCaller()
+                            && next.compareAndSet(stall, null)) {
+                        stall.begun.complete(true);
+                        stall.ended.join();
+                    }
+                    return result;
+                });
     }
 }

@@ -45,8 +45,8 @@ public final class UnaryResponses {
     }
 
     /// Waits until this member has applied everything that was committed before, and then responds
-    /// with `answer` applied to the store. This is a linearizable read. `answer` is called again if a
-    /// compaction removes the state that it is reading.
+    /// with `answer` applied to the store. This is a linearizable read. `answer` is called again if
+    /// a compaction removes the state that it is reading.
     public static <A> void respondLinearizable(Member member, StreamObserver<A> call, Function<StoreView, A> answer) {
         whenLinearizable(member, call, _ -> complete(call, OwnState.read(() -> answer.apply(member.store()))));
     }

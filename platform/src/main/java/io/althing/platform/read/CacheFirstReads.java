@@ -43,7 +43,8 @@ public final class CacheFirstReads {
 
     private final ReadQueue misses;
 
-    /// A read of a sequence, and the callback that is due when the read and all earlier steps are done.
+    /// A read of a sequence, and the callback that is due when the read and all earlier steps are
+    /// done.
     private record Step(CompletableFuture<?> read, Runnable callback) {}
 
     /// The steps of each sequence that waits for the disk. The lock of `this` guards the queues and
@@ -66,9 +67,9 @@ public final class CacheFirstReads {
         }
     }
 
-    /// Runs a read. If all of its data is cached, the returned future is already complete. Otherwise
-    /// it completes on a reader thread. It fails if the read throws, or with `RESOURCE_EXHAUSTED` if
-    /// too many reads wait.
+    /// Runs a read. If all of its data is cached, the returned future is already complete.
+    /// Otherwise it completes on a reader thread. It fails if the read throws, or with
+    /// `RESOURCE_EXHAUSTED` if too many reads wait.
     ///
     /// @param caller the user whose turn the read takes if it must wait for a thread
     public <T> CompletableFuture<T> read(Caller caller, Supplier<T> read) {
@@ -86,9 +87,9 @@ public final class CacheFirstReads {
         return misses.submit(caller, CallMemory.current().claimRequest(), () -> OwnState.read(read));
     }
 
-    /// Runs a read, and passes its result to `next`. The callbacks of one sequence are called in the
-    /// order of these calls, so a cached read does not overtake one that waits for the disk. They
-    /// run with the [WriteSource] and the gRPC context of the calling thread.
+    /// Runs a read, and passes its result to `next`. The callbacks of one sequence are called in
+    /// the order of these calls, so a cached read does not overtake one that waits for the disk.
+    /// They run with the [WriteSource] and the gRPC context of the calling thread.
     ///
     /// @param sequence identifies the sequence by its `equals`, such as a stream or the number of a
     ///     connection

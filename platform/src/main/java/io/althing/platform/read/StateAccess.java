@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Writes, reads and subscribes to the state of one state machine on behalf of callers. Get an
-/// instance from `ProtocolContext.access`. Thread-safe. Only [#readNow] reads on the calling thread,
-/// and can block.
+/// instance from `ProtocolContext.access`. Thread-safe. Only [#readNow] reads on the calling
+/// thread, and can block.
 ///
 /// The futures fail with a [RequestException]. A protocol translates it by its
 /// [RequestException#kind] and [RequestException#reason].

@@ -25,7 +25,8 @@ class CacheFirstReadsTest {
     private static final Bytes KEY = Bytes.utf8("key");
 
     private final SoloMember member = new SoloMember(StateMachineModules.of(), SoloMember.WITHOUT_CACHE);
-    private final CacheFirstReads reads = new CacheFirstReads(Thread.ofPlatform().daemon().factory());
+    private final CacheFirstReads reads =
+            new CacheFirstReads(Thread.ofPlatform().daemon().factory());
     private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
 
     @BeforeEach
@@ -41,14 +42,22 @@ class CacheFirstReadsTest {
     }
 
     private String valueFromDisk() {
-        return member.store().rangeUnchecked(RangeQuery.of(KeyRange.single(KEY))).pairs().getFirst().value().toString();
+        return member.store()
+                .rangeUnchecked(RangeQuery.of(KeyRange.single(KEY)))
+                .pairs()
+                .getFirst()
+                .value()
+                .toString();
     }
 
     private <T> T onEventLoop(Supplier<T> task) {
-        return CompletableFuture.supplyAsync(() -> {
-            EventLoopGuard.install(member.metrics());
-            return task.get();
-        }, work -> Thread.ofPlatform().start(work)).join();
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            EventLoopGuard.install(member.metrics());
+                            return task.get();
+                        },
+                        work -> Thread.ofPlatform().start(work))
+                .join();
     }
 
     private void readInOrder(String sequence, Supplier<String> read) {
@@ -62,7 +71,9 @@ class CacheFirstReadsTest {
 
     @Test
     void aMissIsRepeatedOffTheEventLoop() {
-        assertThat(onEventLoop(() -> reads.read(Caller.ANONYMOUS, this::valueFromDisk)).join()).isEqualTo("value");
+        assertThat(onEventLoop(() -> reads.read(Caller.ANONYMOUS, this::valueFromDisk))
+                        .join())
+                .isEqualTo("value");
         assertThat(member.metrics().eventLoopReads.sum()).isZero();
     }
 
@@ -97,11 +108,18 @@ class CacheFirstReadsTest {
     void writesAfterAMissStillBelongToTheirConnection() {
         var disk = new Semaphore(0);
         var connection = new CompletableFuture<Integer>();
-        WriteSource.resume(7, () -> reads.readInOrder(7, Caller.ANONYMOUS, () -> {
-            String value = valueFromDisk();
-            disk.acquireUninterruptibly();
-            return value;
-        }, _ -> connection.complete(WriteSource.current()), connection::completeExceptionally));
+        WriteSource.resume(
+                7,
+                () -> reads.readInOrder(
+                        7,
+                        Caller.ANONYMOUS,
+                        () -> {
+                            String value = valueFromDisk();
+                            disk.acquireUninterruptibly();
+                            return value;
+                        },
+                        _ -> connection.complete(WriteSource.current()),
+                        connection::completeExceptionally));
         disk.release();
         assertThat(connection.join()).isEqualTo(7);
     }

@@ -26,11 +26,13 @@ public final class EventLoopGuard {
 
     private void report() {
         nodeMetrics.eventLoopReads.increment();
-        String place = StackWalker.getInstance().walk(frames -> frames.skip(1)
-                .filter(frame -> !frame.getClassName().startsWith("java.") && !frame.getClassName().startsWith("io.althing.store."))
-                .limit(PLACE_FRAMES)
-                .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
-                .collect(Collectors.joining(" < ")));
+        String place = StackWalker.getInstance()
+                .walk(frames -> frames.skip(1)
+                        .filter(frame -> !frame.getClassName().startsWith("java.")
+                                && !frame.getClassName().startsWith("io.althing.store."))
+                        .limit(PLACE_FRAMES)
+                        .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
+                        .collect(Collectors.joining(" < ")));
         if (throttle.admit(place, System.nanoTime()) >= 0) {
             LOG.log(
                     System.Logger.Level.WARNING,

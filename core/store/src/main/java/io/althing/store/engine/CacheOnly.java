@@ -1,7 +1,7 @@
 package io.althing.store.engine;
 
-import org.jspecify.annotations.Nullable;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Lets a thread that must not block, such as an event loop, try a read of the store. The read
 /// succeeds if the caches have all that it needs, and fails at once instead of waiting for the
@@ -9,7 +9,9 @@ import java.util.function.Supplier;
 public final class CacheOnly {
     private static final class ThreadState {
         boolean isActive;
-        @Nullable Runnable onEngineRead;
+
+        @Nullable
+        Runnable onEngineRead;
     }
 
     private static final ThreadLocal<ThreadState> STATE = ThreadLocal.withInitial(ThreadState::new);
@@ -40,11 +42,11 @@ public final class CacheOnly {
     /// Engines call this before each read.
     static void beforeRead() {
         ThreadState state = STATE.get();
-if (state.isActive) {
-throw new CacheMiss();
-}
-if (state.onEngineRead != null) {
-state.onEngineRead.run();
-}
+        if (state.isActive) {
+            throw new CacheMiss();
+        }
+        if (state.onEngineRead != null) {
+            state.onEngineRead.run();
+        }
     }
 }

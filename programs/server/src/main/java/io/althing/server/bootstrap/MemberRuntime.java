@@ -1,6 +1,5 @@
 package io.althing.server.bootstrap;
 
-import io.althing.node.metrics.EventLoopGuard;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
@@ -8,6 +7,7 @@ import io.althing.node.environment.Environment;
 import io.althing.node.environment.FatalErrorHandler;
 import io.althing.node.environment.Peer;
 import io.althing.node.environment.SingleThreadScheduler;
+import io.althing.node.metrics.EventLoopGuard;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.transport.NettyPeerNetwork;
 import io.althing.platform.feature.Features;
@@ -72,7 +72,7 @@ public final class MemberRuntime implements AutoCloseable {
                 fatalErrorHandler,
                 nodeMetrics,
                 Features.stateMachines()));
-environment.core().execute(() -> EventLoopGuard.install(nodeMetrics));
+        environment.core().execute(() -> EventLoopGuard.install(nodeMetrics));
     }
 
     public static MemberRuntime start(

@@ -1,9 +1,9 @@
 package io.althing.server.listener;
 
-import io.althing.node.metrics.EventLoopGuard;
 import io.althing.node.Member;
 import io.althing.node.environment.Peer;
 import io.althing.node.maintenance.DiskSpaceMonitor;
+import io.althing.node.metrics.EventLoopGuard;
 import io.althing.node.transport.NettyChannels;
 import io.althing.node.transport.NettyPeerNetwork;
 import io.althing.platform.endpoint.GrpcEndpoint;
@@ -110,7 +110,8 @@ public final class ClientListener implements AutoCloseable {
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("client-" + config.name(), true), NettyChannels.ioHandlerFactory());
         loops.execute(() -> EventLoopGuard.install(member.metrics()));
-Tracing tracing = config.tracing() == null ? null : Tracing.start(config.tracing(), member.metrics().writeLatencyMetrics);
+        Tracing tracing =
+                config.tracing() == null ? null : Tracing.start(config.tracing(), member.metrics().writeLatencyMetrics);
         ClientListener listener = new ClientListener(loops, tls, tracing, config, member);
         String version = EtcdOptions.DEFAULT.version();
         GrpcMetrics calls = new GrpcMetrics(

@@ -131,7 +131,8 @@ public final class AlthingMetrics implements MetricsSource {
     }
 
     private static void queues(PrometheusText out, NodeMetrics nodeMetrics) {
-    out.counter("althing_event_loop_reads_total", "Reads from the disk that have blocked an event loop.").sample(nodeMetrics.eventLoopReads.sum());
+        out.counter("althing_event_loop_reads_total", "Reads from the disk that have blocked an event loop.")
+                .sample(nodeMetrics.eventLoopReads.sum());
         out.gauge("althing_queue_length", "Waiting tasks, by queue.");
         nodeMetrics.queues().forEach((name, length) -> out.sample(length.getAsLong(), "queue", name));
         out.histogram("althing_lane_burst_seconds", "Time that a thread spends on one batch of tasks.");

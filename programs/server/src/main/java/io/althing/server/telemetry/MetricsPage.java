@@ -11,7 +11,8 @@ public record MetricsPage(List<MetricsSource> sources) {
         sources = List.copyOf(sources);
     }
 
-    /// Returns the text of the page. Features count their rows for it, so this may wait for the disk.
+    /// Returns the text of the page. Features count their rows for it, so this may wait for the
+    /// disk.
     public String text() {
         return OwnState.read(() -> {
             PrometheusText out = new PrometheusText();

@@ -64,7 +64,10 @@ class CacheMissTest {
         create("/slow", "old");
         create("/above", "");
         try (var client = RawClient.connected(server.port())) {
-            client.send(1, ZooDefs.OpCode.addWatch, new AddWatchRequest("/above", AddWatchMode.PERSISTENT_RECURSIVE.getMode()));
+            client.send(
+                    1,
+                    ZooDefs.OpCode.addWatch,
+                    new AddWatchRequest("/above", AddWatchMode.PERSISTENT_RECURSIVE.getMode()));
             assertThat(client.header().getErr()).isZero();
             try (var stalled = server.member.stallReadOf("ReadRequests")) {
                 client.send(2, ZooDefs.OpCode.getData, new GetDataRequest("/slow", true));
@@ -113,6 +116,10 @@ class CacheMissTest {
         assertThat(server.figure("zk_ephemerals_count")).isEqualTo(1);
         assertThat(server.ask("dump")).contains("/ephemeral");
         assertThat(server.ask("srvr")).contains("Node count: ");
-        assertThat(server.get("/commands/monitor").json().get("ephemerals_count").getAsInt()).isEqualTo(1);
+        assertThat(server.get("/commands/monitor")
+                        .json()
+                        .get("ephemerals_count")
+                        .getAsInt())
+                .isEqualTo(1);
     }
 }

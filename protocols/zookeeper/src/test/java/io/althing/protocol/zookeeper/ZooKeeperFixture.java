@@ -1,13 +1,13 @@
 package io.althing.protocol.zookeeper;
 
-import io.althing.platform.TestOptions;
-import io.althing.store.index.StoreOptions;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.althing.platform.Protocol;
 import io.althing.platform.SoloServer;
+import io.althing.platform.TestOptions;
 import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.platform.settings.ProtocolSetting;
+import io.althing.store.index.StoreOptions;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -38,11 +38,11 @@ final class ZooKeeperFixture extends SoloServer {
     }
 
     ZooKeeperFixture(Map<ProtocolSetting<?>, String> given) throws IOException {
-this(given, StoreOptions.DEFAULT);
-}
+        this(given, StoreOptions.DEFAULT);
+    }
 
-ZooKeeperFixture(Map<ProtocolSetting<?>, String> given, StoreOptions storeOptions) throws IOException {
-super(TestOptions.DEFAULT, storeOptions);
+    ZooKeeperFixture(Map<ProtocolSetting<?>, String> given, StoreOptions storeOptions) throws IOException {
+        super(TestOptions.DEFAULT, storeOptions);
         protocol = start(new ZooKeeperProtocolModule(), given);
         port = listen(protocol.tcpEndpoints().getFirst()).getPort();
     }

@@ -62,8 +62,8 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
     }
 
     /// Returns the permission that is needed to renew a lease or a session. No caller may renew a
-    /// lease that a state machine has created for its own use, such as a timer. Checking the permission
-    /// reads the store.
+    /// lease that a state machine has created for its own use, such as a timer. Checking the
+    /// permission reads the store.
     public static ReadPermission toRenew(Member member, long lease) {
         return (authorizer, caller) -> {
             KeyspaceView keys = member.store().keys(CoordinationModule.NUMBER);

@@ -99,8 +99,8 @@ public final class MessagingAccess implements AutoCloseable {
 
     /// Throws if a request has messages that are delayed too far, or adds messages while the
     /// cluster's storage is nearly full. Messages must not exhaust the storage quota, because its
-    /// alarm would also refuse keys, leases and consumers. [#send] calls this method. It reads the store
-    /// only while the storage is nearly full.
+    /// alarm would also refuse keys, leases and consumers. [#send] calls this method. It reads the
+    /// store only while the storage is nearly full.
     public void admit(MessagingRequest request) {
         request.checkDelays(Math.max(clock.millis(), member.majorityClock().millis()));
         long quotaBytes = context.options().quotaBytes();

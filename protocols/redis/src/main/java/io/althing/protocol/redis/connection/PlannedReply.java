@@ -15,8 +15,8 @@ sealed interface PlannedReply {
 
     /// A reply that is computed from the result of an operation of the state machine.
     ///
-    /// @param countsSubscribers whether the operation needs this member's subscriber counts, because
-    ///     it is a script or a transaction that may publish
+    /// @param countsSubscribers whether the operation needs this member's subscriber counts,
+    ///     because it is a script or a transaction that may publish
     record Awaited(RedisOperation.Execute operation, Function<RedisResult, RedisReply> reply, boolean countsSubscribers)
             implements PlannedReply {
         Awaited(RedisOperation.Execute operation, Function<RedisResult, RedisReply> reply) {

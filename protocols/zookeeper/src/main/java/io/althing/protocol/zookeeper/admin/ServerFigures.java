@@ -69,7 +69,8 @@ final class ServerFigures {
         return 1 + tree.descendantCount("/");
     }
 
-    /// Collects all figures. Call this on the event loop. The future may complete on another thread.
+    /// Collects all figures. Call this on the event loop. The future may complete on another
+    /// thread.
     static CompletableFuture<Map<String, Object>> all(ConnectionEnvironment environment) {
         Map<String, Object> figures = ofMember(environment);
         return environment.readLatest(ServerFigures::ofTree).thenApply(ofTree -> {

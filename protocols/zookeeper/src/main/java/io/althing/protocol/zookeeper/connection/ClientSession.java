@@ -303,8 +303,8 @@ final class ClientSession {
         };
     }
 
-    /// Returns whether a session that is due may be renewed. If so, the caller must renew it and call
-    /// [#renewalEnded]. Closes the connection if its session is lost.
+    /// Returns whether a session that is due may be renewed. If so, the caller must renew it and
+    /// call [#renewalEnded]. Closes the connection if its session is lost.
     boolean beginRenewal(Standing standing, long now) {
         isRenewing = standing == Standing.RENEWABLE;
         if (standing == Standing.LOST) {

@@ -47,8 +47,8 @@ import org.apache.zookeeper.proto.WhoAmIResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Responds to the reads of one connection, and sets their watches. A read has two steps. The first
-/// reads the tree, has no side effects, and may run on any thread. The second runs on the event loop,
-/// sets the watches, and returns the response.
+/// reads the tree, has no side effects, and may run on any thread. The second runs on the event
+/// loop, sets the watches, and returns the response.
 final class ReadRequests {
     /// Signals that a read failed, and carries the ZooKeeper error code for the response.
     private static final class RefusedException extends Exception {
@@ -152,7 +152,8 @@ final class ReadRequests {
         };
     }
 
-    /// Sets the watch of a read, and returns its result, or an error if no more watches are allowed.
+    /// Sets the watch of a read, and returns its result, or an error if no more watches are
+    /// allowed.
     private Found setWatch(Found found) {
         return found.watchMode == 0 || watches.add(found.path, found.watchMode)
                 ? found

@@ -36,7 +36,8 @@ final class TreeReads {
     /// The zxid of the newest state that this connection has read.
     private long zxid;
 
-    /// Whether the connection still shows the state of a read, although a newer state may be current.
+    /// Whether the connection still shows the state of a read, although a newer state may be
+    /// current.
     private boolean isPinned;
 
     /// The number of further reads whose nodes have been preloaded.
@@ -56,9 +57,9 @@ final class TreeReads {
         this.timers = timers;
     }
 
-    /// Returns the zxid for the header of a response. Inside the action of a read, this is the zxid of
-    /// the state that was read. Otherwise it is the current zxid, or an earlier one if that is not
-    /// cached.
+    /// Returns the zxid for the header of a response. Inside the action of a read, this is the zxid
+    /// of the state that was read. Otherwise it is the current zxid, or an earlier one if that is
+    /// not cached.
     long zxid() {
         Long current =
                 isPinned ? null : CacheFirstReads.ifCached(environment.tree().current()::zxid);
@@ -68,8 +69,9 @@ final class TreeReads {
         return zxid;
     }
 
-    /// Reads the current state, and then runs the action that the read has returned on the event loop.
-    /// The action does not run if the connection was closed while the read waited for the disk.
+    /// Reads the current state, and then runs the action that the read has returned on the event
+    /// loop. The action does not run if the connection was closed while the read waited for the
+    /// disk.
     ///
     /// @param setsWatches whether the action may set watches
     /// @param read follows the rules of [CacheFirstReads]; all side effects belong into its action

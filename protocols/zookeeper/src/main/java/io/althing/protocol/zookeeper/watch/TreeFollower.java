@@ -140,8 +140,8 @@ public final class TreeFollower implements AutoCloseable {
         eventLoop.execute(changes == null ? () -> interrupt(watcher) : () -> advance(next, changes));
     }
 
-    /// Returns the watch events that lead to a new state, or null if the previous state can no longer
-    /// be read. The applying thread has just used these nodes, so they are usually cached.
+    /// Returns the watch events that lead to a new state, or null if the previous state can no
+    /// longer be read. The applying thread has just used these nodes, so they are usually cached.
     private @Nullable List<TreeChanges.Change> changes(List<KeyEvent> keyEvents, TreeSnapshot next) {
         TreeSnapshot before = replaceNewest(next);
         try {
@@ -152,8 +152,8 @@ public final class TreeFollower implements AutoCloseable {
         }
     }
 
-    /// Records a state as [#newest] unless that is newer, and returns the earlier value, or `next` if
-    /// there was none.
+    /// Records a state as [#newest] unless that is newer, and returns the earlier value, or `next`
+    /// if there was none.
     @CanIgnoreReturnValue
     private synchronized TreeSnapshot replaceNewest(TreeSnapshot next) {
         TreeSnapshot before = newest == null ? next : newest;
@@ -225,9 +225,9 @@ public final class TreeFollower implements AutoCloseable {
         return first;
     }
 
-    /// Replaces the current state by the latest published state if the tree is the same in both. The
-    /// store deletes the pages of old states, also while only sessions change and no event arrives.
-    /// So this must be called every few seconds.
+    /// Replaces the current state by the latest published state if the tree is the same in both.
+    /// The store deletes the pages of old states, also while only sessions change and no event
+    /// arrives. So this must be called every few seconds.
     public void refresh() {
         TreeSnapshot known = latest();
         if (isRefreshing || known.isLatestOf(member.store())) {

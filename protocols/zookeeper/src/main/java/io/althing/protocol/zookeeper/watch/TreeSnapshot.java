@@ -4,8 +4,8 @@ import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.store.StoreView;
 
-/// A read-only view of the tree at one published revision. Its methods may read from the disk, so the
-/// event loop calls them through [io.althing.platform.read.CacheFirstReads]. Thread-safe.
+/// A read-only view of the tree at one published revision. Its methods may read from the disk, so
+/// the event loop calls them through [io.althing.platform.read.CacheFirstReads]. Thread-safe.
 public final class TreeSnapshot {
     private static final long UNKNOWN = -1;
 

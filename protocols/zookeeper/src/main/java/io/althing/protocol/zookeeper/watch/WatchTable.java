@@ -196,15 +196,15 @@ public final class WatchTable {
         }
     }
 
-    /// Stops sending events to a connection, and keeps all events of the tree for it until [#resume].
-    /// Meanwhile the connection can read the state of this moment on another thread, and then set
-    /// watches as if no time had passed.
+    /// Stops sending events to a connection, and keeps all events of the tree for it until
+    /// [#resume]. Meanwhile the connection can read the state of this moment on another thread, and
+    /// then set watches as if no time had passed.
     public void pause(WatchSet watches) {
         paused.put(watches, nextEventNumber);
     }
 
-    /// Fires the connection's watches for the events since [#pause]. Does nothing if the connection is
-    /// not paused.
+    /// Fires the connection's watches for the events since [#pause]. Does nothing if the connection
+    /// is not paused.
     public void resume(WatchSet watches) {
         Long first = paused.remove(watches);
         if (first == null) {
