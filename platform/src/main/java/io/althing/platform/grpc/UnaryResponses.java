@@ -5,7 +5,6 @@ import io.althing.node.Outcome;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
-import io.althing.platform.read.OwnState;
 import io.althing.platform.state.RefusalException;
 import io.althing.store.StoreView;
 import io.althing.store.command.CommandResult;
@@ -45,10 +44,9 @@ public final class UnaryResponses {
     }
 
     /// Waits until this member has applied everything that was committed before, and then responds
-    /// with `answer` applied to the store. This is a linearizable read. `answer` is called again if
-    /// a compaction removes the state that it is reading.
+    /// with `answer` applied to the store. This is a linearizable read.
     public static <A> void respondLinearizable(Member member, StreamObserver<A> call, Function<StoreView, A> answer) {
-        whenLinearizable(member, call, _ -> complete(call, OwnState.read(() -> answer.apply(member.store()))));
+        whenLinearizable(member, call, store -> complete(call, answer.apply(store)));
     }
 
     /// Calls `next` once this member has applied everything that was committed before. If the

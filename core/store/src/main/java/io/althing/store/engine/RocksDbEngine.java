@@ -110,7 +110,14 @@ final class RocksDbEngine implements Engine {
         closeLock.enter();
         try {
             var columns = Collections.nCopies(keys.size(), family(column));
-            return new ArrayList<byte @Nullable []>(database.multiGetAsList(reads, columns, keys));
+            var values = new ArrayList<byte @Nullable []>(database.multiGetAsList(reads, columns, keys));
+            for (int index = 0; index < values.size(); index++) {
+                // RocksDB's Java API also returns null for a damaged row. A single read throws.
+                if (values.get(index) == null) {
+                    values.set(index, database.get(family(column), reads, keys.get(index)));
+                }
+            }
+            return values;
         } catch (RocksDBException e) {
             throw new EngineFailure("cannot read from the store in " + directory, e);
         } finally {
