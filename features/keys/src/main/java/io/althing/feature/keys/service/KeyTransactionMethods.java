@@ -163,7 +163,7 @@ final class KeyTransactionMethods {
 
     private CompletableFuture<CommitKeysResponse> commit(Caller caller, CommitKeysRequest request) {
         KeysMessages.check(request.getReadsList(), request.getRangesList(), request.getWritesList());
-        replica.requireMemory(KeysLimits.OUTCOME_HEAP_PERCENT_MAX);
+        replica.requireQuota(KeysLimits.OUTCOME_QUOTA_PERCENT_MAX);
         TxId transaction = id(request.getTransaction());
         ReadSet reads = KeysMessages.reads(request.getReadsList(), request.getRangesList());
         if (request.getSharded()) {

@@ -35,9 +35,9 @@ public interface KeysReplica {
 
     boolean mayRead(Caller caller, KeyRange range);
 
-    /// Refuses the request if the state takes more than this percentage of the heap. It guards
-    /// requests that are allowed while the store is full, although they add rows.
-    default void requireMemory(int heapPercentMax) {}
+    /// Refuses the request if the data takes more than this percentage of the storage quota. It
+    /// guards requests that are allowed while the store is full, although they add rows.
+    default void requireQuota(int quotaPercentMax) {}
 
     /// Returns the commands for the side effects of a commit: the messages that it publishes, and
     /// the lock that it releases.

@@ -41,7 +41,7 @@ final class KeysRequests {
 
     /// Sends an operation that records the outcome of a transaction, and returns that outcome.
     CompletableFuture<KeyTransactionOutcome> decide(Caller caller, KeysOperation operation) {
-        replica.requireMemory(KeysLimits.OUTCOME_HEAP_PERCENT_MAX);
+        replica.requireQuota(KeysLimits.OUTCOME_QUOTA_PERCENT_MAX);
         return send(caller, operation).thenApply(KeysMessages::outcome);
     }
 

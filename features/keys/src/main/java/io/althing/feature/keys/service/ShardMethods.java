@@ -164,7 +164,7 @@ final class ShardMethods {
     private CompletableFuture<CommitKeysResponse> prewrite(Caller caller, PrewriteRequest request) {
         KeysMessages.check(List.of(), List.of(), request.getWritesList());
         MapChange.checkName(request.getPrimaryCluster());
-        replica.requireMemory(KeysLimits.PREWRITE_HEAP_PERCENT_MAX);
+        replica.requireQuota(KeysLimits.PREWRITE_QUOTA_PERCENT_MAX);
         return requests.commit(
                 caller,
                 KeysModule.MACHINE.command(

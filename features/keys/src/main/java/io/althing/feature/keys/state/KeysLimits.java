@@ -31,17 +31,17 @@ public final class KeysLimits {
     @Limit(of = "time from the prewrite of sharded keys to their commit", beyond = "others may roll it back")
     public static final Duration PREWRITE_LOCK = Duration.ofSeconds(3);
 
-    /// The share of the heap that the state may take before prewrites (the first phase of a commit
+    /// The percentage of the storage quota above which prewrites (the first phase of a commit
     /// across clusters) are refused. The storage alarm `NOSPACE` is raised earlier, but still
-    /// allows prewrites of deletions. Their locks can stay forever, so they must leave memory for
+    /// allows prewrites of deletions. Their locks can stay forever, so they must leave space for
     /// the rollbacks that remove them.
-    @Limit(of = "percentage of a member's heap for its state, for a prewrite of deletions", beyond = "it is refused")
-    public static final int PREWRITE_HEAP_PERCENT_MAX = 35;
+    @Limit(of = "percentage of the storage quota in use, for a prewrite of deletions", beyond = "it is refused")
+    public static final int PREWRITE_QUOTA_PERCENT_MAX = 125;
 
-    /// The share of the heap that the state may take before commits and rollbacks are refused. They
-    /// need memory because outcomes and the versions of deleted keys stay for some minutes.
-    @Limit(of = "percentage of a member's heap for its state, for the end of a transaction", beyond = "try later")
-    public static final int OUTCOME_HEAP_PERCENT_MAX = 40;
+    /// The percentage of the storage quota above which commits and rollbacks are refused. They need
+    /// space because outcomes and the versions of deleted keys stay for some minutes.
+    @Limit(of = "percentage of the storage quota in use, for the end of a transaction", beyond = "try later")
+    public static final int OUTCOME_QUOTA_PERCENT_MAX = 150;
 
     /// The maximum tolerated difference between the times of two clusters.
     static final long SKEW_MILLIS_MAX = 60_000;

@@ -46,7 +46,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Serves transactions over keys from a running member.
-
 public final class MemberReplica implements KeysReplica, MetricsSource {
     private static final long WAIT_MILLIS = 1_000;
     private static final long REPORT_MILLIS = 1_000;
@@ -134,12 +133,13 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
     }
 
     @Override
-    public void requireMemory(int heapPercentMax) {
-        if (member.store().memoryBytes() > Runtime.getRuntime().maxMemory() / 100 * heapPercentMax) {
+    public void requireQuota(int quotaPercentMax) {
+        long quotaBytes = context.options().quotaBytes();
+        if (quotaBytes > 0 && member.store().liveBytes() > (double) quotaBytes * quotaPercentMax / 100) {
             throw new RequestException(
                     ErrorKind.RESOURCE_EXHAUSTED,
-                    "the member's memory is full, and the request had no effect: try again in some minutes,"
-                            + " run 'ctl shards clean-up', or give the members more heap");
+                    "the data is far above the storage quota, and the request had no effect: delete keys,"
+                            + " run 'ctl shards clean-up', or raise --quota-backend-bytes");
         }
     }
 
