@@ -7,9 +7,12 @@ import io.althing.compatibility.OriginalServer;
 import io.althing.compatibility.differential.ComparedRun.Difference;
 import io.althing.testkit.FreePorts;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Performs the same random operations on a member and on ZooKeeper's own server, and compares
@@ -21,6 +24,19 @@ class ZooKeeperDifferentialTest {
     private static final int OPERATIONS = 200;
     private static final int DIFFERENCES_MAX = Integer.getInteger("zookeeper.differences", 3);
     private static final long SEED = Long.getLong("zookeeper.seed", 1);
+
+    private static final String CLEANUP_PROPERTY = "znode.container.checkIntervalMs";
+
+    /// The embedded ZooKeeper never deletes empty containers, so the member must not do so either.
+    @BeforeEach
+    void postponeCleanup() {
+        System.setProperty(CLEANUP_PROPERTY, Long.toString(Duration.ofHours(1).toMillis()));
+    }
+
+    @AfterEach
+    void restoreCleanup() {
+        System.clearProperty(CLEANUP_PROPERTY);
+    }
 
     @Test
     void clientsSeeWhatZooKeeperShowsThem() throws IOException {
