@@ -18,9 +18,8 @@ import java.util.List;
 /// Limits the amount of data that a cluster accepts. Only the bytes of current keys and values
 /// count, so deleting keys frees quota at once, without compaction or defragmentation.
 ///
-/// Memory has a separate limit. Every member keeps all keys and leases, and the values of some
-/// keyspaces, on its heap. Data that exceeded the heap would stop all members, and again after each
-/// restart.
+/// Leases have a separate limit, because every member keeps them on its heap. Leases that exceeded
+/// the heap would stop all members, and again after each restart.
 ///
 /// Each member checks the requests of its own clients against its own state, so concurrent requests
 /// may slightly exceed the limit. As in etcd, the first write that does not fit raises an alarm for
@@ -33,9 +32,7 @@ import java.util.List;
 public record StorageQuota(long bytesMax, boolean clearsAlarmAutomatically, long memoryBytesMax) {
     private static final System.Logger LOG = System.getLogger(StorageQuota.class.getName());
 
-    @Limit(
-            of = "percentage of a member's heap for keys, leases and the registry",
-            beyond = "the alarm NOSPACE is raised")
+    @Limit(of = "percentage of a member's heap for leases", beyond = "the alarm NOSPACE is raised")
     private static final int HEAP_PERCENT_MAX = 30;
 
     @GuardedBy("itself")
@@ -117,7 +114,7 @@ public record StorageQuota(long bytesMax, boolean clearsAlarmAutomatically, long
         }
         LOG.log(
                 System.Logger.Level.WARNING,
-                "event=memory_full state_bytes={0} at_most={1} note=\"delete keys, or give the members more heap\"",
+                "event=memory_full state_bytes={0} at_most={1} note=\"revoke leases, or give the members more heap\"",
                 Long.toString(store.memoryBytes()),
                 Long.toString(memoryBytesMax));
     }

@@ -87,15 +87,15 @@ class StorageQuotaTest {
     }
 
     @Test
-    void keysThatFillTheHeapRaiseTheAlarmWithoutAQuotaAndValuesOnDiskDoNot() {
-        StorageQuota quota = new StorageQuota(-1, true, 10_000);
-        apply(put("a", 50_000));
+    void leasesThatFillTheHeapRaiseTheAlarmWithoutAQuotaAndKeysDoNot() {
+        StorageQuota quota = new StorageQuota(-1, true, 400);
+        apply(put("k".repeat(10_000), 50_000));
+        apply(Command.GrantLease.ofSeconds(1, 60));
         assertThat(alarmsFor(quota, put("b", 1))).isEmpty();
-        String longKey = "k".repeat(10_000);
-        apply(put(longKey, 0));
+        apply(Command.GrantLease.ofSeconds(2, 60));
         assertThat(alarmsFor(quota, put("b", 1))).containsExactly(new Command.RaiseAlarm(OWN));
         apply(new Command.RaiseAlarm(OWN));
-        apply(new Command.DeleteRange(KeyRange.single(Bytes.utf8(longKey)), false));
+        apply(new Command.RevokeLease(2));
         assertThat(alarmsFor(quota, put("b", 1))).containsExactly(new Command.ClearAlarm(OWN));
     }
 }

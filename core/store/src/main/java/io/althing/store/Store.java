@@ -66,7 +66,6 @@ public final class Store implements StoreView, AutoCloseable {
     private final VersionCache versionCache;
     private final CompactionTask compactionTask;
     private volatile PublishedState publishedState;
-    private Consumer<EngineFailure> failureListener = _ -> {};
     private boolean hasUnpublished;
 
     /// Loads the store from the engine.
@@ -117,7 +116,7 @@ public final class Store implements StoreView, AutoCloseable {
     /// first.
     public Store reopenWith(Engine other) {
         var next = new Store(other, modules, options, keyspaces.watches());
-        next.onReadFailure(failureListener);
+        next.onReadFailure(engine.listener());
         return next;
     }
 
@@ -125,7 +124,6 @@ public final class Store implements StoreView, AutoCloseable {
     /// replace it. The listener is called on the reading thread, before the failure is thrown. Call
     /// this method before other threads use the store.
     public void onReadFailure(Consumer<EngineFailure> listener) {
-        failureListener = listener;
         engine.reportTo(listener);
     }
 

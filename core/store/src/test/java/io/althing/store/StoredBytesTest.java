@@ -109,7 +109,7 @@ class StoredBytesTest {
         assertThat(store.revision()).isEqualTo(revision);
         assertThat(store.leaseCount()).isZero();
         assertThat(store.liveBytes()).isEqualTo(10);
-        assertThat(stored("ann")).isEqualTo(10 + 3 * KEY);
+        assertThat(stored("ann")).isEqualTo(10 + 2 * KEY);
         assertThat(store.account(User.account("ann")).refusals).isEqualTo(5);
         assertThat(as("bob", putOf("c", "this user has no limit"))).isNull();
     }

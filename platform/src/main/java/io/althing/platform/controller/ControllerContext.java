@@ -114,7 +114,8 @@ public final class ControllerContext implements Executor {
         return result;
     }
 
-    /// Returns which members are alive, as the leader sees it. The future fails if no leader responds.
+    /// Returns which members are alive, as the leader sees it. The future fails if no leader
+    /// responds.
     public CompletableFuture<ClusterHealth> health() {
         return call(reply -> member().health(health -> reply.accept(
                 health.leaderId() == 0

@@ -22,6 +22,10 @@ public final class ReportingEngine implements Engine {
         listener = other;
     }
 
+    public Consumer<EngineFailure> listener() {
+        return listener;
+    }
+
     /// Notifies the listener, and returns the failure for the caller to throw. Code that finds
     /// damage in the content of a row calls this too.
     public EngineFailure report(EngineFailure failure) {
