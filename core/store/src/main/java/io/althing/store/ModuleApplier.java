@@ -1,5 +1,6 @@
 package io.althing.store;
 
+import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
@@ -16,6 +17,8 @@ import io.althing.store.keyspace.LeaseEntry;
 import io.althing.store.module.StateMachineModules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Passes requests to the state machine modules. Also ends leases, because the keys of a lease can
@@ -30,6 +33,10 @@ final class ModuleApplier implements ModulePermissions {
     /// The user of the current command, or empty if the command has no user.
     private String user = "";
 
+    /// The permissions that the current command has looked up. They stay the same until it ends,
+    /// so that a command which changes a role does not depend on what is cached.
+    private final Map<String, UserPermissions> permissions = new TreeMap<>();
+
     ModuleApplier(PendingState pendingState, StateMachineModules modules, FailureContainment containment) {
         this.containment = containment;
         this.pendingState = pendingState;
@@ -42,6 +49,7 @@ final class ModuleApplier implements ModulePermissions {
     void beginCommand(Command command) {
         Command asked = command instanceof Command.Audited audited ? audited.command() : command;
         user = asked instanceof Command.Authenticated named ? named.user() : "";
+        permissions.clear();
     }
 
     /// Returns the owner for a lease that the current command grants: root if a module grants the
@@ -137,6 +145,17 @@ final class ModuleApplier implements ModulePermissions {
     public List<RangePermission> of(Command.ModuleRequest moduleRequest) {
         var workspace = workspace(moduleRequest.module());
         return workspace.module.permissions(moduleRequest, workspace);
+    }
+
+    @Override
+    public UserPermissions ofUser(AuthState auth, String name) {
+        return permissions.computeIfAbsent(name, _ -> auth.allPermissions(name, this::permissionsOfRole));
+    }
+
+    /// This read is not charged, because only the members that miss their cache make it.
+    private List<RangePermission> permissionsOfRole(int module, String role) {
+        var workspace = workspace(module);
+        return pendingState.budget().withoutCharge(() -> workspace.module.permissionsOfRole(role, workspace));
     }
 
     @Override

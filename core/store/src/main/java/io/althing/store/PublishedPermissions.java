@@ -1,5 +1,6 @@
 package io.althing.store;
 
+import io.althing.store.auth.DerivedRoles;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.UserPermissions;
 import io.althing.store.command.Command;
@@ -12,7 +13,14 @@ import java.util.List;
 
 /// Determines the permissions that requests to modules need, based on the published state. The
 /// apply thread uses [ModuleApplier] instead, which looks at the pending state.
-record PublishedPermissions(StateMachineModules modules, Store store) implements ModulePermissions {
+record PublishedPermissions(StateMachineModules modules, Store store)
+        implements ModulePermissions, DerivedRoles.Source {
+    @Override
+    public List<RangePermission> permissionsOfRole(int module, String role) {
+        var found = modules.find(module);
+        return found == null ? List.of() : store.read(module, keys -> found.permissionsOfRole(role, keys));
+    }
+
     @Override
     public List<RangePermission> of(Command.ModuleRequest moduleRequest) {
         var module = modules.find(moduleRequest.module());

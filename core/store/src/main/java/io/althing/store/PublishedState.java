@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
 
 /// An immutable view of the whole store after some log entry. A reader takes one instance, and so
 /// sees consistent data.
@@ -50,6 +51,11 @@ record PublishedState(
 
     AccountEntry account(long account) {
         return AccountEntry.find(accounts, account);
+    }
+
+    Store.@Nullable Lease lease(long id) {
+        var entry = leases.get(LeaseEntry.keyOf(id));
+        return entry == null ? null : new Store.Lease(entry.id, Duration.ofMillis(entry.ttlMillis), entry.owner);
     }
 
     /// Returns all leases, sorted by id.

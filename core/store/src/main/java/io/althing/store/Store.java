@@ -4,6 +4,7 @@ import io.althing.store.account.AccountEntry;
 import io.althing.store.account.PendingAccounts;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.DerivedRoles;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.cluster.MembershipState;
@@ -28,7 +29,6 @@ import io.althing.store.index.MissingPageException;
 import io.althing.store.index.StoreIndex;
 import io.althing.store.index.StoreOptions;
 import io.althing.store.keyspace.LeaseAttachment;
-import io.althing.store.keyspace.LeaseEntry;
 import io.althing.store.keyspace.ResultSizeEstimator;
 import io.althing.store.keyspace.VersionCache;
 import io.althing.store.module.ApplySupervisor;
@@ -78,13 +78,13 @@ public final class Store implements StoreView, AutoCloseable {
         this.modules = modules;
         this.options = options;
         this.storeIndex = new StoreIndex(engine, options);
-        var start = StoreLoader.load(engine, position, storeIndex, modules);
-        this.publishedState = start;
+        var roles = new DerivedRoles(options.roleCacheBytes(), new PublishedPermissions(modules, this));
+        this.publishedState = StoreLoader.load(engine, position, storeIndex, modules, roles);
         this.versionCache = new VersionCache(options.valueCacheBytes());
         this.keyspaces = new StoreKeyspaces(engine, versionCache, modules, watches, () -> publishedState);
         this.reads = new PublishedReads(engine, storeIndex, keyspaces.clients().versionReader(), () -> publishedState);
         this.pendingState = new PendingState(
-                engine, storeIndex, number -> keyspaces.get(number).versionReader(), start);
+                engine, storeIndex, number -> keyspaces.get(number).versionReader(), publishedState);
         this.commandApplier = new CommandApplier(pendingState, modules);
         this.compactionTask = new CompactionTask(engine);
     }
@@ -249,7 +249,8 @@ public final class Store implements StoreView, AutoCloseable {
 
     @Override
     public CacheUsage cacheUsage() {
-        return storeIndex.cacheUsage(versionCache.usedBytes());
+        return storeIndex.cacheUsage(
+                versionCache.usedBytes() + auth().derivedRoles().usedBytes());
     }
 
     @Override
@@ -347,8 +348,7 @@ public final class Store implements StoreView, AutoCloseable {
 
     @Override
     public @Nullable Lease lease(long id) {
-        var entry = publishedState.leases().get(LeaseEntry.keyOf(id));
-        return entry == null ? null : new Lease(entry.id, Duration.ofMillis(entry.ttlMillis), entry.owner);
+        return publishedState.lease(id);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.althing.store;
 
 import io.althing.store.account.PendingAccounts;
+import io.althing.store.auth.DerivedRoles;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.encoding.AuthRows;
 import io.althing.store.encoding.KeyspaceId;
@@ -41,7 +42,8 @@ public final class StoreLoader {
     /// Brings a newly opened index up to date, and loads the state that the engine holds.
     ///
     /// @throws IllegalArgumentException if the engine has data of a module that is not installed
-    static PublishedState load(Engine engine, MetaRows.State state, StoreIndex index, StateMachineModules modules) {
+    static PublishedState load(
+            Engine engine, MetaRows.State state, StoreIndex index, StateMachineModules modules, DerivedRoles roles) {
         index.catchUp(state.revision());
         for (int number : index.keyspaceNumbers()) {
             if (number != KeyspaceId.CLIENTS && !modules.numbers().contains(number)) {
@@ -49,10 +51,11 @@ public final class StoreLoader {
                         + ", which this program does not have: add the module to the class path");
             }
         }
-        return new StoreLoader(engine).load(state, index, modules);
+        return new StoreLoader(engine).load(state, index, modules, roles);
     }
 
-    private PublishedState load(MetaRows.State state, StoreIndex index, StateMachineModules modules) {
+    private PublishedState load(
+            MetaRows.State state, StoreIndex index, StateMachineModules modules, DerivedRoles roles) {
         byte[] configuration = engine.get(Column.META, MetaRows.configurationKey());
         return new PublishedState(
                 index.keyspace(KeyspaceId.CLIENTS).state(),
@@ -63,7 +66,7 @@ public final class StoreLoader {
                 index.attachments().current(),
                 index.accounts().publish(),
                 MembershipRows.load(engine),
-                AuthRows.load(engine),
+                AuthRows.load(engine).using(roles),
                 loadAlarms(),
                 new Store.Applied(
                         state.term(),

@@ -1,10 +1,10 @@
 package io.althing.store.auth;
 
 import io.althing.store.data.Bytes;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +24,8 @@ public final class AuthState {
     private final SortedMap<String, User> users;
     private final SortedMap<String, UserRole> userRoles;
 
+    private final DerivedRoles derivedRoles;
+
     /// A cache of each user's combined permissions, filled on first use.
     private final Map<String, UserPermissions> rights = new ConcurrentHashMap<>();
 
@@ -33,11 +35,32 @@ public final class AuthState {
             Bytes tokenKey,
             SortedMap<String, User> users,
             SortedMap<String, UserRole> userRoles) {
+        this(isEnabled, revision, tokenKey, users, userRoles, DerivedRoles.NONE);
+    }
+
+    private AuthState(
+            boolean isEnabled,
+            long revision,
+            Bytes tokenKey,
+            SortedMap<String, User> users,
+            SortedMap<String, UserRole> userRoles,
+            DerivedRoles derivedRoles) {
+        this.derivedRoles = derivedRoles;
         this.isEnabled = isEnabled;
         this.revision = revision;
         this.tokenKey = tokenKey;
         this.users = Collections.unmodifiableSortedMap(new TreeMap<>(users));
         this.userRoles = Collections.unmodifiableSortedMap(new TreeMap<>(userRoles));
+    }
+
+    /// Returns this state with the cache of the store to which it belongs. All states that follow
+    /// from it share that cache.
+    public AuthState using(DerivedRoles cache) {
+        return new AuthState(isEnabled, revision, tokenKey, users, userRoles, cache);
+    }
+
+    public DerivedRoles derivedRoles() {
+        return derivedRoles;
     }
 
     public boolean isEnabled() {
@@ -70,36 +93,51 @@ public final class AuthState {
         return userRoles.get(name);
     }
 
-    /// Returns the combined permissions of a user's roles. A user that does not exist has no
-    /// permissions.
+    /// Returns the combined limits and permissions of a user's roles, without waiting for the disk.
+    /// A user that does not exist has no permissions. If the user has a derived role, the result
+    /// grants no keys: use [#allPermissions] to check keys.
     public UserPermissions permissions(String name) {
         User user = users.get(name);
         return user == null ? UserPermissions.NONE : rights.computeIfAbsent(name, any -> gather(user));
     }
 
+    /// Returns the combined permissions of all roles of a user. For a user with a derived role, it
+    /// may read the published state from the disk.
+    public UserPermissions allPermissions(String name) {
+        return allPermissions(name, derivedRoles.published());
+    }
+
+    /// Works like [#allPermissions(String)], but reads derived roles from `source`.
+    public UserPermissions allPermissions(String name, DerivedRoles.Source source) {
+        UserPermissions known = permissions(name);
+        return known.unresolved.isEmpty() ? known : known.resolved(derivedRoles.rangesOf(known.unresolved, source));
+    }
+
     private UserPermissions gather(User user) {
-        List<RangePermission> rangePermissions = new ArrayList<>();
-        UserLimits ofRoles = UserLimits.NONE;
-        for (String each : user.roles()) {
-            UserRole userRole = userRoles.get(each);
-            if (userRole != null) {
-                rangePermissions.addAll(userRole.rangePermissions());
-                ofRoles = ofRoles.greatest(userRole.limits());
-            }
-        }
+        List<UserRole> roles = user.roles().stream()
+                .map(userRoles::get)
+                .filter(Objects::nonNull)
+                .toList();
+        UserLimits ofRoles = roles.stream().map(UserRole::limits).reduce(UserLimits.NONE, UserLimits::greatest);
+        boolean isDerived = roles.stream().anyMatch(role -> role.derivation() != null);
         return new UserPermissions(
                 user.roles().contains(UserRole.ROOT),
-                rangePermissions,
+                isDerived
+                        ? GrantedRanges.NONE
+                        : GrantedRanges.of(roles.stream()
+                                .flatMap(role -> role.rangePermissions().stream())
+                                .toList()),
                 ofRoles.with(user.limits()),
-                User.account(user.name()));
+                User.account(user.name()),
+                isDerived ? roles : List.of());
     }
 
     public AuthState enabled(Bytes key) {
-        return new AuthState(true, revision, key, users, userRoles);
+        return new AuthState(true, revision, key, users, userRoles, derivedRoles);
     }
 
     public AuthState disabled() {
-        return new AuthState(false, revision + 1, Bytes.EMPTY, users, userRoles);
+        return new AuthState(false, revision + 1, Bytes.EMPTY, users, userRoles, derivedRoles);
     }
 
     public AuthState with(User user) {
@@ -130,6 +168,6 @@ public final class AuthState {
     }
 
     public AuthState changed(SortedMap<String, User> nextUsers, SortedMap<String, UserRole> nextRoles) {
-        return new AuthState(isEnabled, revision + 1, tokenKey, nextUsers, nextRoles);
+        return new AuthState(isEnabled, revision + 1, tokenKey, nextUsers, nextRoles, derivedRoles);
     }
 }

@@ -26,7 +26,7 @@ public record User(
 
     /// The account of root, computed once because every lease of a state machine module is charged
     /// to it.
-    private static final long ROOT_ACCOUNT = hashOf(ROOT);
+    private static final long ROOT_ACCOUNT = accountOf(ROOT);
 
     public User {
         roles = Collections.unmodifiableSortedSet(new TreeSet<>(roles));
@@ -41,13 +41,17 @@ public record User(
     /// account that pays for it. The number is a hash of the name, so it has a fixed length and
     /// needs no lookup table.
     public static long account(String name) {
-        return name.equals(ROOT) ? ROOT_ACCOUNT : hashOf(name);
+        return name.equals(ROOT) ? ROOT_ACCOUNT : accountOf(name);
     }
 
-    private static long hashOf(String name) {
+    private static long accountOf(String name) {
+        return digest(name.getBytes(StandardCharsets.UTF_8)) | 1;
+    }
+
+    /// Returns the first eight bytes of the SHA-256 hash.
+    static long digest(byte[] bytes) {
         try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
-            return new ByteReader(digest).readLong() | 1;
+            return new ByteReader(MessageDigest.getInstance("SHA-256").digest(bytes)).readLong();
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java has SHA-256", e);
         }

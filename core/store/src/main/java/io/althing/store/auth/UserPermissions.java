@@ -5,26 +5,27 @@ import java.util.List;
 
 /// The permissions and limits of one user, from all its roles.
 public final class UserPermissions {
-    static final UserPermissions NONE = new UserPermissions(false, List.of(), UserLimits.NONE, 0);
+    static final UserPermissions NONE = new UserPermissions(false, GrantedRanges.NONE, UserLimits.NONE, 0, List.of());
 
     private final boolean isRoot;
-    private final KeyRangeSet reads;
-    private final KeyRangeSet writes;
+    private final GrantedRanges ranges;
     private final UserLimits limits;
     private final long account;
 
-    UserPermissions(boolean isRoot, List<RangePermission> rangePermissions, UserLimits limits, long account) {
+    /// All roles of the user if one of them is derived and `ranges` is still empty. Otherwise the
+    /// list is empty.
+    final List<UserRole> unresolved;
+
+    UserPermissions(boolean isRoot, GrantedRanges ranges, UserLimits limits, long account, List<UserRole> unresolved) {
         this.limits = isRoot ? UserLimits.NONE : limits;
         this.account = isRoot ? 0 : account;
         this.isRoot = isRoot;
-        this.reads = new KeyRangeSet(rangePermissions.stream()
-                .filter(each -> each.access().includesRead())
-                .map(RangePermission::range)
-                .toList());
-        this.writes = new KeyRangeSet(rangePermissions.stream()
-                .filter(each -> each.access().includesWrite())
-                .map(RangePermission::range)
-                .toList());
+        this.ranges = ranges;
+        this.unresolved = unresolved;
+    }
+
+    UserPermissions resolved(GrantedRanges granted) {
+        return new UserPermissions(isRoot, granted, limits, account, List.of());
     }
 
     public boolean isRoot() {
@@ -52,16 +53,16 @@ public final class UserPermissions {
 
     /// Whether every key of the range may be read.
     public boolean mayRead(KeyRange range) {
-        return isRoot || reads.includes(range);
+        return isRoot || ranges.reads().includes(range);
     }
 
     /// Whether at least one key of the range may be read. The range must not be empty.
     public boolean mayReadPartOf(KeyRange range) {
-        return isRoot || reads.overlaps(range);
+        return isRoot || ranges.reads().overlaps(range);
     }
 
     /// Whether every key of the range may be written.
     public boolean mayWrite(KeyRange range) {
-        return isRoot || writes.includes(range);
+        return isRoot || ranges.writes().includes(range);
     }
 }

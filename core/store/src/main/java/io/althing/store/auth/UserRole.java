@@ -1,20 +1,51 @@
 package io.althing.store.auth;
 
+import io.althing.store.data.ByteWriter;
+import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A named set of permissions. The permissions are sorted by key range, and each range occurs at
 /// most once.
 ///
 /// @param limits the limits that apply separately to each user with this role
-public record UserRole(String name, List<RangePermission> rangePermissions, UserLimits limits) {
+/// @param derivation says where further permissions of this role are stored; null if it has none
+public record UserRole(
+        String name,
+        List<RangePermission> rangePermissions,
+        UserLimits limits,
+        @Nullable Derivation derivation) {
     /// The name of the role that allows everything. It can be granted even if no role of this name
     /// has been created.
     public static final String ROOT = "root";
 
+    /// Refers to permissions that a module has computed for a role and keeps in its own keyspace;
+    /// see [DerivedRoles].
+    ///
+    /// @param module the number of the module
+    /// @param digest a hash of the permissions, so that the role changes whenever they do
+    public record Derivation(int module, long digest) {
+        public static Derivation of(int module, List<RangePermission> permissions) {
+            var out = new ByteWriter(256);
+            for (RangePermission each : permissions) {
+                Bytes to = each.range().to();
+                out.writeByte(each.access().ordinal())
+                        .writeBytes(each.range().from())
+                        .writeBytes(to == null ? Bytes.EMPTY : to);
+            }
+            return new Derivation(module, User.digest(out.toByteArray()));
+        }
+    }
+
     public UserRole {
         rangePermissions = List.copyOf(rangePermissions);
+    }
+
+    /// Creates a role that is not derived.
+    public UserRole(String name, List<RangePermission> rangePermissions, UserLimits limits) {
+        this(name, rangePermissions, limits, null);
     }
 
     /// Creates a role without limits.
@@ -23,7 +54,7 @@ public record UserRole(String name, List<RangePermission> rangePermissions, User
     }
 
     public UserRole withLimits(UserLimits next) {
-        return new UserRole(name, rangePermissions, next);
+        return new UserRole(name, rangePermissions, next, derivation);
     }
 
     /// Returns the role with this permission, which replaces the one for the same range.
@@ -31,7 +62,7 @@ public record UserRole(String name, List<RangePermission> rangePermissions, User
         List<RangePermission> next = new ArrayList<>(without(rangePermission.range()).rangePermissions);
         next.add(rangePermission);
         next.sort(RangePermission.BY_RANGE);
-        return new UserRole(name, next, limits);
+        return new UserRole(name, next, limits, derivation);
     }
 
     public UserRole without(KeyRange range) {
@@ -40,7 +71,8 @@ public record UserRole(String name, List<RangePermission> rangePermissions, User
                 rangePermissions.stream()
                         .filter(each -> !each.range().equals(range))
                         .toList(),
-                limits);
+                limits,
+                derivation);
     }
 
     public boolean has(KeyRange range) {

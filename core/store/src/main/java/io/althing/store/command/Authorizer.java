@@ -10,6 +10,7 @@ import io.althing.store.data.StoreInvariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -137,12 +138,12 @@ public final class Authorizer {
 
     /// Checks that the caller is root.
     public @Nullable Failure checkRoot(Caller caller) {
-        return authorize(caller, UserPermissions::isRoot);
+        return authorizeUser(caller, user -> authState.permissions(user).isRoot());
     }
 
     /// Checks that the caller is an existing user.
     public @Nullable Failure checkAuthenticated(Caller caller) {
-        return authorize(caller, userPermissions -> true);
+        return authorizeUser(caller, _ -> true);
     }
 
     /// Checks that the user who is named in a command of the log may execute that command.
@@ -190,7 +191,7 @@ public final class Authorizer {
         }
         List<UserPermissions> granted = Stream.concat(Stream.of(user), otherUsers.stream())
                 .filter(name -> authState.user(name) != null)
-                .map(authState::permissions)
+                .map(name -> modulePermissions.ofUser(authState, name))
                 .toList();
         boolean isAllowed = granted.stream().anyMatch(UserPermissions::isRoot)
                 || !granted.isEmpty()
@@ -217,6 +218,10 @@ public final class Authorizer {
     }
 
     private @Nullable Failure authorize(Caller caller, Rule rule) {
+        return authorizeUser(caller, user -> rule.allows(modulePermissions.ofUser(authState, user)));
+    }
+
+    private @Nullable Failure authorizeUser(Caller caller, Predicate<String> rule) {
         if (!authState.isEnabled()) {
             return null;
         }
@@ -224,7 +229,7 @@ public final class Authorizer {
         if (user == null) {
             return Failure.UNAUTHENTICATED;
         }
-        boolean isAllowed = authState.user(user) != null && rule.allows(authState.permissions(user));
+        boolean isAllowed = authState.user(user) != null && rule.test(user);
         return isAllowed ? null : Failure.PERMISSION_DENIED;
     }
 

@@ -1,5 +1,6 @@
 package io.althing.store.command;
 
+import io.althing.store.auth.AuthState;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.UserPermissions;
 import io.althing.store.data.Bytes;
@@ -33,4 +34,9 @@ public interface ModulePermissions {
     /// Returns the names, from all modules, for which a caller needs write permission to end the
     /// lease.
     List<Bytes> namesOf(long lease);
+
+    /// Returns all permissions of a user, including those of roles that a module derives.
+    default UserPermissions ofUser(AuthState auth, String user) {
+        return auth.allPermissions(user);
+    }
 }

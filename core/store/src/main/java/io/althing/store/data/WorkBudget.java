@@ -4,6 +4,7 @@ import static io.althing.store.data.Limit.Unit.BYTES;
 
 import java.util.Arrays;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Counts the work of one command or one read, and aborts it with [Exceeded] when it reaches a
@@ -203,6 +204,20 @@ public final class WorkBudget {
         } finally {
             isEnforced = true;
             Arrays.setAll(exempt, i -> exempt[i] + used[i] - before[i]);
+        }
+    }
+
+    /// Runs a read without counting it at all. Use this to fill a cache, because what a command is
+    /// charged must not depend on what is cached.
+    public <T> T withoutCharge(Supplier<T> read) {
+        long[] before = used.clone();
+        boolean wasEnforced = isEnforced;
+        isEnforced = false;
+        try {
+            return read.get();
+        } finally {
+            isEnforced = wasEnforced;
+            System.arraycopy(before, 0, used, 0, used.length);
         }
     }
 

@@ -132,6 +132,11 @@ public final class AuthRows {
         for (RangePermission rangePermission : userRole.rangePermissions()) {
             CommandFields.write(out, rangePermission);
         }
+        if (userRole.derivation() instanceof UserRole.Derivation(int module, long digest)) {
+            out.writeVarint(module).writeLong(digest);
+        } else {
+            out.writeVarint(0);
+        }
         return withLimits(out, userRole.limits());
     }
 
@@ -141,6 +146,8 @@ public final class AuthRows {
         for (int i = 0; i < count; i++) {
             rangePermissions.add(CommandFields.readPermission(in));
         }
-        return new UserRole(name, rangePermissions, limitsAtEnd(in));
+        int module = (int) in.readVarint();
+        var derivation = module == 0 ? null : new UserRole.Derivation(module, in.readLong());
+        return new UserRole(name, rangePermissions, limitsAtEnd(in), derivation);
     }
 }

@@ -4,8 +4,8 @@ import io.althing.store.tree.Pager;
 
 /// The settings of one member's store. They affect only speed and memory, so members may differ.
 ///
-/// @param cacheBytes the heap for the store's data: cached values, cached pages of the index, and
-///     changed pages that wait for a checkpoint
+/// @param cacheBytes the heap for the store's data: cached values, cached pages of the index, the
+///     permissions of derived roles, and changed pages that wait for a checkpoint
 /// @param fanOut the maximum number of entries or children in a page of the index; at least 4
 /// @param checkpointChanges the number of changes after which a checkpoint of the index is due, and
 ///     so the most that a start must read. Each KiB of a value counts as one more change
@@ -36,10 +36,14 @@ public record StoreOptions(long cacheBytes, int fanOut, int checkpointChanges, l
     }
 
     long pageCacheBytes() {
-        return (cacheBytes - checkpointBytes()) / 2;
+        return (cacheBytes - checkpointBytes() - roleCacheBytes()) / 2;
     }
 
     public long valueCacheBytes() {
-        return (cacheBytes - checkpointBytes()) / 2;
+        return pageCacheBytes();
+    }
+
+    public long roleCacheBytes() {
+        return cacheBytes / 8;
     }
 }

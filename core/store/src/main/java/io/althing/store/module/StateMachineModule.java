@@ -93,6 +93,12 @@ public interface StateMachineModule {
         return granted.includes(needed);
     }
 
+    /// Returns the permissions of a role that this module has derived from its own data; see
+    /// [io.althing.store.auth.DerivedRoles]. The list is empty if the module has no such role.
+    default List<RangePermission> permissionsOfRole(String role, KeyspaceView keys) {
+        return List.of();
+    }
+
     /// Returns the names for which a caller needs write permission to end this lease. By default,
     /// these are the module's keys that are attached to the lease.
     default List<Bytes> namesOf(long lease, KeyspaceView keys) {

@@ -332,7 +332,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
             if (role.name().equals(UserRole.ROOT)) {
                 return response.addPerm(EtcdPermissions.EVERYTHING).build();
             }
-            role.rangePermissions().forEach(each -> response.addPerm(EtcdPermissions.of(each)));
+            store.auth().derivedRoles().permissionsOf(role).forEach(each -> response.addPerm(EtcdPermissions.of(each)));
             return response.build();
         });
     }

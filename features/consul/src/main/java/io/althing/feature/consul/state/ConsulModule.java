@@ -15,6 +15,7 @@ import io.althing.feature.consul.state.KvOperation.Verb;
 import io.althing.feature.consul.state.acl.AclRule;
 import io.althing.feature.consul.state.acl.AclTables;
 import io.althing.feature.consul.state.acl.AclWriter;
+import io.althing.feature.consul.state.acl.RolePermissions;
 import io.althing.platform.state.RefusalException;
 import io.althing.platform.state.Row;
 import io.althing.platform.state.TypedStateMachine;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// background task, because sessions, lock delays and expiring tokens all end when their leases
 /// end.
 public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
-    public static final int NUMBER = 4;
+    public static final int NUMBER = AclWriter.MODULE;
     public static final ConsulModule MACHINE = new ConsulModule();
 
     @Limit(of = "events that are kept", beyond = "the oldest one is deleted")
@@ -98,6 +99,11 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
         }
         keys.budget().withoutLimit(() -> sessionEnds(session, keys));
         keys.endLease(session.lease());
+    }
+
+    @Override
+    public List<RangePermission> permissionsOfRole(String role, KeyspaceView keys) {
+        return RolePermissions.read(keys, role);
     }
 
     @Override

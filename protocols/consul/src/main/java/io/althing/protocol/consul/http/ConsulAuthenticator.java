@@ -47,6 +47,7 @@ public final class ConsulAuthenticator {
             Consumer<Caller> then,
             Consumer<ApiException> refused) {
         Background.logFailure(identify(access, token.equals(AclToken.ANONYMOUS_SECRET) ? "" : token, client)
+                .thenCompose(this::loadPermissions)
                 .whenComplete((caller, error) -> {
                     if (error == null) {
                         then.accept(caller);
@@ -54,6 +55,16 @@ public final class ConsulAuthenticator {
                         refused.accept(errorOf(error, token));
                     }
                 }));
+    }
+
+    /// Brings the caller's permissions into the store's cache, so that the checks of the request
+    /// need not wait for the disk on an event loop.
+    private CompletableFuture<Caller> loadPermissions(Caller caller) {
+        String user = caller.user();
+        return user == null
+                ? CompletableFuture.completedFuture(caller)
+                : reads.read(caller, () -> member.store().auth().allPermissions(user))
+                        .thenApply(_ -> caller);
     }
 
     private CompletableFuture<Caller> identify(RouteAccess access, String token, ClientConnection client) {

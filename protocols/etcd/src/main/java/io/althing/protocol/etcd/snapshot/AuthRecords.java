@@ -24,7 +24,8 @@ final class AuthRecords {
     private static final int OPTIONS_NO_PASSWORD = 1;
 
     // Field numbers that only Althing's snapshots use, and that etcd ignores. LIMITS belongs to a user or a role,
-    // and ACCOUNT to a key-value pair.
+    // DERIVATION to a role, and ACCOUNT to a key-value pair.
+    private static final int DERIVATION = 1002;
     private static final int LIMITS = 1001;
     private static final int ACCOUNT = 1001;
 
@@ -70,7 +71,13 @@ final class AuthRecords {
         for (RangePermission rangePermission : userRole.rangePermissions()) {
             out.addKeyPermission(encode(rangePermission));
         }
-        return out.setUnknownFields(fields(userRole.limits()).build()).build().toByteArray();
+        var fields = fields(userRole.limits());
+        if (userRole.derivation() instanceof UserRole.Derivation(int module, long digest)) {
+            fields.addField(
+                    DERIVATION,
+                    Field.newBuilder().addVarint(module).addVarint(digest).build());
+        }
+        return out.setUnknownFields(fields.build()).build().toByteArray();
     }
 
     private static UnknownFieldSet.Builder fields(UserLimits limits) {
@@ -130,7 +137,12 @@ final class AuthRecords {
         for (var each : role.getKeyPermissionList()) {
             rangePermissions.add(permission(each));
         }
-        var sorted = new UserRole(role.getName().toStringUtf8(), List.of(), limits(role.getUnknownFields()));
+        List<Long> derived = role.getUnknownFields().getField(DERIVATION).getVarintList();
+        var sorted = new UserRole(
+                role.getName().toStringUtf8(),
+                List.of(),
+                limits(role.getUnknownFields()),
+                derived.size() == 2 ? new UserRole.Derivation(derived.getFirst().intValue(), derived.getLast()) : null);
         for (RangePermission rangePermission : rangePermissions) {
             sorted = sorted.with(rangePermission);
         }

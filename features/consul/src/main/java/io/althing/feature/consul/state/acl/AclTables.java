@@ -12,7 +12,7 @@ public final class AclTables {
     record Named(String lowerCase, UUID id) {}
 
     /// The key of the index that finds a token by the hash of its secret. It contains everything
-    /// needed to authenticate a request, because keys are in memory and values are on the disk.
+    /// needed to authenticate a request, so that no value must be read.
     record Secret(Bytes hash, UUID accessor, long expiresMillis) {}
 
     record Holder(String role, UUID accessor) {}
@@ -43,9 +43,13 @@ public final class AclTables {
     /// The distinct sets of links that tokens use, keyed by [AclLinks#roleName].
     static final Table<String, AclLinks> GRANTS = Table.of(16, "acl_grants", String.class, AclLinks.class);
 
+    /// The permissions of each cluster role in [#GRANTS].
+    static final Table<String, RolePermissions> PERMISSIONS =
+            Table.of(18, "acl_permissions", String.class, RolePermissions.class);
+
     static final Table<Mark, Empty> MARKS = Table.ofKeys(17, "acl_marks", Mark.class);
 
-    public static final List<Table<?, ?>> ALL = List.of(POLICIES, ROLES, TOKENS, GRANTS, MARKS);
+    public static final List<Table<?, ?>> ALL = List.of(POLICIES, ROLES, TOKENS, GRANTS, PERMISSIONS, MARKS);
 
     private AclTables() {}
 }

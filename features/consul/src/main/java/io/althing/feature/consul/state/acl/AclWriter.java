@@ -3,6 +3,7 @@ package io.althing.feature.consul.state.acl;
 import static io.althing.feature.consul.state.acl.AclTables.GRANTS;
 import static io.althing.feature.consul.state.acl.AclTables.HOLDERS;
 import static io.althing.feature.consul.state.acl.AclTables.MARKS;
+import static io.althing.feature.consul.state.acl.AclTables.PERMISSIONS;
 import static io.althing.feature.consul.state.acl.AclTables.POLICIES;
 import static io.althing.feature.consul.state.acl.AclTables.ROLES;
 import static io.althing.feature.consul.state.acl.AclTables.SECRETS;
@@ -11,6 +12,7 @@ import static io.althing.feature.consul.state.acl.AclTables.TOKENS;
 import io.althing.feature.consul.state.acl.AclTables.Mark;
 import io.althing.platform.state.Refusal.Kind;
 import io.althing.platform.state.Table;
+import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserLimits;
 import io.althing.store.auth.UserRole;
@@ -39,6 +41,9 @@ public final class AclWriter {
     private static final int STEPS_PER_RULE = 20;
     private static final int STEPS_PER_USER = 5;
     private static final Duration LEASE_MAX = Duration.ofDays(3_650);
+
+    /// The number of Consul's state machine, to which the derived roles refer.
+    public static final int MODULE = 4;
 
     private final Workspace keys;
     private final AclView view;
@@ -211,6 +216,7 @@ public final class AclWriter {
     private void release(String role) {
         if (HOLDERS.where(role).count(keys) == 0) {
             GRANTS.delete(keys, role);
+            PERMISSIONS.delete(keys, role);
             roles.remove(role);
             users.replaceAll((_, user) -> user.roles().contains(role) ? user.withoutRole(role) : user);
         }
@@ -248,11 +254,12 @@ public final class AclWriter {
                     + RULES_MAX + " are allowed: use prefixes");
         }
         keys.budget().step((long) STEPS_PER_RULE * rules.size());
-        keys.budget()
-                .write(rules.stream()
-                        .mapToLong(rule -> 4L * rule.name().length())
-                        .sum());
+        List<RangePermission> permissions = AclRule.permissions(rules);
+        var derivation = UserRole.Derivation.of(MODULE, permissions);
         UserRole old = roles.get(role);
-        roles.put(role, new UserRole(role, AclRule.permissions(rules), old == null ? UserLimits.NONE : old.limits()));
+        if (old == null || !derivation.equals(old.derivation()) || !PERMISSIONS.contains(keys, role)) {
+            PERMISSIONS.put(keys, role, RolePermissions.of(permissions));
+        }
+        roles.put(role, new UserRole(role, List.of(), old == null ? UserLimits.NONE : old.limits(), derivation));
     }
 }
