@@ -96,12 +96,12 @@ groups:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota"
           runbook: "At 100 % writes are refused. Delete what is not needed, or raise --quota-backend-bytes on all members."
       - alert: AlthingMemoryNear
-        expr: althing_budget_held_bytes{job=~"althing.*",budget="state"} / althing_budget_max_bytes{job=~"althing.*",budget="state"} > 0.8
+        expr: althing_budget_held_bytes{job=~"althing.*",budget="leases"} / althing_budget_max_bytes{job=~"althing.*",budget="leases"} > 0.8
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the heap that its data may take"
-          runbook: "At 100 % writes are refused. Delete what is not needed, or give all members more heap."
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the heap that leases may take"
+          runbook: "At 100 % writes are refused. Find the client that leaks leases, or give all members more heap."
       - alert: AlthingNoSpace
         expr: althing_alarms{job=~"althing.*",alarm="NOSPACE"} > 0
         labels: {severity: critical}

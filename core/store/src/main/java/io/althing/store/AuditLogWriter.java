@@ -41,7 +41,8 @@ final class AuditLogWriter {
     }
 
     /// Writes a record. If the log is then too long, deletes the oldest record of the user who has
-    /// the most records. So no user can push the records of other users out of the log.
+    /// the most records. So a user can push out only the records of users who have at least as
+    /// many.
     void add(AuditRecord record, RowWriter rows) {
         rows.write(MetaRows.auditKey(next), record.encode());
         remember(next, record);

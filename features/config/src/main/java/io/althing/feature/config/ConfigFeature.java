@@ -34,7 +34,7 @@ public final class ConfigFeature implements Feature {
     private static final ProtocolSetting<String> SECRET_KEYS = ProtocolSetting.text(
             "secret-keys",
             "",
-            "master keys for secrets of the configuration and of Kubernetes: file:PATH or pkcs12:STORE,PASSWORD-FILE");
+            "master keys for secrets and for Terraform states: file:PATH or pkcs12:STORE,PASSWORD-FILE");
 
     @Override
     public String name() {

@@ -184,8 +184,8 @@ public final class ClientListener implements AutoCloseable {
                 .budget("inbound", ports.budget()::heldBytes, ports.budget().bytesMax());
         ConnectionMemory memory = connectionLimits.memory();
         member.metrics().budget("connections", memory::heldBytes, memory.bytesMax());
-        long stateBytesMax = config.storageQuota().withinHeap().memoryBytesMax();
-        member.metrics().budget("state", () -> member.store().memoryBytes(), stateBytesMax);
+        long leaseBytesMax = config.storageQuota().withinHeap().memoryBytesMax();
+        member.metrics().budget("leases", () -> member.store().memoryBytes(), leaseBytesMax);
         for (String url : config.listenClientUrls()) {
             Peer.Endpoint endpoint = Peer.Endpoint.of(url);
             servers.add(ports.open(

@@ -18,6 +18,7 @@ import io.althing.store.StoreView;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.cluster.MembershipState;
+import io.althing.store.index.CacheUsage;
 import io.althing.store.module.WorkClass;
 import io.althing.store.watch.WatchHub;
 import java.io.IOException;
@@ -71,6 +72,7 @@ public final class AlthingMetrics implements MetricsSource {
         clocks(out, member.clockStatus());
         queues(out, nodeMetrics);
         budgets(out, nodeMetrics);
+        cache(out, member.store().cacheUsage());
         writes(out, nodeMetrics);
         elections(out, nodeMetrics.elections);
         links(out, nodeMetrics);
@@ -137,6 +139,15 @@ public final class AlthingMetrics implements MetricsSource {
         nodeMetrics.queues().forEach((name, length) -> out.sample(length.getAsLong(), "queue", name));
         out.histogram("althing_lane_burst_seconds", "Time that a thread spends on one batch of tasks.");
         nodeMetrics.batchDurations().forEach((lane, times) -> out.sample(times, "lane", lane));
+    }
+
+    private static void cache(PrometheusText out, CacheUsage usage) {
+        out.gauge("althing_store_cache_bytes", "Heap that the cache of the store uses.")
+                .sample(usage.usedBytes());
+        out.gauge("althing_store_cache_max_bytes", "Most heap that the cache of the store may use.")
+                .sample(usage.limitBytes());
+        out.counter("althing_store_page_reads_total", "Pages of the index that were read from the disk.")
+                .sample(usage.pageReads());
     }
 
     private static void budgets(PrometheusText out, NodeMetrics nodeMetrics) {

@@ -20,9 +20,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Binds configuration items to the components of records. Exception messages name the items but
-/// never include their values, which can be secrets.
+/// never include their values, which can be secrets. An exception from the constructor of a record
+/// is passed on unchanged.
 final class RecordBinder {
-    private static final Pattern DURATION = Pattern.compile("(\\d+)\\s*(ms|s|m|h|d)");
+    private static final Pattern DURATION = Pattern.compile("(\\d{1,12})\\s*(ms|s|m|h|d)");
 
     /// An item with its key as the file spells it.
     private record Item(String key, String value) {}

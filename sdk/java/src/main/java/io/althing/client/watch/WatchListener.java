@@ -19,6 +19,7 @@ public interface WatchListener {
 
     /// Called when the watch has failed and will deliver no more events. It is not called when the
     /// watcher itself is closed. After a [io.althing.client.error.CompactedException], events were
-    /// missed: read the keys again and start a new watch from that revision.
+    /// missed: read the keys again and start a new watch at the revision after the one that
+    /// this read returns.
     default void onEnd(AlthingException failure) {}
 }

@@ -1,7 +1,6 @@
 package io.althing.bench.sizing;
 
 import io.althing.bench.client.ClosedLoop;
-import io.althing.bench.client.MemberMetrics;
 import io.althing.bench.client.NamedFlags;
 import io.althing.bench.client.TimedWait;
 import io.althing.bench.client.Timing;
@@ -63,8 +62,8 @@ public final class GrowthCost {
         options.addAll(jvmOptions);
         var althing = new AlthingSystem(program, SystemApi.ALTHING, options);
         out.accept("Options of the member's JVM: `" + String.join(" ", options) + "`\n");
-        out.accept("| feature | items | added per second | heap, MiB | counted, MiB | resident, MiB |");
-        out.accept("|---|--:|--:|--:|--:|--:|");
+        out.accept("| feature | items | added per second | heap, MiB | resident, MiB |");
+        out.accept("|---|--:|--:|--:|--:|");
         for (String name : features) {
             Path folder = Files.createTempDirectory("althing-bench");
             List<Integer> ports = FreePorts.take(FeatureItems.PROTOCOLS.size());
@@ -92,19 +91,17 @@ public final class GrowthCost {
             boolean isFirst = items.get() == 0;
             String error = fill(wanted);
             long residentBytes = member.usage(0).residentBytes();
-            double countedBytes = MemberMetrics.sum(member.endpoints(), "althing_budget_held_bytes{budget=\"state\"}");
             long heapBytes = member.liveHeapBytes(0);
             String rate = error.isEmpty()
                     ? String.format(Locale.ROOT, "%,.0f", rate(isFirst ? flags.number("--warm-up") : 0))
                     : "ended by " + error;
             out.accept(String.format(
                     Locale.ROOT,
-                    "| %s | %,d | %s | %,.0f | %,.0f | %,.0f |",
+                    "| %s | %,d | %s | %,.0f | %,.0f |",
                     name,
                     items.get(),
                     rate,
                     heapBytes / MIB,
-                    countedBytes / MIB,
                     residentBytes / MIB));
             if (!error.isEmpty()) {
                 return;

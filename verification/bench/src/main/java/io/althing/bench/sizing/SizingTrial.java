@@ -26,11 +26,9 @@ public final class SizingTrial implements Trial {
     /// The memory and disk usage of the first member, in bytes.
     ///
     /// @param heap the heap in use after a full garbage collection
-    /// @param counted the member's own estimate of its state's heap usage, on which the NOSPACE
-    ///     alarm is based
     /// @param quota the size that counts against `--quota-backend-bytes`
     /// @param disk the size of the store's files, without the journal
-    private record Footprint(double heap, double counted, double quota, double disk, double resident) {
+    private record Footprint(double heap, double quota, double disk, double resident) {
         static Footprint of(BenchCluster benchCluster) throws IOException {
             List<String> first = benchCluster.endpoints().subList(0, 1);
             try (EtcdClient client = new EtcdClient(first.getFirst())) {
@@ -39,7 +37,6 @@ public final class SizingTrial implements Trial {
             }
             return new Footprint(
                     benchCluster.liveHeapBytes(0),
-                    MemberMetrics.sum(first, "althing_budget_held_bytes{budget=\"state\"}"),
                     MemberMetrics.sum(first, "etcd_mvcc_db_total_size_in_use_in_bytes"),
                     MemberMetrics.sum(first, "etcd_mvcc_db_total_size_in_bytes"),
                     benchCluster.usage(0).residentBytes());
@@ -91,7 +88,6 @@ public final class SizingTrial implements Trial {
                 Footprint after = Footprint.of(benchCluster);
                 measurements.addAll(List.of(
                         growth(kind.name() + ": heap", after.heap() - before.heap(), count),
-                        growth(kind.name() + ": counted heap", after.counted() - before.counted(), count),
                         growth(kind.name() + ": quota", after.quota() - before.quota(), count),
                         growth(kind.name() + ": disk", after.disk() - before.disk(), count)));
                 before = after;

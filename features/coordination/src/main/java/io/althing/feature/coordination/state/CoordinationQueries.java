@@ -40,6 +40,7 @@ public final class CoordinationQueries {
 
     /// An owner that waits for a resource.
     ///
+    /// @param place the revision at which the request was queued, not its position in the queue
     /// @param request the number of the waiting request
     /// @param units the number of requested units; [ResourceRequest#ALL] for exclusive access
     public record QueuedOwner(OwnerId ownerId, long place, long request, int units, int priority) {}

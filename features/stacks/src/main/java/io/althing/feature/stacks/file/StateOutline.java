@@ -40,8 +40,8 @@ final class StateOutline {
 
     /// Matches the names of attributes that probably hold secrets. A member does not have the
     /// providers' schemas, so it hides these attributes even if they are not marked as sensitive.
-    private static final Pattern SECRET_NAME =
-            Pattern.compile("password|passphrase|secret|token|credential|sensitive|private_key|api_?key|access_key");
+    private static final Pattern SECRET_NAME = Pattern.compile("password|passphrase|secret|token|credential|sensitive"
+            + "|(private|api|access|encryption|master|signing)_?key");
 
     /// Matches the Terraform versions 1.9 and later. Earlier versions do not record in the state
     /// which attributes a provider declares as sensitive.

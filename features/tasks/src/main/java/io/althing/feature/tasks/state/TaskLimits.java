@@ -86,7 +86,7 @@ public final class TaskLimits {
     }
 
     /// Rejects the request if the control state has reached its maximum size. The size is limited
-    /// because every member keeps the whole state in memory.
+    /// because placing actors reads much of it.
     static void requireSpace(KeyspaceView keys) {
         if (keys.liveBytes() >= STORED_BYTES_MAX) {
             throw Refusal.Kind.RESOURCE_EXHAUSTED.because("the jobs and actors of the cluster take 16 MiB, which is"

@@ -37,7 +37,7 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
     public static final int OVER_MAX = 20_000;
 
     /// The number of row locks above which finished transactions are deleted early, oldest first. A
-    /// lock's row stays until its transaction is deleted, and members keep all keys in memory.
+    /// lock's row stays until its transaction is deleted.
     @Limit(of = "row locks of all transactions")
     public static final int LOCKS_MAX = 200_000;
 

@@ -142,6 +142,9 @@ final class ClientSession {
     /// Accepts a client in read-only mode, in which sessions cannot be created or renewed. A new
     /// client gets a local session that exists only on this connection. A client with a session
     /// keeps its id, and can resume the session later at a member that reaches a majority.
+    ///
+    /// @param isKnown whether this member knows the session and its password. If not, a client with
+    ///     a session is disconnected, so that it tries another member
     private void connectReadOnly(ConnectRequest request, boolean isKnown) {
         long id = request.session();
         byte[] password = request.password();
