@@ -112,8 +112,8 @@ groups:
         expr: althing_alarms{job=~"althing.*",alarm="DISKFULL"} > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }}: the disk of a member is nearly full and writes are refused"
-          runbook: "Compact (`ctl compact REVISION`), or free space on its disk. The alarm clears automatically."
+          summary: "{{ $labels.instance }}: the disk of a member is nearly full"
+          runbook: "Writes are refused if no majority has space. Compact (`ctl compact REVISION`), or free space on its disk. The alarm clears automatically."
       - alert: AlthingCorrupt
         expr: althing_alarms{job=~"althing.*",alarm="CORRUPT"} > 0
         labels: {severity: critical}

@@ -1,6 +1,8 @@
 package io.althing.store;
 
+import io.althing.store.cluster.FullDisks;
 import io.althing.store.cluster.MemberAlarm;
+import io.althing.store.cluster.MembershipState;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult.Failure;
@@ -16,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 final class AlarmPolicy {
     private AlarmPolicy() {}
 
-    static @Nullable Failure refusal(SortedSet<MemberAlarm> memberAlarms, Command command) {
+    static @Nullable Failure refusal(SortedSet<MemberAlarm> memberAlarms, MembershipState membership, Command command) {
         if (isRaised(memberAlarms, MemberAlarm.Kind.CORRUPT) && isWrite(command)) {
             return Failure.CORRUPT;
         }
-        boolean isFull =
-                isRaised(memberAlarms, MemberAlarm.Kind.NO_SPACE) || isRaised(memberAlarms, MemberAlarm.Kind.DISK_FULL);
+        boolean isFull = isRaised(memberAlarms, MemberAlarm.Kind.NO_SPACE)
+                || new FullDisks(memberAlarms, membership).refusesNewData();
         return isFull && takesSpace(command) ? Failure.NO_SPACE : null;
     }
 

@@ -126,7 +126,7 @@ final class CommandApplier {
     private @Nullable Failure refusal(Command command) {
         var refusal = pendingState.auth().isEnabled() ? modules.authorizer().check(command) : null;
         return refusal == null && !pendingState.alarms().isEmpty()
-                ? AlarmPolicy.refusal(pendingState.alarms(), command.unwrap())
+                ? AlarmPolicy.refusal(pendingState.alarms(), pendingState.membership(), command.unwrap())
                 : refusal;
     }
 

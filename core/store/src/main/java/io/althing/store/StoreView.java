@@ -2,6 +2,7 @@ package io.althing.store;
 
 import io.althing.store.account.AccountEntry;
 import io.althing.store.auth.AuthState;
+import io.althing.store.cluster.FullDisks;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.MembershipState;
 import io.althing.store.command.Authorizer;
@@ -86,6 +87,10 @@ public interface StoreView {
 
     /// The alarms that are raised.
     SortedSet<MemberAlarm> alarms();
+
+    default FullDisks fullDisks() {
+        return new FullDisks(alarms(), membership());
+    }
 
     /// Returns the hub for watching the keys of clients.
     WatchHub watches();

@@ -3,6 +3,7 @@ package io.althing.node.maintenance;
 import io.althing.node.Member;
 import io.althing.node.environment.SerialScheduler;
 import io.althing.store.StoreView;
+import io.althing.store.cluster.FullDisks;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.Command;
 import io.althing.store.engine.EngineClosedException;
@@ -16,8 +17,9 @@ import java.util.Set;
 /// journal and other programs use space too. All members store the same data, so their disks tend
 /// to fill up together.
 ///
-/// If the free space of one member falls below a *reserve*, an alarm makes all members refuse new
-/// data. While the alarm is raised, space that a compaction has freed is returned to the file
+/// If the free space of one member falls below a *reserve*, it raises an alarm and gives up the
+/// leadership. New data is refused only if the voters without such an alarm are no majority.
+/// While the alarm is raised, space that a compaction has freed is returned to the file
 /// system. The alarm ends automatically when twice the reserve is free; after a restart of the
 /// member, the reserve itself is enough. Used on one thread only.
 public final class DiskSpaceMonitor {
@@ -98,6 +100,7 @@ public final class DiskSpaceMonitor {
         scheduler.schedule(EVERY_NANOS, () -> {
             try {
                 check(volumes.space());
+                stepAside();
             } catch (IOException | EngineClosedException _) {
                 // Ignore both exceptions. A disk error is reported by the next write, and a closed store is being
                 // replaced by a snapshot.
@@ -115,20 +118,29 @@ public final class DiskSpaceMonitor {
         if (!isRaised && all.stream().anyMatch(DiskSpace::isLow)) {
             all.stream()
                     .filter(DiskSpace::isLow)
-                    .forEach(diskSpace -> log(
-                            System.Logger.Level.ERROR,
-                            "disk_full",
-                            diskSpace,
-                            "all members refuse new data; " + diskSpace.remedy()));
+                    .forEach(diskSpace -> log(System.Logger.Level.ERROR, "disk_full", diskSpace, diskSpace.remedy()));
             member.write(new Command.RaiseAlarm(own), outcome -> {});
         } else if (isRaised && lowDirectories.isEmpty()) {
             all.forEach(diskSpace ->
-                    log(System.Logger.Level.INFO, "disk_space_freed", diskSpace, "new data is accepted again"));
+                    log(System.Logger.Level.INFO, "disk_space_freed", diskSpace, "the disk has enough space again"));
             member.write(new Command.ClearAlarm(own), outcome -> {});
         } else if (isRaised && defragmentedRevision < store.compactedRevision() && store.isCompactionDone()) {
             // Defragment explicitly, because the engine frees the space by itself only while new data is written.
             defragmentedRevision = store.compactedRevision();
             store.defragment();
+        }
+    }
+
+    /// Hands the leadership to a voter that has space, so that no election is needed if this
+    /// member's disk fills up completely.
+    private void stepAside() {
+        Member.MemberStatus status = member.status();
+        FullDisks disks = member.store().fullDisks();
+        if (status.leaderId() == status.memberId() && disks.mustStepAside(status.memberId())) {
+            member.health(health -> health.members().stream()
+                    .filter(other -> other.isVoter() && other.isCaughtUp() && !disks.isFull(other.id()))
+                    .findFirst()
+                    .ifPresent(successor -> member.transferLeadership(successor.id())));
         }
     }
 

@@ -24,15 +24,18 @@ class DiskSpaceMonitorTest {
     private long freeBytes = 100 * MIB;
     private long journalFreeBytes = 20 * MIB;
 
-    private VirtualCluster start() {
+    /// Starts a cluster in which the given members have the free space of this test's fields.
+    private VirtualCluster start(MemberId... monitored) {
         VirtualCluster cluster = new VirtualCluster(root, 50, 3, 1_000_000);
         cluster.awaitLeader();
-        DiskSpaceMonitor.start(
-                cluster.member(LOW_ON_SPACE),
-                cluster.virtualEnvironment.scheduler(new VirtualEnvironment.MemberRun()),
-                () -> List.of(
-                        new DiskSpace("data", freeBytes, 500 * MIB),
-                        new DiskSpace("journal", journalFreeBytes, 100 * MIB)));
+        for (MemberId id : monitored) {
+            DiskSpaceMonitor.start(
+                    cluster.member(id),
+                    cluster.virtualEnvironment.scheduler(new VirtualEnvironment.MemberRun()),
+                    () -> List.of(
+                            new DiskSpace("data", freeBytes, 500 * MIB),
+                            new DiskSpace("journal", journalFreeBytes, 100 * MIB)));
+        }
         return cluster;
     }
 
@@ -49,12 +52,29 @@ class DiskSpaceMonitorTest {
     }
 
     private static boolean becomes(VirtualCluster cluster, boolean isRaised) {
-        return cluster.virtualEnvironment.run(5 * VirtualCluster.SECOND, () -> isAlarmRaised(cluster) == isRaised);
+        cluster.virtualEnvironment.run(5 * VirtualCluster.SECOND, () -> false);
+        return isAlarmRaised(cluster) == isRaised;
     }
 
     @Test
-    void newDataIsRefusedWhileOneDiskIsNearlyFull() {
-        VirtualCluster cluster = start();
+    void oneMemberWithAFullDiskGivesUpTheLeadershipAndTheOthersGoOn() {
+        VirtualCluster cluster = start(LOW_ON_SPACE);
+        cluster.member(cluster.awaitLeader()).transferLeadership(LOW_ON_SPACE.value());
+        assertThat(becomes(cluster, true)).isFalse();
+        assertThat(cluster.awaitLeader()).isEqualTo(LOW_ON_SPACE);
+
+        freeBytes = 49 * MIB;
+
+        assertThat(becomes(cluster, true)).isTrue();
+        assertThat(isPut(cluster)).isTrue();
+        assertThat(cluster.awaitLeader()).isNotEqualTo(LOW_ON_SPACE);
+        cluster.crash(LOW_ON_SPACE);
+        assertThat(isPut(cluster)).isTrue();
+    }
+
+    @Test
+    void newDataIsRefusedWhileTwoOfThreeDisksAreNearlyFull() {
+        VirtualCluster cluster = start(LOW_ON_SPACE, new MemberId(3));
         assertThat(becomes(cluster, true)).as("a fifth is free").isFalse();
         assertThat(isPut(cluster)).isTrue();
 
@@ -71,7 +91,7 @@ class DiskSpaceMonitorTest {
 
     @Test
     void newDataIsRefusedWhileTheDiskOfTheJournalIsNearlyFull() {
-        VirtualCluster cluster = start();
+        VirtualCluster cluster = start(LOW_ON_SPACE, new MemberId(3));
         journalFreeBytes = 9 * MIB;
         assertThat(becomes(cluster, true)).isTrue();
         assertThat(isPut(cluster)).isFalse();

@@ -17,7 +17,7 @@ public record MemberAlarm(long memberId, Kind kind) implements Comparable<Member
         /// The member's state differs from that of the majority. This member stops serving, and the
         /// other members continue.
         DIVERGED,
-        /// The member's disk is nearly full: new data is refused.
+        /// The member's disk is nearly full. [FullDisks] says what follows from that.
         DISK_FULL
     }
 

@@ -166,6 +166,9 @@ final class HttpPages {
         Optional<String> alarm = member.store().alarms().stream()
                 // Ignore DIVERGED: the member that has diverged does not serve, and the other members are healthy.
                 .filter(each -> each.kind() != MemberAlarm.Kind.DIVERGED)
+                .filter(each -> each.kind() != MemberAlarm.Kind.DISK_FULL
+                        || each.memberId() == member.status().memberId()
+                        || member.store().fullDisks().refusesNewData())
                 .map(HttpPages::name)
                 .filter(name -> !has(request, "exclude", name))
                 .findFirst();
@@ -240,10 +243,7 @@ final class HttpPages {
                     case "linearizable_read" -> readFailure;
                     // The liveness probe passes before the member has caught up, because a restart does not help a
                     // member that waits for a quorum.
-                    case "serializable_read" ->
-                        root.equals(LIVE) || member.isCaughtUp()
-                                ? applyFailure()
-                                : "this member has not caught up since its start";
+                    case "serializable_read" -> root.equals(LIVE) ? applyFailure() : whyNotReady();
                     case "data_corruption" ->
                         member.store().alarms().stream()
                                 .filter(memberAlarm -> memberAlarm.kind() == MemberAlarm.Kind.CORRUPT)
@@ -254,6 +254,16 @@ final class HttpPages {
                     case "non_learner" -> member.status().isLearner() ? "this member is a learner" : "";
                     default -> "";
                 });
+    }
+
+    /// Returns why clients should not read from this member, or an empty string.
+    private String whyNotReady() {
+        if (!member.isCaughtUp()) {
+            return "this member has not caught up since its start";
+        }
+        return member.store().fullDisks().mustStepAside(member.status().memberId())
+                ? "this member's disk is nearly full: see event=disk_full"
+                : applyFailure();
     }
 
     /// Returns an error text if the apply thread is stuck, and otherwise an empty string. A test
