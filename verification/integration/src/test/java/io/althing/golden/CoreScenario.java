@@ -68,7 +68,8 @@ record CoreScenario(Recording log) {
         return ConsulModule.MACHINE.command(new ConsulRequest.Execute(List.of(KvOperation.of(verb, "batch"))));
     }
 
-    /// Removes the members that it adds: they would keep a later build from raising the feature level.
+    /// Removes the members that it adds: they would keep a later build from raising the feature
+    /// level.
     void cluster() {
         long self = log.member.status().memberId();
         byte[] alone = log.member.store().applied().configuration();
@@ -85,9 +86,9 @@ record CoreScenario(Recording log) {
         log.write(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST));
         log.write(new Command.CheckState());
         log.write(new Command.AcceptClockJump(1_000));
-        log.write(new Command.RaiseAlarm(new MemberAlarm(7, MemberAlarm.Kind.DISK_FULL)));
+        log.write(new Command.RaiseAlarm(new MemberAlarm(self, MemberAlarm.Kind.DISK_FULL)));
         log.writeRefused(put("never", 0));
-        log.write(new Command.ClearAlarm(new MemberAlarm(7, MemberAlarm.Kind.DISK_FULL)));
+        log.write(new Command.ClearAlarm(new MemberAlarm(self, MemberAlarm.Kind.DISK_FULL)));
         log.write(new Command.RaiseAlarm(new MemberAlarm(7, MemberAlarm.Kind.DIVERGED)));
     }
 
