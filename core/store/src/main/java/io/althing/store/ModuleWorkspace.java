@@ -183,6 +183,11 @@ final class ModuleWorkspace implements Workspace {
     }
 
     @Override
+    public boolean isAccountFull(long account) {
+        return pendingState.accounts().isFull(account, pendingState.auth());
+    }
+
+    @Override
     public <T> T onAccount(long account, Supplier<T> work) {
         return pendingState.accounts().onAccount(account, work);
     }

@@ -80,7 +80,13 @@ record KubernetesScenario(Recording log) {
                 .formatted(key.name(), key.namespace(), key.path());
         var owners =
                 key.equals(SERVICE) ? List.of(new ObjectLinks.Owner("absent", true)) : List.<ObjectLinks.Owner>of();
+        List<String> tags = key.equals(SERVICE) ? List.of("selects/app=web") : List.of();
         return new ObjectContent(
-                "v1", utf8(json), sealed, isDeleting, List.of(claims), new ObjectLinks(key.path(), isDeleting, owners));
+                "v1",
+                utf8(json),
+                sealed,
+                isDeleting,
+                List.of(claims),
+                new ObjectLinks(key.path(), isDeleting, owners, tags));
     }
 }

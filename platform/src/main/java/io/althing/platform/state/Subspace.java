@@ -194,6 +194,11 @@ public final class Subspace {
         }
 
         @Override
+        public boolean isAccountFull(long account) {
+            return workspace.isAccountFull(account);
+        }
+
+        @Override
         public <T> T onAccount(long account, Supplier<T> work) {
             return workspace.onAccount(account, work);
         }

@@ -1,6 +1,9 @@
 package io.althing.store.account;
 
+import io.althing.store.auth.AuthState;
 import io.althing.store.auth.User;
+import io.althing.store.auth.UserLimit;
+import io.althing.store.auth.UserLimits;
 import io.althing.store.data.ByteReader;
 import io.althing.store.tree.Tree;
 import io.althing.store.tree.TreeEditor;
@@ -60,6 +63,18 @@ public final class PendingAccounts {
             accounts.put(
                     new AccountEntry(account, before.storedBytes + bytes, before.refusals, before.leases + change));
         }
+    }
+
+    /// Returns whether the user of an account has used up the limit on stored bytes.
+    public boolean isFull(long account, AuthState auth) {
+        if (account == 0 || !auth.isEnabled()) {
+            return false;
+        }
+        return auth.users().keySet().stream()
+                .map(auth::permissions)
+                .filter(user -> user.account() == account)
+                .mapToLong(user -> user.limits().get(UserLimit.STORED_BYTES))
+                .anyMatch(limit -> limit != UserLimits.UNLIMITED && get(account).storedBytes >= limit);
     }
 
     /// Runs `work`, and charges the keys that it puts to the given account.

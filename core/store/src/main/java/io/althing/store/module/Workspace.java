@@ -93,6 +93,10 @@ public interface Workspace extends KeyspaceView {
     /// Returns the account of the user that a key is charged to; 0 for none.
     long accountOf(Bytes key);
 
+    /// Returns whether the user of an account from [#accountOf] has used up the limit
+    /// `stored-bytes`. Check this before a controller creates new data for a user.
+    boolean isAccountFull(long account);
+
     /// Runs `work`, and charges the keys that it puts to an account from [#accountOf]. A controller
     /// uses this when it moves a user's data to other keys, so that the data still counts against
     /// that user's limit. The limit never refuses this work.

@@ -9,7 +9,6 @@ import io.althing.feature.kubernetes.object.FieldError;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.resource.Admission;
 import io.althing.feature.kubernetes.resource.ObjectWrite;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,24 +98,28 @@ public record PodSecurity(LocalObjects objects, ViolationLog log) implements Adm
     }
 
     private void warnOfExistingPods(ObjectWrite write, SecurityLevel level) {
-        Map<String, List<String>> podsByReasons = new LinkedHashMap<>();
-        for (ObjectNode pod : objects.list(ApiResource.PODS, write.key().name())) {
+        record Violators(String first, int count) {}
+        Map<String, Violators> podsByReasons = new LinkedHashMap<>();
+        objects.scan(ApiResource.PODS, write.key().name()).forEach(pod -> {
             String reasons = SecurityStandards.violations(level, ObjectField.root(pod, null)).stream()
                     .map(SecurityStandards.Violation::reason)
                     .collect(Collectors.joining(", "));
             if (!reasons.isEmpty()) {
-                podsByReasons.computeIfAbsent(reasons, _ -> new ArrayList<>()).add(Metadata.name(pod));
+                podsByReasons.merge(
+                        reasons,
+                        new Violators(Metadata.name(pod), 1),
+                        (known, _) -> new Violators(known.first(), known.count() + 1));
             }
-        }
+        });
         if (!podsByReasons.isEmpty()) {
             write.warnings()
                     .accept("existing pods in namespace \"" + write.key().name()
                             + "\" violate the new PodSecurity enforce level \"" + level + "\"");
         }
         podsByReasons.entrySet().stream().limit(POD_WARNINGS_MAX).forEach(each -> {
-            int others = each.getValue().size() - 1;
+            int others = each.getValue().count() - 1;
             String more = others == 0 ? "" : " (and " + others + " other pod" + (others == 1 ? ")" : "s)");
-            write.warnings().accept(each.getValue().getFirst() + more + ": " + each.getKey());
+            write.warnings().accept(each.getValue().first() + more + ": " + each.getKey());
         });
     }
 }

@@ -5,6 +5,7 @@ import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.resource.Resource;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Reads objects synchronously from this member's local state, which may be stale. Objects are
 /// returned in their stored version and must not be modified. Thread-safe.
@@ -16,6 +17,12 @@ public interface LocalObjects {
     ///
     /// @param namespace the namespace to list; empty for all namespaces
     List<ObjectNode> list(ApiResource type, String namespace);
+
+    /// Returns the objects of a kind in one namespace as a lazy stream, which is no snapshot. Use
+    /// it instead of [#list] for the kinds whose number no quota limits, such as pods.
+    default Stream<ObjectNode> scan(ApiResource type, String namespace) {
+        return list(type, namespace).stream();
+    }
 
     Optional<ObjectNode> find(ApiResource type, String namespace, String name);
 

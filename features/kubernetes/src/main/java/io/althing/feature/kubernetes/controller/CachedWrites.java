@@ -18,24 +18,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/// Wraps an [ObjectApi] so that a write completes, on the controllers' thread, only when the cache
-/// contains it. So a reconciler never acts on a cache that lacks its own last write.
+/// Wraps an [ObjectApi] so that a write completes, on the controllers' thread, only when this
+/// member's state contains it. So a reconciler never acts on a state that lacks its own last write.
 final class CachedWrites implements ObjectApi {
     private record Waiter(BooleanSupplier isCached, Runnable complete) {}
 
     private final ObjectApi api;
     private final ControllerContext platform;
-    private final ObjectCache cache;
+    private final StoredObjects stored;
     private List<Waiter> waiters = new ArrayList<>();
     private long revision;
 
-    CachedWrites(ObjectApi api, ControllerContext platform, ObjectCache cache) {
+    CachedWrites(ObjectApi api, ControllerContext platform, StoredObjects stored) {
         this.api = api;
         this.platform = platform;
-        this.cache = cache;
+        this.stored = stored;
     }
 
-    /// Notes that the cache now contains all changes up to a revision, and completes the writes
+    /// Notes that all changes up to a revision have been reported, and completes the writes
     /// that waited for it.
     void reached(long newRevision) {
         revision = newRevision;
@@ -108,7 +108,7 @@ final class CachedWrites implements ObjectApi {
         return whenCached(
                 api.delete(type, namespace, name, deleteOptions, options),
                 deleted -> revision >= Metadata.revision(deleted.object())
-                        && !(deleted.isGone() && cache.keyOf(Metadata.uid(deleted.object())) != null));
+                        && !(deleted.isGone() && stored.keyOfUid(Metadata.uid(deleted.object())) != null));
     }
 
     @Override

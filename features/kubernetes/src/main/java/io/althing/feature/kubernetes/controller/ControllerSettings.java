@@ -12,10 +12,14 @@ import java.util.TreeSet;
 /// @param enabled the names of the enabled controllers, from [#NAMES]
 /// @param nodeGrace how long a node without a Lease may be silent before it counts as failed, and
 ///     how long the pods of a deleted node are kept
-/// @param queueKeysMax the size of each work queue for objects that are not cached; at least 2
-public record ControllerSettings(Set<String> enabled, Duration nodeGrace, int queueKeysMax) {
-
+/// @param queueKeysMax the size of each work queue; at least 4
+/// @param cacheBytesMax the size of the cache of parsed objects
+/// @param gatherBytesMax the memory for the objects that one reconcile holds at once
+public record ControllerSettings(
+        Set<String> enabled, Duration nodeGrace, int queueKeysMax, long cacheBytesMax, long gatherBytesMax) {
     private static final int QUEUE_KEYS_MAX = 4_096;
+    private static final int CACHE_PART_OF_HEAP = 8;
+    private static final int GATHER_PART_OF_HEAP = 6;
 
     /// The controllers that can be disabled. They do the work of kube-controller-manager and
     /// kube-scheduler. All other controllers are part of the API server, and always run.
@@ -46,7 +50,12 @@ public record ControllerSettings(Set<String> enabled, Duration nodeGrace, int qu
     public static final List<ProtocolSetting<?>> SETTINGS = List.of(ENABLED, NODE_GRACE);
 
     public ControllerSettings(Set<String> enabled, Duration nodeGrace) {
-        this(enabled, nodeGrace, QUEUE_KEYS_MAX);
+        this(
+                enabled,
+                nodeGrace,
+                QUEUE_KEYS_MAX,
+                Runtime.getRuntime().maxMemory() / CACHE_PART_OF_HEAP,
+                Runtime.getRuntime().maxMemory() / GATHER_PART_OF_HEAP);
     }
 
     public static ControllerSettings of(ProtocolSettings settings) {

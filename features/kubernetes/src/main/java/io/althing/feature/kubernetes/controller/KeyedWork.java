@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// The work queue of one reconciler. A key is queued at most once, and is not handed out again
 /// while it is being reconciled. A key that fails is retried with exponential back-off.
 ///
-/// A queue for cached objects is no larger than the cache. A queue for other objects needs a limit:
-/// see [#limit].
+/// A queue needs a limit, unless a quota limits the number of its objects: see [#limit].
 final class KeyedWork {
     private static final int RUNNING_MAX = 16;
     private static final long FIRST_BACK_OFF_MILLIS = 10;
@@ -44,8 +43,8 @@ final class KeyedWork {
     private long nextSweepMillis = Long.MAX_VALUE;
 
     /// Limits the number of keys that are ready, and of those that are delayed. A key that does not
-    /// fit is dropped, and a later *sweep* finds it again. A sweep is a lazy stream of all keys that
-    /// may need work. The queue consumes it only as fast as the keys are reconciled.
+    /// fit is dropped, and a later *sweep* finds it again. A sweep is a lazy stream of all keys
+    /// that may need work. The queue consumes it only as fast as the keys are reconciled.
     void limit(int max, Supplier<Stream<ObjectKey>> allKeys) {
         keysMax = max;
         sweeps = allKeys;
@@ -98,16 +97,18 @@ final class KeyedWork {
     /// the key out cancels the schedule.
     void addAt(ObjectKey key, long dueMillis) {
         Delayed old = delayOf.get(key);
-        if (old == null && delayOf.size() >= keysMax) {
-            failures.remove(key);
-            if (nextSweepMillis == Long.MAX_VALUE) {
-                nextSweepMillis = dueMillis + BACK_OFF_MILLIS_MAX;
-            }
-        } else if (old == null || dueMillis < old.dueMillis) {
+        if (old == null || dueMillis < old.dueMillis) {
             cancelDelay(key);
             var delay = new Delayed(dueMillis, key);
             delayOf.put(key, delay);
             delayed.add(delay);
+        }
+        if (delayOf.size() > keysMax) {
+            // Drop the key that is due last. The sweep comes somewhat later, so that it serves many keys.
+            Delayed last = delayed.last();
+            cancelDelay(last.key);
+            failures.remove(last.key);
+            nextSweepMillis = Math.min(nextSweepMillis, last.dueMillis + BACK_OFF_MILLIS_MAX);
         }
     }
 

@@ -18,22 +18,21 @@ import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.read.ChangeFeed;
 import io.althing.platform.state.RefusalException;
 import io.althing.platform.state.Row;
+import io.althing.store.module.KeyspaceView;
 import io.althing.store.watch.KeyEvent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Fills the cache from this member's state, keeps it up to date, and reports the changes of all
-/// objects, also of those that are not cached.
+/// Reports the changes of all objects in this member's state, each with the version that it
+/// replaced.
 final class ObjectFeed implements ChangeFeed.Listener {
     interface Listener {
         void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current);
 
-        /// Reports that objects which are not cached may have changed without a call of `changed`.
+        /// Reports that objects may have changed without a call of `changed`.
         void missedChanges();
     }
 
@@ -62,23 +61,49 @@ final class ObjectFeed implements ChangeFeed.Listener {
 
     @Override
     public void changed(List<KeyEvent> events) {
+        boolean hasMissed = false;
         for (KeyEvent event : events) {
-            ObjectKey key = keyOf(ObjectTables.OBJECTS.keyOf(event.pair().key()));
-            var row = event.isDelete() ? null : ObjectTables.OBJECTS.rowOf(event.pair());
-            if (cache.keeps(key)) {
-                updateCache(key, row);
-            } else if (row != null && row.version() == 1) {
-                listener.changed(key, null, parse(row, false));
-            } else if (previous(event, row) instanceof ObjectVersion old) {
-                listener.changed(key, parse(old, false), row == null ? null : parse(row, false));
-            } else {
-
-                listener.missedChanges();
-            }
+            hasMissed |= !report(event);
+        }
+        if (hasMissed) {
+            listener.missedChanges();
         }
         if (!events.isEmpty()) {
             writes.reached(events.getLast().pair().modRevision());
         }
+    }
+
+    /// Reports one change. Returns false if it cannot, because the earlier version is no longer
+    /// known.
+    private boolean report(KeyEvent event) {
+        ObjectKey key =
+                StoredObjects.keyOf(ObjectTables.OBJECTS.keyOf(event.pair().key()));
+        var row = event.isDelete() ? null : ObjectTables.OBJECTS.rowOf(event.pair());
+        ObjectNode old = null;
+        if (row == null || row.version() > 1) {
+            old = row == null ? null : cache.get(key, row.value().previousRevision());
+            if (old == null && previous(event, row) instanceof ObjectVersion version) {
+                old = reported(key, version);
+            }
+            if (row == null) {
+                cache.remove(key);
+            }
+            if (old == null) {
+                return false;
+            }
+        }
+        ObjectNode current = row == null ? null : reported(key, versionOf(row));
+        if (old != null && current != null && !Metadata.uid(old).equals(Metadata.uid(current))) {
+            listener.changed(key, old, null);
+            listener.changed(key, null, current);
+        } else {
+            listener.changed(key, old, current);
+        }
+        return true;
+    }
+
+    private ObjectNode reported(ObjectKey key, ObjectVersion version) {
+        return cache.keeps(key) ? cache.parse(version) : parse(version, false);
     }
 
     /// Returns the version that an event has replaced or deleted, or null if it is no longer known.
@@ -100,54 +125,20 @@ final class ObjectFeed implements ChangeFeed.Listener {
                 .orElse(null);
     }
 
-    /// Reloads the cached kinds, and returns their revision. It does so in a single task, so that no
-    /// reconciler sees a half-loaded cache.
+    /// Continues at the latest revision. The reconcilers then search the state for their work.
     @Override
     public long restart() {
-        long revision = platform.read(ObjectState.MACHINE, keys -> {
-            Set<ObjectKey> gone = new TreeSet<>(cache.allKeys());
-            for (ObjectKey kind : cache.kinds()) {
-                ObjectTables.OBJECTS
-                        .where(kind.group(), kind.plural())
-                        .scan(keys)
-                        .forEach(row -> {
-                            gone.remove(keyOf(row.key()));
-                            updateCache(keyOf(row.key()), row);
-                        });
-            }
-            gone.forEach(key -> updateCache(key, null));
-            return keys.revision();
-        });
+        long revision = platform.read(ObjectState.MACHINE, KeyspaceView::revision);
         listener.missedChanges();
         writes.reached(revision);
         return revision;
     }
 
-    private static ObjectKey keyOf(StoredKey key) {
-        return new ObjectKey(
-                key.group().intern(), key.plural().intern(), key.namespace().intern(), key.name());
+    static ObjectVersion versionOf(Row<StoredKey, StoredObject> row) {
+        return new ObjectVersion(row.key(), row.modRevision(), row.value());
     }
 
-    private void updateCache(ObjectKey key, @Nullable Row<StoredKey, StoredObject> row) {
-        ObjectNode current = row == null ? null : parse(row, true);
-        ObjectNode old = cache.put(key, current);
-        if (old == null && current == null
-                || old != null && current != null && Metadata.revision(old) == Metadata.revision(current)) {
-            return;
-        }
-        if (old != null && current != null && !Metadata.uid(old).equals(Metadata.uid(current))) {
-            listener.changed(key, old, null);
-            listener.changed(key, null, current);
-        } else {
-            listener.changed(key, old, current);
-        }
-    }
-
-    static ObjectNode parse(Row<StoredKey, StoredObject> row, boolean isWhole) {
-        return parse(new ObjectVersion(row.key(), row.modRevision(), row.value()), isWhole);
-    }
-
-    private static ObjectNode parse(ObjectVersion version, boolean isWhole) {
+    static ObjectNode parse(ObjectVersion version, boolean isWhole) {
         ObjectNode object = keptFields(version.content().json().array(), isWhole);
         Metadata.of(object).put("resourceVersion", Long.toString(version.revision()));
         return object;

@@ -10,18 +10,17 @@ import org.jspecify.annotations.Nullable;
 /// need no locks, and must not block.
 public interface ObjectReconciler {
     /// Is called for each change of an object of any kind, and enqueues the keys that the change
-    /// affects. The cache already contains the change. At the start of a term, each cached object
-    /// is passed as a new one.
+    /// affects. [StoredObjects] already contains the change, and may contain later ones.
     ///
-    /// An object of a kind that is not cached has only `apiVersion`, `kind` and this metadata: name,
-    /// namespace, `uid`, `resourceVersion`, `labels`, `ownerReferences`, `finalizers` and
-    /// `deletionTimestamp`.
+    /// Unless its kind is in [ReconcilerSpec#reads], an object has only `apiVersion`, `kind` and
+    /// this metadata: name, namespace, `uid`, `resourceVersion`, `labels`, `ownerReferences`,
+    /// `finalizers` and `deletionTimestamp`.
     ///
     /// @param old the object before the change; null for a new object
     /// @param current the object after the change; null for a deleted object
     void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current);
 
-    /// Is called when objects that are not cached may have changed without a call of [#changed],
+    /// Is called when objects may have changed without a call of [#changed],
     /// for example at the start of a term.
     default void missedChanges() {}
 

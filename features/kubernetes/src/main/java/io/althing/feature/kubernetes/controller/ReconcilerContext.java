@@ -20,22 +20,21 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Gives one [ObjectReconciler] access to the cache, the API, its work queue and Events. Use it
+/// Gives one [ObjectReconciler] access to the objects, the API, its work queue and Events. Use it
 /// only on the controllers' thread. All its futures complete on that thread.
 public final class ReconcilerContext {
     final KeyedWork work = new KeyedWork();
     private final String name;
     private final ControllerContext platform;
-    private final ObjectCache cache;
     private final StoredObjects stored;
     private final ObjectApi api;
     private final EventRecorder events;
 
-    ReconcilerContext(String name, ControllerContext platform, ObjectCache cache, ObjectApi api, EventRecorder events) {
+    ReconcilerContext(
+            String name, ControllerContext platform, StoredObjects stored, ObjectApi api, EventRecorder events) {
         this.name = name;
         this.platform = platform;
-        this.cache = cache;
-        this.stored = new StoredObjects(platform);
+        this.stored = stored;
         this.api = api;
         this.events = events;
     }
@@ -44,21 +43,23 @@ public final class ReconcilerContext {
         return platform;
     }
 
-    public ObjectCache cache() {
-        return cache;
-    }
-
     public StoredObjects stored() {
         return stored;
     }
 
     /// Limits the size of the work queue. A reconciler must call this in its constructor if it
-    /// enqueues keys of kinds that are not cached.
+    /// enqueues keys of kinds whose number no quota limits.
     ///
-    /// @param allKeys returns a lazy stream of all keys that may need work. It is called at the start
-    ///     of a term, and after keys did not fit into the queue
+    /// @param allKeys returns a lazy stream of all keys that may need work. It is called at the
+    ///     start of a term, and after keys did not fit into the queue
     public void limitQueue(Supplier<Stream<ObjectKey>> allKeys) {
         work.limit(platform.provided(ControllerSettings.class).queueKeysMax(), allKeys);
+    }
+
+    /// Enqueues all keys that were given to [#limitQueue], as fast as they are reconciled.
+    public void sweepAgain() {
+        work.sweepAgain();
+        platform.wake();
     }
 
     /// Enqueues keys until the queue is full. See [#limitQueue] for the remaining keys.
@@ -68,7 +69,7 @@ public final class ReconcilerContext {
     }
 
     /// Returns the API, with all permissions. A write is rejected once another member is the
-    /// leader. The future of a write completes when the cache contains the write.
+    /// leader. The future of a write completes when [#stored] contains the write.
     public ObjectApi api() {
         return api;
     }
@@ -99,7 +100,7 @@ public final class ReconcilerContext {
     public void enqueueController(@Nullable JsonNode object, ApiResource type) {
         ObjectKey owner = object == null
                 ? null
-                : cache.keyOf(Owners.controllerOf(object).path("uid").asText());
+                : stored.keyOfUid(Owners.controllerOf(object).path("uid").asText());
         if (owner != null && type.isKindOf(owner)) {
             enqueue(owner);
         }

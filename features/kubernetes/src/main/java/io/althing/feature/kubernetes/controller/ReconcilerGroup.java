@@ -37,8 +37,8 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
     private final CachedWrites writes;
     private final List<Running> running = new ArrayList<>();
 
-    /// Creates the reconcilers and fills the cache. The leadership must have been confirmed, so
-    /// that the cache contains all writes of earlier leaders.
+    /// Creates the reconcilers and starts the feed. The leadership must have been confirmed, so
+    /// that the state contains all writes of earlier leaders.
     ///
     /// @param api an API whose writes are rejected after this term has ended
     public ReconcilerGroup(ControllerContext platform, ObjectApi api, List<ReconcilerSpec> all) {
@@ -48,11 +48,12 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
         List<ReconcilerSpec> specs =
                 all.stream().filter(spec -> settings.runs(spec.name())).toList();
         this.cache = new ObjectCache(
-                specs.stream().flatMap(spec -> spec.reads().stream()).toList());
-        this.writes = new CachedWrites(api, platform, cache);
+                specs.stream().flatMap(spec -> spec.reads().stream()).toList(), settings.cacheBytesMax());
+        var stored = new StoredObjects(platform, cache);
+        this.writes = new CachedWrites(api, platform, stored);
         var events = new EventRecorder(api, platform, metrics);
         for (ReconcilerSpec spec : specs) {
-            var context = new ReconcilerContext(spec.name(), platform, cache, writes, events);
+            var context = new ReconcilerContext(spec.name(), platform, stored, writes, events);
             running.add(new Running(spec.name(), context, spec.create().apply(context), metrics.of(spec.name())));
         }
         new ObjectFeed(platform, cache, writes, this).start();
@@ -92,7 +93,7 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
             each.counts.waiting = work.waiting();
             dueMillis = Math.min(dueMillis, work.dueMillis());
         }
-        metrics.cachedObjects = cache.allKeys().size();
+        metrics.cachedObjects = cache.size();
         return Controller.next(Controller.until(dueMillis, nowMillis));
     }
 
@@ -104,7 +105,11 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
         }
         each.counts.failures.add(WriteFailures.isRace(failure) ? 0 : 1);
         Throwable cause = WriteFailures.cause(failure);
-        if (!(cause instanceof ApiStatusException
+        if (cause instanceof ObjectLookup.TooManyObjectsException) {
+            if (each.context.stored().metadata(key) instanceof ObjectNode object) {
+                each.context.warning(object, "TooManyObjects", WriteFailures.message(cause));
+            }
+        } else if (!(cause instanceof ApiStatusException
                 || cause instanceof RequestException
                 || cause instanceof TimeoutException)) {
             reportDefect(cause);

@@ -8,6 +8,7 @@ import java.util.function.Function;
 ///
 /// @param name the name in the setting `kubernetes-controllers`, in metrics, in Events and in
 ///     managed fields
-/// @param reads the kinds that [ObjectCache] must keep for this reconciler
+/// @param reads the kinds that [ObjectReconciler#changed] needs as whole objects. These kinds are
+///     also cached
 public record ReconcilerSpec(
         String name, List<ApiResource> reads, Function<ReconcilerContext, ObjectReconciler> create) {}

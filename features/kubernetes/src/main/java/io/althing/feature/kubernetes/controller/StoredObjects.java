@@ -4,18 +4,25 @@ import static io.althing.feature.kubernetes.state.ObjectTables.CATEGORIES;
 import static io.althing.feature.kubernetes.state.ObjectTables.DEPENDENTS;
 import static io.althing.feature.kubernetes.state.ObjectTables.LOST_OWNERS;
 import static io.althing.feature.kubernetes.state.ObjectTables.OBJECTS;
+import static io.althing.feature.kubernetes.state.ObjectTables.TAGS;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.feature.kubernetes.state.ObjectScope;
 import io.althing.feature.kubernetes.state.ObjectState;
 import io.althing.feature.kubernetes.state.ObjectTables;
 import io.althing.feature.kubernetes.state.ObjectTables.Categorized;
 import io.althing.feature.kubernetes.state.ObjectTables.Category;
 import io.althing.feature.kubernetes.state.ObjectTables.Dependent;
 import io.althing.feature.kubernetes.state.ObjectTables.Identity;
+import io.althing.feature.kubernetes.state.ObjectTables.Tagged;
+import io.althing.feature.kubernetes.state.PagedReads;
 import io.althing.feature.kubernetes.state.StoredKey;
+import io.althing.feature.kubernetes.state.StoredObject;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.state.Empty;
+import io.althing.platform.state.Row;
 import io.althing.platform.state.Slice;
 import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
@@ -29,19 +36,21 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads objects of any kind from this member's state, through its indexes. Controllers use it for
-/// the kinds that are not in the [ObjectCache]. The state is at least as new as that cache.
+/// Reads objects of any kind from this member's latest state, through its indexes. That state
+/// contains at least the changes that the reconcilers have been notified of, and may contain later
+/// ones.
 ///
 /// The streams are lazy. They read one page at a time, each from the latest state, so a stream may
 /// be kept while the state changes.
-public final class StoredObjects {
-
+public final class StoredObjects implements ObjectLookup {
     private static final int PAGE_KEYS = 128;
 
     private final ControllerContext platform;
+    private final ObjectCache cache;
 
-    StoredObjects(ControllerContext platform) {
+    StoredObjects(ControllerContext platform, ObjectCache cache) {
         this.platform = platform;
+        this.cache = cache;
     }
 
     private <T> T read(Function<KeyspaceView, T> read) {
@@ -60,21 +69,63 @@ public final class StoredObjects {
         return new ObjectKey(key.category().group(), key.category().plural(), key.namespace(), key.name());
     }
 
-    /// Returns an object without its `managedFields`, or null if it does not exist.
+    private static ObjectKey keyOf(Tagged key) {
+        return new ObjectKey(key.group(), key.plural(), key.namespace(), key.name());
+    }
+
+    @Override
     public @Nullable ObjectNode get(ObjectKey key) {
-        return load(key, true);
+        return readObject(
+                key,
+                row -> cache.get(key, row.modRevision()) instanceof ObjectNode known
+                        ? known
+                        : cache.parse(ObjectFeed.versionOf(row)));
     }
 
-    /// Returns the fields of an object that [ObjectReconciler#changed] gets for a kind that is not
-    /// cached, or null if the object does not exist.
+    /// Returns the fields of an object that [ObjectReconciler#changed] gets for every kind, or null
+    /// if the object does not exist.
     public @Nullable ObjectNode metadata(ObjectKey key) {
-        return load(key, false);
+        return readObject(key, row -> ObjectFeed.parse(ObjectFeed.versionOf(row), false));
     }
 
-    private @Nullable ObjectNode load(ObjectKey key, boolean isWhole) {
-        var stored = new StoredKey(key.group(), key.plural(), key.namespace(), key.name());
-        return read(keys -> Optional.ofNullable(OBJECTS.row(keys, stored)).map(row -> ObjectFeed.parse(row, isWhole)))
-                .orElse(null);
+    /// Finds the row of an object. Its value is read from the disk only if `parse` needs it.
+    private @Nullable ObjectNode readObject(ObjectKey key, Function<Row<StoredKey, StoredObject>, ObjectNode> parse) {
+        var slice = OBJECTS.where(key.group(), key.plural(), key.namespace(), key.name());
+        return read(keys -> Optional.ofNullable(slice.first(keys)).map(parse)).orElse(null);
+    }
+
+    @Override
+    public Stream<ObjectKey> keys(ApiResource type, @Nullable String namespace) {
+        return keysOf(new ObjectScope(type.group(), type.plural(), namespace, null).in(OBJECTS, null))
+                .map(StoredObjects::keyOf);
+    }
+
+    @Override
+    public Stream<ObjectKey> tagged(ApiResource type, @Nullable String namespace, String tag) {
+        var slice = namespace == null
+                ? TAGS.where(type.group(), type.plural(), tag)
+                : TAGS.where(type.group(), type.plural(), tag, namespace);
+        return keysOf(slice).map(StoredObjects::keyOf);
+    }
+
+    @Override
+    public Stream<ObjectKey> taggedWithPrefix(ApiResource type, String prefix) {
+        return keysOf(TAGS.startingWith(type.group(), type.plural(), prefix)).map(StoredObjects::keyOf);
+    }
+
+    @Override
+    public int countTagged(ApiResource type, String namespace, String tag) {
+        return read(TAGS.where(type.group(), type.plural(), tag, namespace)::count);
+    }
+
+    @Override
+    public long gatherBytesMax() {
+        return platform.provided(ControllerSettings.class).gatherBytesMax();
+    }
+
+    /// Returns the key of the object with a `uid`, or null if there is none.
+    public @Nullable ObjectKey keyOfUid(String uid) {
+        return !uid.isEmpty() && identityOf(uid) instanceof Identity found ? keyOf(found.key()) : null;
     }
 
     /// Returns the object with a `uid`, or null if there is none.
@@ -191,7 +242,7 @@ public final class StoredObjects {
         return found;
     }
 
-    private <K> Stream<K> keysOf(Slice<K, Empty> slice) {
+    private <K> Stream<K> keysOf(Slice<K, ?> slice) {
         return this.<K>paged((keys, last) -> (last == null ? slice : slice.after(last)).keys(keys, PAGE_KEYS));
     }
 
@@ -202,10 +253,6 @@ public final class StoredObjects {
     }
 
     private <K> Stream<K> paged(Pages<K> pages) {
-        return Stream.<List<K>>iterate(
-                        read(keys -> pages.after(keys, null)),
-                        page -> !page.isEmpty(),
-                        page -> read(keys -> pages.after(keys, page.getLast())))
-                .flatMap(List::stream);
+        return PagedReads.<K>stream(last -> read(keys -> pages.after(keys, last)));
     }
 }

@@ -12,7 +12,7 @@ public final class WriteFailures {
         return cause(failure) instanceof ApiStatusException status ? status.code() : 0;
     }
 
-    /// Returns whether the write lost a race with another writer (status 404 or 409). The cache
+    /// Returns whether the write lost a race with another writer (status 404 or 409). The state
     /// will soon show the other write.
     public static boolean isRace(Throwable failure) {
         return code(failure) == 404 || code(failure) == 409;

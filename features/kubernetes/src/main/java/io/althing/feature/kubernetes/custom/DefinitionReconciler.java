@@ -50,7 +50,7 @@ public final class DefinitionReconciler implements ObjectReconciler {
 
     @Override
     public void missedChanges() {
-        context.enqueueAll(context.cache().keys(ApiResource.DEFINITIONS));
+        context.enqueueAll(context.stored().keys(ApiResource.DEFINITIONS, null));
     }
 
     @Override
@@ -65,13 +65,14 @@ public final class DefinitionReconciler implements ObjectReconciler {
                     || Metadata.isDeleting(old) != Metadata.isDeleting(current)
                     || !old.at("/status/storedVersions").equals(current.at("/status/storedVersions"))) {
                 context.enqueue(key);
-                context.cache().list(ApiResource.DEFINITIONS).stream()
+                context.stored()
+                        .load(context.stored().keys(ApiResource.DEFINITIONS, null))
                         .filter(each -> !StatusConditions.isTrue(each.path("status"), "NamesAccepted"))
                         .forEach(each -> context.enqueue(ApiResource.DEFINITIONS.keyOf(each)));
             }
         } else if (current == null) {
             ObjectKey owner = ApiResource.DEFINITIONS.key("", key.plural() + "." + key.group());
-            if (context.cache().get(owner) instanceof ObjectNode definition && Metadata.isDeleting(definition)) {
+            if (context.stored().get(owner) instanceof ObjectNode definition && Metadata.isDeleting(definition)) {
                 context.enqueue(owner);
             }
         }
@@ -79,7 +80,7 @@ public final class DefinitionReconciler implements ObjectReconciler {
 
     @Override
     public CompletionStage<?> reconcile(ObjectKey key) {
-        ObjectNode definition = context.cache().get(key);
+        ObjectNode definition = context.stored().get(key);
         if (definition == null) {
             return completedFuture(null);
         } else if (Metadata.isDeleting(definition)) {
@@ -88,7 +89,7 @@ public final class DefinitionReconciler implements ObjectReconciler {
             // Every write of a definition checks its names for conflicts again, so an empty status update is
             // enough.
             return writeStatus(definition, _ -> {}).thenRun(() -> {
-                if (context.cache().get(key) instanceof ObjectNode now
+                if (context.stored().get(key) instanceof ObjectNode now
                         && StatusConditions.isTrue(now.path("status"), "NamesAccepted")) {
                     context.enqueue(key);
                 }

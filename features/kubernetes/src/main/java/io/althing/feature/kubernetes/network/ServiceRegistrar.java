@@ -7,9 +7,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.controller.ObjectReconciler;
 import io.althing.feature.kubernetes.controller.ReconcilerContext;
 import io.althing.feature.kubernetes.controller.ReconcilerSpec;
+import io.althing.feature.kubernetes.controller.StoredObjects;
 import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.feature.kubernetes.object.ObjectTags;
 import io.althing.feature.kubernetes.object.ServiceEndpoint;
-import io.althing.feature.registry.state.Registered;
+import io.althing.feature.kubernetes.state.PagedReads;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
@@ -25,13 +27,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps each Service and its ready endpoints in the registry, for DNS and for the clients of Consul,
-/// Nacos and the SDK.
+/// Keeps each Service and its ready endpoints in the registry, for DNS and for the clients of
+/// Consul, Nacos and the SDK.
 public final class ServiceRegistrar implements ObjectReconciler {
     public static final ReconcilerSpec SPEC =
             new ReconcilerSpec("service-registry", List.of(SERVICES, ENDPOINT_SLICES), ServiceRegistrar::new);
 
     private static final int CHANGES_MAX = 200;
+    private static final int PAGE_NODES = 128;
 
     /// The interval at which each Service is checked again, to repair changes that clients of the
     /// registry have made.
@@ -41,13 +44,20 @@ public final class ServiceRegistrar implements ObjectReconciler {
 
     private ServiceRegistrar(ReconcilerContext context) {
         this.context = context;
-        // Check all registered Services, because the previous leader may have missed some deletions.
-        for (Registered<Node> each : read(RegistryView::nodes)) {
-            String namespace = each.value().labels().get(KubernetesNames.NAMESPACE_LABEL);
-            if (namespace != null) {
-                context.enqueue(SERVICES.key(namespace, each.value().name().replaceFirst("\\..*", "")));
-            }
-        }
+        // Also check the registered Services that are gone, because the previous leader may have missed some deletions.
+        context.limitQueue(() -> Stream.concat(
+                context.stored().keys(SERVICES, null),
+                registered().filter(key -> context.stored().get(key) == null)));
+    }
+
+    /// Returns the keys of the Services that the registry has.
+    private Stream<ObjectKey> registered() {
+        return PagedReads.<Node>stream(
+                        last -> read(view -> view.nodesAfter(last == null ? null : last.name(), PAGE_NODES)))
+                .filter(node -> node.labels().containsKey(KubernetesNames.NAMESPACE_LABEL))
+                .map(node -> SERVICES.key(
+                        node.labels().getOrDefault(KubernetesNames.NAMESPACE_LABEL, ""),
+                        node.name().replaceFirst("\\..*", "")));
     }
 
     private <T> T read(Function<RegistryView, T> read) {
@@ -68,7 +78,7 @@ public final class ServiceRegistrar implements ObjectReconciler {
 
     @Override
     public CompletionStage<?> reconcile(ObjectKey key) {
-        ObjectNode service = context.cache().get(key);
+        ObjectNode service = context.stored().get(key);
         String name = KubernetesNames.of(key.namespace(), key.name());
         RegisteredService registered = read(view -> RegisteredService.read(view, name));
         if (service != null) {
@@ -81,11 +91,12 @@ public final class ServiceRegistrar implements ObjectReconciler {
                                 + name);
             }
         }
-        List<RegistryOperation> changes = registered.changesFor(
-                service,
-                ServiceEndpoint.of(context.cache().list(ENDPOINT_SLICES, key.namespace()).stream()
-                        .filter(slice -> ServiceEndpoint.serviceOf(slice).equals(key.name()))
-                        .toList()));
+        StoredObjects stored = context.stored();
+        Stream<ObjectNode> slices = stored.load(
+                        stored.tagged(ENDPOINT_SLICES, key.namespace(), ObjectTags.service(key.name())))
+                .filter(slice -> ServiceEndpoint.serviceOf(slice).equals(key.name()));
+        List<RegistryOperation> changes =
+                registered.changesFor(service, service == null ? List.of() : ServiceEndpoint.of(stored.gather(slices)));
         if (changes.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }

@@ -68,7 +68,7 @@ final class NodeFit {
             return List.of("node(s) didn't have free ports for the requested pod ports");
         }
         List<String> lacks = new ArrayList<>(0);
-        if (load.pods.size() >= load.allocatable("pods")) {
+        if (load.podCount() >= load.allocatable("pods")) {
             lacks.add("Too many pods");
         }
         pod.requests().forEach((resource, amount) -> {
@@ -130,13 +130,12 @@ final class NodeFit {
     }
 
     private boolean hasPortTaken(NodeLoad load) {
-        for (PodDemand other : load.pods.values()) {
-            steps.charge(1 + (long) pod.ports().size() * other.ports().size());
-            if (other.ports().stream().anyMatch(taken -> pod.ports().stream().anyMatch(taken::collidesWith))) {
-                return true;
-            }
-        }
-        return false;
+        return load.hasHostPorts()
+                && load.pods(_ -> true, steps).map(PodDemand::of).anyMatch(other -> {
+                    steps.charge(1 + (long) pod.ports().size() * other.ports().size());
+                    return other.ports().stream()
+                            .anyMatch(taken -> pod.ports().stream().anyMatch(taken::collidesWith));
+                });
     }
 
     private boolean tolerates(JsonNode taint) {

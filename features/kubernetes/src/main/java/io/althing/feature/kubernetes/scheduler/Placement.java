@@ -66,8 +66,7 @@ record Placement(String node, String reason) {
         for (int i = 1; i < scores.length; i++) {
             if (scores[i] > scores[best]
                     || (scores[i] == scores[best]
-                            && feasible.get(i).pods.size()
-                                    < feasible.get(best).pods.size())) {
+                            && feasible.get(i).podCount() < feasible.get(best).podCount())) {
                 best = i;
             }
         }

@@ -3,10 +3,13 @@ package io.althing.feature.kubernetes.scheduler;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.platform.program.Steps;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// Filters and scores nodes for one pod by pod affinity and anti-affinity. It applies the terms of
 /// this pod, and the terms of the pods that are already placed.
@@ -45,33 +48,37 @@ final class PodAffinities {
         this.pod = pod;
         this.steps = steps;
         this.namespaces = namespaces;
-        loads.forEachWithTerms((load, other) -> {
+        loads.forEachWithTerms(Metadata.namespace(pod.pod()), (load, other) -> {
             if (!other.concerns(Metadata.namespace(pod.pod()))) {
                 return;
             }
-            add(claimed, other.antiAffinity(), pod, load);
-            add(weights, other.affinity(), pod, load);
-            add(weights, other.preferred(), pod, load);
+            add(claimed, other.antiAffinity(), pod.pod(), load);
+            add(weights, other.affinity(), pod.pod(), load);
+            add(weights, other.preferred(), pod.pod(), load);
         });
-        if (pod.affinity().isEmpty()
-                && pod.antiAffinity().isEmpty()
-                && pod.preferred().isEmpty()) {
+        if (!pod.hasTerms()) {
             return;
         }
+        List<PodTerm> terms = Stream.of(pod.affinity(), pod.antiAffinity(), pod.preferred())
+                .flatMap(List::stream)
+                .toList();
+        boolean isOpen = terms.stream().anyMatch(term -> term.namespaceSelector() != null);
+        Set<String> named = new HashSet<>();
+        terms.forEach(term -> named.addAll(term.namespaces()));
         for (NodeLoad load : loads.nodes()) {
-            for (PodDemand other : load.pods.values()) {
+            load.pods(namespace -> isOpen || named.contains(namespace), steps).forEach(other -> {
                 if (meetsAllTerms(other)) {
                     pod.affinity().forEach(each -> near.add(each, load));
                 }
                 add(apart, pod.antiAffinity(), other, load);
                 add(weights, pod.preferred(), other, load);
-            }
+            });
         }
     }
 
     List<String> refusals(NodeLoad load) {
         // A pod whose affinity selects its own group may start anywhere if it is the first pod of that group.
-        boolean isFirst = near.byKey.isEmpty() && meetsAllTerms(pod);
+        boolean isFirst = near.byKey.isEmpty() && meetsAllTerms(pod.pod());
         if (!pod.affinity().stream()
                 .allMatch(each ->
                         near.at(each.topologyKey(), load) > 0 || (isFirst && load.label(each.topologyKey()) != null))) {
@@ -86,7 +93,7 @@ final class PodAffinities {
         return weights.at(load);
     }
 
-    private void add(Places places, List<PodTerm> terms, PodDemand selected, NodeLoad load) {
+    private void add(Places places, List<PodTerm> terms, JsonNode selected, NodeLoad load) {
         for (PodTerm term : terms) {
             if (selects(term, selected)) {
                 places.add(term, load);
@@ -94,12 +101,12 @@ final class PodAffinities {
         }
     }
 
-    private boolean meetsAllTerms(PodDemand other) {
+    private boolean meetsAllTerms(JsonNode other) {
         return pod.affinity().stream().allMatch(each -> selects(each, other));
     }
 
-    private boolean selects(PodTerm term, PodDemand other) {
+    private boolean selects(PodTerm term, JsonNode other) {
         steps.charge(term.steps());
-        return term.selects(other.pod(), namespaces);
+        return term.selects(other, namespaces);
     }
 }

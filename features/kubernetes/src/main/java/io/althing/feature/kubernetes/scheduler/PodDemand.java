@@ -24,8 +24,8 @@ record PodDemand(
         List<PodTerm> affinity,
         List<PodTerm> antiAffinity,
         List<PodTerm> preferred) {
-    /// The cap for one request. It is larger than any node, and small enough that the sum over a
-    /// node's pods cannot overflow.
+    /// The cap for one request. It is larger than any node, and small enough that adding it to a
+    /// node's sum cannot overflow.
     private static final long REQUEST_MAX = 1L << 48;
 
     /// A port that the pod needs on its node.
@@ -55,6 +55,10 @@ record PodDemand(
 
     JsonNode spec() {
         return pod.path("spec");
+    }
+
+    boolean hasTerms() {
+        return !affinity.isEmpty() || !antiAffinity.isEmpty() || !preferred.isEmpty();
     }
 
     /// Returns whether any of this pod's terms can select pods in a namespace. If none can, the

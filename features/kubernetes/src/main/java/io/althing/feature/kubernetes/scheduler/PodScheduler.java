@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.ControllerSettings;
 import io.althing.feature.kubernetes.controller.ObjectReconciler;
 import io.althing.feature.kubernetes.controller.ReconcilerContext;
 import io.althing.feature.kubernetes.controller.ReconcilerSpec;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Binds pods to the nodes that [SchedulingQueue] chooses, and reports the reason if a pod fits on
@@ -49,7 +51,13 @@ public final class PodScheduler implements ObjectReconciler {
 
     private PodScheduler(ReconcilerContext context) {
         this.context = context;
-        queue = new SchedulingQueue(this::namespace);
+        // Each queued pod can have a key in the work queue, so leave space there.
+        int podsMax = context.platform().provided(ControllerSettings.class).queueKeysMax() / 2;
+        queue = new SchedulingQueue(context.stored(), this::namespace, podsMax);
+        context.limitQueue(() -> {
+            queue.sweepAgain();
+            return Stream.concat(Stream.of(DECISIONS), queue.decided().stream());
+        });
     }
 
     private JsonNode namespace(String name) {
@@ -65,7 +73,7 @@ public final class PodScheduler implements ObjectReconciler {
     @Override
     public void missedChanges() {
         namespaces.clear();
-        queue.retryLater();
+        queue.reload();
         planDecisions();
     }
 
@@ -83,7 +91,7 @@ public final class PodScheduler implements ObjectReconciler {
     }
 
     private void planDecisions() {
-        if (queue.hasWaiting()) {
+        if (queue.hasWork()) {
             context.enqueue(DECISIONS);
         } else if (queue.canRetryHelp()) {
             context.enqueueAfter(DECISIONS, Math.max(0, nextRetryMillis - context.nowMillis()));
@@ -96,14 +104,19 @@ public final class PodScheduler implements ObjectReconciler {
             decide();
             return completedFuture(null);
         }
-        ObjectNode pod = context.cache().get(key);
+        // After a rejected binding, this lets the pod enter the queue again.
+        ObjectNode pod = queue.refresh(key);
         Placement placement = queue.placement(key);
+        planDecisions();
         if (pod == null || placement == null) {
-            // After a rejected binding, the pod enters the queue again.
-            changed(key, pod, pod);
             return completedFuture(null);
+        } else if (!placement.node().isEmpty()) {
+            return bind(key, pod, placement);
         }
-        return placement.node().isEmpty() ? explain(pod, placement.reason()) : bind(key, pod, placement);
+        return explain(pod, placement.reason()).whenComplete((_, _) -> {
+            queue.markExplained(key);
+            planDecisions();
+        });
     }
 
     private void decide() {
@@ -111,8 +124,11 @@ public final class PodScheduler implements ObjectReconciler {
             queue.retry();
             nextRetryMillis = context.nowMillis() + RETRY_INTERVAL_MILLIS;
         }
-        for (int i = 0; i < DECISIONS_PER_TURN && queue.hasWaiting(); i++) {
-            context.enqueue(queue.decideNext());
+        boolean isPrepared = queue.prepare();
+        for (int i = 0; i < DECISIONS_PER_TURN && isPrepared && queue.hasWaiting(); i++) {
+            if (queue.decideNext() instanceof ObjectKey key) {
+                context.enqueue(key);
+            }
         }
         planDecisions();
     }

@@ -1,17 +1,22 @@
 package io.althing.feature.kubernetes.scheduler;
 
+import static io.althing.feature.kubernetes.object.ApiResource.PODS;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.ObjectLookup;
 import io.althing.feature.kubernetes.controller.PodFacts;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.feature.kubernetes.object.ObjectTags;
 import io.althing.platform.program.ProgramException;
 import io.althing.platform.program.Steps;
 import io.althing.store.data.Limit;
 import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -22,26 +27,45 @@ import org.jspecify.annotations.Nullable;
 /// Chooses nodes for the pending pods one at a time, ordered by priority and then by age. A pod
 /// counts against its node as soon as it is chosen, so the next decision need not wait for the
 /// binding.
+///
+/// The queue is bounded, and holds no pod objects. The pods that do not fit into it are found again
+/// by a *sweep* over the store's index of unbound pods. A change only says which pod to look at:
+/// the queue always follows the pod's latest version in the store.
 final class SchedulingQueue {
     @Limit(of = "steps of the scheduler for one pod", beyond = "the pod stays pending")
     private static final long STEPS_MAX = 2_000_000;
 
-    private final Function<String, JsonNode> namespaces;
-    private final NodeLoads loads = new NodeLoads();
-    private final Map<ObjectKey, Entry> unbound = new TreeMap<>();
-    private final NavigableSet<Entry> waiting = new TreeSet<>(Comparator.comparingLong((Entry each) -> -each.priority)
+    private static final int SWEPT_PER_TURN = 64;
+
+    private static final Comparator<Entry> ORDER = Comparator.comparingLong((Entry each) -> -each.priority)
             .thenComparingLong(each -> each.creationMillis)
-            .thenComparing(each -> each.key));
+            .thenComparing(each -> each.key);
+
+    private final ObjectLookup objects;
+    private final Function<String, JsonNode> namespaces;
+    private final int entriesMax;
+    private final NodeLoads loads;
+    private final Map<ObjectKey, Entry> unbound = new TreeMap<>();
+    private final NavigableSet<Entry> waiting = new TreeSet<>(ORDER);
 
     /// The pods that fit on no node. They are retried after a change that may let them fit.
-    private final Set<ObjectKey> unfit = new TreeSet<>();
+    private final Set<Entry> unfit = new TreeSet<>(ORDER);
 
+    /// The unfit pods whose reason has been reported. They make space for other pods if the queue
+    /// is full.
+    private final NavigableSet<Entry> explained = new TreeSet<>(ORDER);
+
+    /// The rest of the current sweep; null between sweeps.
+    private @Nullable Iterator<ObjectKey> sweep;
+
+    private boolean needsSweep;
+    private boolean hasDroppedUnfit;
     private boolean canRetryHelp;
     private boolean hasUnfitThatNeedPods;
 
     private static final class Entry {
         final ObjectKey key;
-        final ObjectNode pod;
+        final String uid;
         final long priority;
         final long creationMillis;
 
@@ -50,7 +74,7 @@ final class SchedulingQueue {
 
         Entry(ObjectKey key, ObjectNode pod) {
             this.key = key;
-            this.pod = pod;
+            uid = Metadata.uid(pod);
             priority = pod.at("/spec/priority").asLong();
             creationMillis = Metadata.creationMillis(pod);
         }
@@ -58,8 +82,18 @@ final class SchedulingQueue {
 
     /// @param namespaces returns the Namespace object for a name, or a missing node for an unknown
     ///     name
-    SchedulingQueue(Function<String, JsonNode> namespaces) {
+    SchedulingQueue(ObjectLookup objects, Function<String, JsonNode> namespaces, int entriesMax) {
+        this.objects = objects;
         this.namespaces = namespaces;
+        this.entriesMax = entriesMax;
+        this.loads = new NodeLoads(objects);
+    }
+
+    /// Reads the nodes and the queued pods again, because changes may have been missed.
+    void reload() {
+        loads.reload();
+        List.copyOf(unbound.keySet()).forEach(this::refresh);
+        retryLater();
     }
 
     void nodeChanged(String name, @Nullable JsonNode old, @Nullable JsonNode node) {
@@ -70,38 +104,106 @@ final class SchedulingQueue {
     }
 
     void podChanged(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode pod) {
-        if (pod != null && !PodFacts.hasEnded(pod) && !PodFacts.node(pod).isEmpty()) {
-            Placement expected = placement(key);
-            leaveQueue(key);
-            loads.place(key, PodDemand.of(pod), PodFacts.node(pod));
-            boolean hasMoved = expected != null
-                    ? !expected.node().equals(PodFacts.node(pod))
-                    : old != null && differ(old, pod, "/spec", "/metadata/labels", "/metadata/deletionTimestamp");
-            if (hasMoved || (hasUnfitThatNeedPods && differ(old, pod, "/spec/nodeName"))) {
+        String before = occupied(old);
+        String after = occupied(pod);
+        boolean hasChanged = differ(old, pod, "/spec", "/metadata/labels", "/metadata/deletionTimestamp");
+        if (!before.isEmpty() && (hasChanged || after.isEmpty())) {
+            loads.podsChanged(before);
+            retryLater();
+        } else if (!before.isEmpty() && differ(old, pod, "/metadata/ownerReferences")) {
+            loads.podsChanged(before);
+        }
+        if (!after.isEmpty() && !after.equals(before)) {
+            // The sums already contain a pod that arrives on the node that was chosen for it.
+            if (!(placement(key) instanceof Placement expected
+                    && expected.node().equals(after))) {
+                loads.podsChanged(after);
+            }
+            if (hasUnfitThatNeedPods) {
                 retryLater();
             }
-        } else if (pod == null || !isOurs(pod)) {
-            forget(key);
-        } else if (!isDecided(key, pod)) {
-            forget(key);
-            var entry = new Entry(key, pod);
-            unbound.put(key, entry);
-            waiting.add(entry);
+        }
+        if (hasChanged && unbound.get(key) instanceof Entry entry && unfit.contains(entry)) {
+            leaveQueue(key);
+        }
+        if (unbound.containsKey(key) || (pod != null && isPending(pod))) {
+            refresh(key);
         }
     }
 
-    /// Returns whether the earlier decision for a pod still stands. A chosen node is kept through
-    /// any change of the pod, because its binding may still succeed.
-    private boolean isDecided(ObjectKey key, ObjectNode pod) {
-        Entry entry = unbound.get(key);
-        return entry != null
-                && entry.placement != null
-                && Metadata.uid(entry.pod).equals(Metadata.uid(pod))
-                && (!entry.placement.node().isEmpty() || !differ(entry.pod, pod, "/spec", "/metadata/labels"));
+    /// Returns the node whose resources a pod takes, or the empty string if there is none.
+    private static String occupied(@Nullable JsonNode pod) {
+        return pod == null || PodFacts.hasEnded(pod) ? "" : PodFacts.node(pod);
     }
 
-    private static boolean isOurs(JsonNode pod) {
+    /// Adds a pod to the queue or removes it, according to its latest version, and returns that
+    /// version. A chosen node is kept through any change of the pod, because its binding may still
+    /// succeed.
+    @Nullable
+    ObjectNode refresh(ObjectKey key) {
+        ObjectNode pod = objects.get(key);
+        if (unbound.get(key) instanceof Entry entry) {
+            boolean isSame = pod != null && entry.uid.equals(Metadata.uid(pod));
+            if (pod != null && isSame && isPending(pod)) {
+                return pod;
+            }
+            leaveQueue(key);
+            if (loads.release(key, isSame ? occupied(pod) : "")) {
+                retryLater();
+            }
+        }
+        if (pod != null && isPending(pod)) {
+            admit(new Entry(key, pod));
+        }
+        return pod;
+    }
+
+    private void admit(Entry entry) {
+        if (!hasSpace()) {
+            sweepAgain();
+            return;
+        } else if (unbound.size() >= entriesMax) {
+            leaveQueue(explained.last().key);
+            hasDroppedUnfit = true;
+        }
+        unbound.put(entry.key, entry);
+        waiting.add(entry);
+    }
+
+    private boolean hasSpace() {
+        return unbound.size() < entriesMax || !explained.isEmpty();
+    }
+
+    /// Starts a sweep as soon as the current one, if there is one, has ended.
+    void sweepAgain() {
+        needsSweep = true;
+    }
+
+    /// Does a bounded part of the work that must precede decisions. Returns whether decisions may
+    /// follow.
+    boolean prepare() {
+        if (sweep == null && needsSweep) {
+            sweep = objects.taggedWithPrefix(PODS, ObjectTags.UNBOUND).iterator();
+            needsSweep = false;
+        }
+        for (int i = 0; i < SWEPT_PER_TURN && sweep != null && hasSpace(); i++) {
+            if (sweep.hasNext()) {
+                refresh(sweep.next());
+            } else {
+                sweep = null;
+            }
+        }
+        return hasWaiting() && loads.warmUp();
+    }
+
+    /// Returns whether [#prepare] or [#decideNext] has something to do.
+    boolean hasWork() {
+        return hasWaiting() || ((sweep != null || needsSweep) && hasSpace());
+    }
+
+    private static boolean isPending(JsonNode pod) {
         return PodFacts.isActive(pod)
+                && PodFacts.node(pod).isEmpty()
                 && pod.at("/spec/schedulerName").asText().equals("default-scheduler")
                 && pod.at("/spec/schedulingGates").isEmpty();
     }
@@ -115,7 +217,7 @@ final class SchedulingQueue {
     /// Removes a pod from the queue, and frees its resources on its node.
     void forget(ObjectKey key) {
         leaveQueue(key);
-        if (loads.remove(key)) {
+        if (loads.release(key, "")) {
             retryLater();
         }
     }
@@ -124,14 +226,15 @@ final class SchedulingQueue {
         Entry entry = unbound.remove(key);
         if (entry != null) {
             waiting.remove(entry);
-            unfit.remove(key);
+            unfit.remove(entry);
+            explained.remove(entry);
         }
     }
 
     /// Records that the cluster has changed, so that the pods which fit on no node are worth trying
     /// again.
     void retryLater() {
-        canRetryHelp |= !unfit.isEmpty();
+        canRetryHelp |= !unfit.isEmpty() || hasDroppedUnfit;
     }
 
     boolean canRetryHelp() {
@@ -139,8 +242,11 @@ final class SchedulingQueue {
     }
 
     void retry() {
-        unfit.forEach(key -> waiting.add(Objects.requireNonNull(unbound.get(key))));
+        waiting.addAll(unfit);
         unfit.clear();
+        explained.clear();
+        needsSweep |= hasDroppedUnfit;
+        hasDroppedUnfit = false;
         canRetryHelp = false;
         hasUnfitThatNeedPods = false;
     }
@@ -149,10 +255,16 @@ final class SchedulingQueue {
         return !waiting.isEmpty();
     }
 
-    /// Makes the decision for the first waiting pod, and returns the pod's key.
+    /// Makes the decision for the first waiting pod, and returns the pod's key. Returns null if
+    /// that pod has meanwhile left the queue.
+    @Nullable
     ObjectKey decideNext() {
-        Entry entry = waiting.removeFirst();
-        PodDemand demand = PodDemand.of(entry.pod);
+        Entry entry = waiting.first();
+        ObjectNode pod = refresh(entry.key);
+        if (pod == null || !entry.equals(unbound.get(entry.key))) {
+            return null;
+        }
+        PodDemand demand = PodDemand.of(pod);
         Placement placement;
         try {
             placement = Placement.choose(demand, loads, namespaces, new Steps("scheduling", STEPS_MAX));
@@ -162,15 +274,31 @@ final class SchedulingQueue {
                     "choosing a node takes more than " + STEPS_MAX
                             + " steps: use fewer terms of affinity, constraints and tolerations");
         }
+        waiting.remove(entry);
         entry.placement = placement;
         if (placement.node().isEmpty()) {
-            unfit.add(entry.key);
+            unfit.add(entry);
             hasUnfitThatNeedPods |= !demand.affinity().isEmpty()
                     || !demand.spec().path("topologySpreadConstraints").isEmpty();
         } else {
-            loads.place(entry.key, demand, placement.node());
+            loads.assume(entry.key, demand, placement.node());
         }
         return entry.key;
+    }
+
+    /// Notes that the reason why a pod fits on no node has been reported.
+    void markExplained(ObjectKey key) {
+        if (unbound.get(key) instanceof Entry entry && unfit.contains(entry)) {
+            explained.add(entry);
+        }
+    }
+
+    /// Returns the pods whose decision may still have to be written.
+    List<ObjectKey> decided() {
+        return unbound.values().stream()
+                .filter(entry -> entry.placement != null && !explained.contains(entry))
+                .map(entry -> entry.key)
+                .toList();
     }
 
     /// Returns the latest decision for a pod that is not bound yet, or null if there is none.

@@ -55,9 +55,9 @@ final class TopologySpread {
         }
         JsonNode owner = Owners.controllerOf(pod.pod());
         if (constraints.isEmpty() && SPREAD_OWNERS.contains(owner.path("kind").asText())) {
-            Predicate<JsonNode> isSibling =
-                    other -> Owners.controllerOf(other).path("uid").equals(owner.path("uid"));
-            Map<String, Long> byNode = count(nodes, load -> load.name, isSibling, 1);
+            Map<String, Long> byNode = new TreeMap<>();
+            nodes.forEach(load -> byNode.put(
+                    load.name, (long) load.podCountOf(owner.path("uid").asText())));
             Function<NodeLoad, @Nullable String> zoneOf =
                     load -> Objects.requireNonNullElse(load.label("topology.kubernetes.io/zone"), "");
             Map<String, Long> byZone = new TreeMap<>();
@@ -75,7 +75,7 @@ final class TopologySpread {
         PodTerm term = PodTerm.of(pod.pod(), constraint, 1);
         Predicate<JsonNode> isInGroup = other -> term.selects(other, _ -> MissingNode.getInstance());
         Function<NodeLoad, @Nullable String> domainOf = load -> load.label(term.topologyKey());
-        Map<String, Long> counts = count(eligible, domainOf, isInGroup, term.steps());
+        Map<String, Long> counts = count(eligible, domainOf, isInGroup, term);
         long least = counts.size() < Math.max(1, constraint.path("minDomains").asLong())
                 ? 0
                 : Collections.min(counts.values());
@@ -87,18 +87,18 @@ final class TopologySpread {
             List<NodeLoad> nodes,
             Function<NodeLoad, @Nullable String> domainOf,
             Predicate<JsonNode> isInGroup,
-            long stepsPerPod) {
+            PodTerm term) {
         Map<String, Long> counts = new TreeMap<>();
         for (NodeLoad load : nodes) {
             String domain = domainOf.apply(load);
             if (domain != null) {
-                steps.charge(stepsPerPod * load.pods.size());
-                counts.merge(
-                        domain,
-                        load.pods.values().stream()
-                                .filter(each -> isInGroup.test(each.pod()) && !Metadata.isDeleting(each.pod()))
-                                .count(),
-                        Long::sum);
+                long count = load.pods(term.namespaces()::contains, steps)
+                        .filter(each -> {
+                            steps.charge(term.steps());
+                            return isInGroup.test(each) && !Metadata.isDeleting(each);
+                        })
+                        .count();
+                counts.merge(domain, count, Long::sum);
             }
         }
         return counts;

@@ -1,13 +1,15 @@
 package io.althing.feature.kubernetes.state;
 
 import java.util.List;
+
 /// The metadata of an object that the state machine indexes for the controllers. The member that
 /// computes a write extracts it, so the state machine does not parse JSON.
 ///
 /// @param isDeleting whether the object has a `deletionTimestamp`
 /// @param owners the owners that the object refers to, each of them once
+/// @param tags the texts under which [ObjectTables#TAGS] lists the object, each of them once
 
-public record ObjectLinks(String uid, boolean isDeleting, List<Owner> owners) {
+public record ObjectLinks(String uid, boolean isDeleting, List<Owner> owners, List<String> tags) {
 
     private static final int UID_LENGTH_MAX = 64;
 

@@ -11,7 +11,10 @@ public sealed interface ObjectOutcome extends ModuleResponse {
         /// The object, its namespace, the rules or a claim have changed since the sender read them.
         OUTDATED,
         /// The sender is a controller of an earlier term.
-        FENCED;
+        FENCED,
+        /// A controller creates an object for an owner whose user has used up the limit
+        /// `stored-bytes`.
+        OWNER_AT_LIMIT;
 
         @Override
         public boolean isRefusal() {

@@ -94,6 +94,10 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
         if (old == null && !mayCreate(key, keys)) {
             return Refused.OUTDATED;
         }
+        // Without this, one ReplicaSet could fill the store with pods.
+        if (old == null && put.owner() != null && keys.isAccountFull(keys.accountOf(OBJECTS.bytesOf(put.owner())))) {
+            return Refused.OWNER_AT_LIMIT;
+        }
         ObjectDeletion deletion = old == null ? DELETIONS.get(keys, key) : null;
         if (deletion != null) {
             DELETIONS.delete(keys, key);

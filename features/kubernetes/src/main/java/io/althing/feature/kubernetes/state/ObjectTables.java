@@ -35,6 +35,10 @@ public final class ObjectTables {
     /// Finds and counts the objects that a controller still has to delete or to migrate.
     public record Categorized(Category category, String namespace, String name) {}
 
+    /// Finds the objects of a kind that have a tag, such as the pods on one node.
+    public record Tagged(String group, String plural, String tag, String namespace, String name) {}
+
+    public static final Table<Tagged, Empty> TAGS = Table.ofKeys(11, "tags", Tagged.class);
     public static final Table<Identity, Empty> IDENTITIES = Table.ofKeys(7, "identities", Identity.class);
     public static final Table<Dependent, Empty> DEPENDENTS = Table.ofKeys(8, "dependents", Dependent.class);
     public static final Table<Categorized, Empty> CATEGORIES = Table.ofKeys(9, "categories", Categorized.class);
@@ -59,7 +63,8 @@ public final class ObjectTables {
             .indexedBy(
                     DEPENDENTS,
                     (key, object) -> dependents(key, object.content().links()))
-            .indexedBy(CATEGORIES, (key, object) -> List.of(categorized(key, object.content())));
+            .indexedBy(CATEGORIES, (key, object) -> List.of(categorized(key, object.content())))
+            .indexedBy(TAGS, (key, object) -> tagged(key, object.content().links()));
 
     static final Table<DeletionOrder, Empty> DELETION_ORDER = Table.ofKeys(5, "deletion_order", DeletionOrder.class);
 
@@ -86,6 +91,12 @@ public final class ObjectTables {
         return links.owners().stream()
                 .map(owner -> new Dependent(
                         owner.uid(), owner.isBlocked(), key.namespace(), key.group(), key.plural(), key.name()))
+                .toList();
+    }
+
+    private static List<Tagged> tagged(StoredKey key, ObjectLinks links) {
+        return links.tags().stream()
+                .map(tag -> new Tagged(key.group(), key.plural(), tag, key.namespace(), key.name()))
                 .toList();
     }
 

@@ -27,6 +27,9 @@ public final class WebhookClient {
     private static final int HTTPS_PORT = 443;
 
     private final WebhookTransport transport;
+    /// Calls rotate among about this many endpoints of a Service.
+    private static final int TARGETS_MAX = 1_000;
+
     private final LocalObjects objects;
     private final AtomicInteger turn = new AtomicInteger();
 
@@ -135,7 +138,9 @@ public final class WebhookClient {
                 .path("name")
                 .asText("");
         List<WebhookTransport.Target> ready = new ArrayList<>();
-        for (ObjectNode slice : objects.list(ApiResource.ENDPOINT_SLICES, namespace)) {
+        for (var slices = objects.scan(ApiResource.ENDPOINT_SLICES, namespace).iterator();
+                slices.hasNext() && ready.size() < TARGETS_MAX; ) {
+            ObjectNode slice = slices.next();
             if (name.equals(Metadata.labels(slice).get("kubernetes.io/service-name"))) {
                 ObjectJson.stream(slice.path("ports"))
                         .filter(each -> each.path("name").asText("").equals(portName))

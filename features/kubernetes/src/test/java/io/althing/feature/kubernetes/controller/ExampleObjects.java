@@ -38,23 +38,23 @@ public final class ExampleObjects {
     }
 
     /// Stores the writes of a plan, and returns its events.
-    public static List<String> apply(WritePlan plan, ObjectCache cache) {
+    public static List<String> apply(WritePlan plan, ExampleStore store) {
         List<String> events = new ArrayList<>();
         for (WritePlan.Step step : plan.steps()) {
             switch (step) {
                 case WritePlan.Create(var type, var object) -> {
-                    assertThat(cache.get(type.keyOf(object))).isNull();
+                    assertThat(store.get(type.keyOf(object))).isNull();
                     Metadata.of(object).put("uid", Metadata.name(object)).put("generation", 1);
-                    cache.put(type.keyOf(object), object);
+                    store.put(type.keyOf(object), object);
                 }
                 case WritePlan.Update(var type, var object, var _) -> {
-                    if (!Objects.requireNonNull(cache.put(type.keyOf(object), object))
+                    if (!Objects.requireNonNull(store.put(type.keyOf(object), object))
                             .path("spec")
                             .equals(object.path("spec"))) {
                         Metadata.of(object).put("generation", Metadata.generation(object) + 1);
                     }
                 }
-                case WritePlan.Delete(var type, var object) -> cache.put(type.keyOf(object), null);
+                case WritePlan.Delete(var type, var object) -> store.put(type.keyOf(object), null);
                 case WritePlan.Report report -> events.add(report.reason());
             }
         }

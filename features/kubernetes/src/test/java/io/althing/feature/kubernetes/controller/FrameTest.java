@@ -7,7 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.feature.kubernetes.object.ObjectTags;
+import io.althing.feature.kubernetes.state.ObjectContent;
+import io.althing.feature.kubernetes.state.ObjectLinks;
+import io.althing.feature.kubernetes.state.ObjectVersion;
+import io.althing.feature.kubernetes.state.StoredKey;
+import io.althing.feature.kubernetes.state.StoredObject;
+import io.althing.store.data.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FrameTest {
@@ -70,22 +79,60 @@ class FrameTest {
     }
 
     @Test
-    void theIndexesFollowChanges() {
-        var cache = new ObjectCache(List.of(PODS));
-        ObjectNode owner = object(REPLICA_SETS, "web", "");
-        cache.put(REPLICA_SETS.keyOf(owner), owner);
+    void aFullQueueKeepsTheDelaysThatEndFirst() {
+        var work = new KeyedWork();
+        work.limit(4, Stream::empty);
+        IntStream.range(0, 10).forEach(i -> work.addAt(PODS.key("shop", "p" + i), 1_000_000));
+        work.addAt(KEY, 5);
+        assertThat(work.take(5)).isEqualTo(KEY);
+    }
 
-        cache.put(KEY, object(PODS, "a", ""));
-        assertThat(cache.withoutController(PODS, "shop")).hasSize(1).isEqualTo(cache.podsOn(""));
+    @Test
+    void theCacheKeepsTheRecentlyUsedVersionsThatFit() {
+        var cache = new ObjectCache(List.of(PODS), 25_000);
+        ObjectNode first = cache.parse(version("a", 2));
+        cache.parse(version("b", 3));
+        cache.parse(version("a", 1));
+        assertThat(cache.get(KEY, 1)).isNull();
+        assertThat(cache.get(KEY, 2)).isSameAs(first);
 
-        cache.put(KEY, Owners.adopt(object(PODS, "a", "'spec':{'nodeName':'n1'}"), owner));
-        assertThat(cache.withoutController(PODS, "shop")).isEmpty();
-        assertThat(cache.podsOn("")).isEmpty();
-        assertThat(cache.controlledBy(owner, PODS)).hasSize(1).isEqualTo(cache.podsOn("n1"));
+        cache.parse(version("c", 4));
 
-        cache.put(KEY, null);
-        assertThat(cache.dependents("web")).isEmpty();
-        assertThat(cache.keyOf("a")).isNull();
+        assertThat(cache.size()).isEqualTo(2);
+        assertThat(cache.get(PODS.key("shop", "b"), 3)).isNull();
+        assertThat(cache.get(KEY, 2)).isSameAs(first);
+    }
+
+    /// Returns a version of a pod that takes a little more than 10,000 bytes.
+    private static ObjectVersion version(String name, long revision) {
+        var json = Bytes.utf8(
+                object(PODS, name, "'text':'" + "x".repeat(10_000) + "'").toString());
+        var content = new ObjectContent(
+                "v1", json, null, false, List.of(), new ObjectLinks(name, false, List.of(), List.of()));
+        return new ObjectVersion(
+                new StoredKey("", "pods", "shop", name), revision, new StoredObject(content, "", 0, 0, null, 0));
+    }
+
+    @Test
+    void aServiceFindsAPodWithTooManyLabelsToIndex() {
+        var store = new ExampleStore();
+        ObjectNode service = object(ApiResource.SERVICES, "web", "'spec':{'selector':{'k7':'v'}}");
+        ObjectNode pod = object(PODS, "a", "");
+        IntStream.rangeClosed(0, ObjectTags.LABELS_MAX)
+                .forEach(i -> pod.withObject("/metadata/labels").put("k" + i, "v"));
+        store.put(KEY, pod);
+        store.put(ApiResource.SERVICES.keyOf(service), service);
+
+        assertThat(store.podsWithLabels("shop", service.at("/spec/selector"))).containsExactly(pod);
+        assertThat(store.maySelect(ApiResource.SERVICES, pod)).containsExactly(service);
+    }
+
+    @Test
+    void aReconcileCannotGatherMoreThanItsLimit() {
+        var store = new ExampleStore();
+        store.gatherBytesMax = 1 << 20;
+        assertThatThrownBy(() -> store.gather(Stream.generate(() -> object(REPLICA_SETS, "web", ""))))
+                .hasMessageContaining("ReplicaSets take more than 1 MiB");
     }
 
     @Test

@@ -48,10 +48,7 @@ class StorageMigrationTest {
                     .object()
                     .deepCopy();
             created.withObjectProperty("spec").set("versions", definition(true).at("/spec/versions"));
-            var cache = new ObjectCache(List.of(DEFINITIONS));
-            cache.put(
-                    DEFINITIONS.key("", NAME),
-                    solo.api.update(DEFINITIONS, created, OPTIONS).join().object());
+            solo.api.update(DEFINITIONS, created, OPTIONS).join();
             var old = new StoredKey("example.com", "widgets", "default", "old");
             var content = new ObjectContent(
                     "example.com/v1",
@@ -59,7 +56,7 @@ class StorageMigrationTest {
                     null,
                     false,
                     List.of(),
-                    new ObjectLinks("old", false, List.of()));
+                    new ObjectLinks("old", false, List.of(), List.of()));
             var platform = new CompletableFuture<ControllerContext>();
             solo.context.controllers().start("test", List.of(ControllerSpec.atLeader("idle", context -> {
                 platform.complete(context);
@@ -75,7 +72,12 @@ class StorageMigrationTest {
                     .join();
             DefinitionReconciler.SPEC
                     .create()
-                    .apply(new ReconcilerContext("test", platform.join(), cache, solo.api, null))
+                    .apply(new ReconcilerContext(
+                            "test",
+                            platform.join(),
+                            new StoredObjects(platform.join(), new ObjectCache(List.of(), 0)),
+                            solo.api,
+                            null))
                     .reconcile(DEFINITIONS.key("", NAME))
                     .toCompletableFuture()
                     .join();

@@ -2,13 +2,19 @@ package io.althing.feature.kubernetes.controller;
 
 import static io.althing.feature.kubernetes.object.ApiResource.CONFIG_MAPS;
 import static io.althing.feature.kubernetes.object.ApiResource.NAMESPACES;
+import static io.althing.feature.kubernetes.object.ApiResource.NODES;
+import static io.althing.feature.kubernetes.object.ApiResource.REPLICA_SETS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.WriteOptions;
 import io.althing.feature.kubernetes.controller.cleanup.GarbageCollector;
 import io.althing.feature.kubernetes.controller.cleanup.NamespaceCleaner;
+import io.althing.feature.kubernetes.controller.node.PodEvictor;
+import io.althing.feature.kubernetes.controller.workload.ReplicaSetReconciler;
 import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.ObjectTags;
+import io.althing.feature.kubernetes.scheduler.PodScheduler;
 import io.althing.feature.kubernetes.service.SoloApi;
 import io.althing.feature.kubernetes.state.ObjectState;
 import io.althing.feature.kubernetes.state.ObjectTables;
@@ -27,12 +33,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Runs the controllers that handle all kinds, with queues that are much smaller than their work.
+/// Runs controllers with queues and a cache that are much smaller than their work.
 @Timeout(60)
 class UncachedKindsTest {
 
     private static final WriteOptions OPTIONS = WriteOptions.by("test");
     private static final int QUEUE_KEYS_MAX = 4;
+    private static final int CACHE_BYTES_MAX = 32 << 10;
 
     /// More than one page of an index, and more than two batches of deletions.
     private static final int MANY = 140;
@@ -46,11 +53,21 @@ class UncachedKindsTest {
     }
 
     private void startControllers() {
-        var specs = List.of(GarbageCollector.SPEC, NamespaceCleaner.SPEC);
+        var specs = List.of(
+                GarbageCollector.SPEC,
+                NamespaceCleaner.SPEC,
+                ReplicaSetReconciler.SPEC,
+                PodScheduler.SPEC,
+                PodEvictor.SPEC);
         solo.context.provide(ReconcilerMetrics.class, metrics);
         solo.context.provide(
                 ControllerSettings.class,
-                new ControllerSettings(ControllerSettings.parse("all"), Duration.ZERO, QUEUE_KEYS_MAX));
+                new ControllerSettings(
+                        ControllerSettings.parse("all"),
+                        Duration.ofHours(1),
+                        QUEUE_KEYS_MAX,
+                        CACHE_BYTES_MAX,
+                        1 << 20));
         var started = new CompletableFuture<Boolean>();
         solo.context.controllers().start("test", List.of(ControllerSpec.atLeader("reconcilers", context -> {
             var group = new ReconcilerGroup(context, solo.service.forController(context), specs);
@@ -118,6 +135,40 @@ class UncachedKindsTest {
 
         awaitCount(policy.equals("Orphan") ? MANY : 0, ObjectTables.OBJECTS, "", "configmaps");
         awaitCount(0, ObjectTables.DEPENDENTS);
+    }
+
+    @Test
+    void morePodsThanTheCacheAndTheQueuesHoldAreScheduledAndCollected() {
+        createReplicaSet("huge", 6, "100");
+        createReplicaSet("web", 24, "1");
+        startControllers();
+        awaitCount(30, ObjectTables.OBJECTS, "", "pods");
+
+        for (String name : List.of("a", "b")) {
+            ObjectNode node = NODES.newObject("", name);
+            node.putObject("status").putObject("allocatable").put("cpu", "10").put("pods", "110");
+            solo.api.create(NODES, node, OPTIONS).join();
+        }
+        awaitCount(10, ObjectTables.TAGS, "", "pods", ObjectTags.node("a"));
+        awaitCount(10, ObjectTables.TAGS, "", "pods", ObjectTags.node("b"));
+        assertThat(metrics.cachedObjects).isBetween(1, 8);
+
+        for (String name : List.of("huge", "web")) {
+            solo.api
+                    .delete(REPLICA_SETS, "default", name, ObjectJson.object(), OPTIONS)
+                    .join();
+        }
+        awaitCount(0, ObjectTables.CATEGORIES, false, "", "pods");
+    }
+
+    private void createReplicaSet(String name, int replicas, String cpu) {
+        ObjectNode set = REPLICA_SETS.newObject("default", name);
+        set.set("spec", ExampleObjects.json("""
+                {'replicas': %d, 'selector': {'matchLabels': {'app': '%s'}},
+                 'template': {'metadata': {'labels': {'app': '%s'}},
+                  'spec': {'containers': [{'name': 'c', 'image': 'i', 'resources': {'requests': {'cpu': '%s'}}}]}}}
+                """.formatted(replicas, name, name, cpu)));
+        solo.api.create(REPLICA_SETS, set, OPTIONS).join();
     }
 
     @Test

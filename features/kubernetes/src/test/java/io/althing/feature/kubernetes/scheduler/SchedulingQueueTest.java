@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.body.RequestBodies;
+import io.althing.feature.kubernetes.controller.ExampleStore;
 import io.althing.feature.kubernetes.controller.PodFacts;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.ObjectKey;
 import io.althing.feature.kubernetes.object.Quantity;
 import java.nio.charset.StandardCharsets;
@@ -25,8 +27,9 @@ class SchedulingQueueTest {
     private static final String PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
     private static final String WEB_BY_ZONE = "{labelSelector: {matchLabels: {app: web}}, topologyKey: zone}";
 
-    private final SchedulingQueue queue = new SchedulingQueue(name -> yaml("{metadata: {labels: {team: %s}}}", name));
-    private final Map<ObjectKey, ObjectNode> pods = new TreeMap<>();
+    private final ExampleStore store = new ExampleStore();
+    private SchedulingQueue queue =
+            new SchedulingQueue(store, name -> yaml("{metadata: {labels: {team: %s}}}", name), 100);
 
     @Test
     void eachNodeGivesTheReasonOfItsFirstFilter() {
@@ -205,6 +208,37 @@ class SchedulingQueueTest {
     }
 
     @Test
+    void podsThatFitNowhereDoNotBlockAFullQueue() {
+        queue = new SchedulingQueue(store, _ -> ObjectJson.object(), 2);
+        zones("x");
+        IntStream.range(0, 5).forEach(i -> put("big-" + i, "{priority: 9, nodeSelector: {zone: 'y'}}"));
+        put("small", "{}");
+        assertThat(decideAll()).containsExactly("small n0");
+        put("small", "{nodeName: n0}");
+
+        node("n1", "{zone: 'y'}", "{}");
+        for (int bound = 0; bound < 5; ) {
+            List<String> placed = decideAll();
+            assertThat(placed).hasSizeBetween(1, 2);
+            placed.forEach(each -> put(each.replace(" n1", ""), "{nodeName: n1}"));
+            bound += placed.size();
+        }
+    }
+
+    @Test
+    void aPodCountsOnceWhileTheStoreIsAheadOfTheChanges() {
+        zones("x");
+        String half = "containers: [" + requesting("{cpu: '2'}") + "]";
+        put("other", "{nodeName: n0}");
+        assertThat(place("first", "{" + half + "}")).isEqualTo("n0");
+        store.put(ApiResource.PODS.key("default", "first"), pod("first", "{nodeName: n0, " + half + "}"));
+        put(pod("other", "{nodeName: n0}").set("status", yaml("{phase: Succeeded}")));
+
+        assertThat(place("second", "{" + half + "}")).isEqualTo("n0");
+        assertThat(place("third", "{" + half + "}")).contains("Insufficient cpu");
+    }
+
+    @Test
     void gatedPodsAndThoseOfOtherSchedulersAreLeftAlone() {
         zones("x");
         put("gated", "{schedulingGates: [{name: quota}]}");
@@ -245,8 +279,9 @@ class SchedulingQueueTest {
         ObjectNode other =
                 pod("db", "{nodeName: n0, affinity: {podAntiAffinity: {" + REQUIRED + ": [" + terms + "]}}}");
         for (int i = 0; i < 600; i++) {
-            queue.podChanged(
-                    ApiResource.PODS.key("team", "db-" + i), null, other.set("metadata", yaml("{namespace: team}")));
+            ObjectNode copy = ObjectJson.object().setAll(other);
+            copy.putObject("metadata").put("namespace", "team").put("name", "db-" + i);
+            put(copy);
         }
 
         assertThat(place("web-1", "{}")).doesNotContain("steps");
@@ -271,14 +306,14 @@ class SchedulingQueueTest {
 
     private void changeOnePod(SplittableRandom random) {
         ObjectKey key = ApiResource.PODS.key("default", "web-" + random.nextInt(20));
-        ObjectNode old = pods.get(key);
+        ObjectNode old = store.get(key);
         Placement placement = queue.placement(key);
         if (old == null) {
             put(
                     key.name(),
                     "{containers: [%s]}".formatted(requesting("{cpu: %dm}".formatted(100 * random.nextInt(1, 30)))));
         } else if (placement == null || placement.node().isEmpty()) {
-            queue.podChanged(key, pods.remove(key), null);
+            queue.podChanged(key, store.put(key, null), null);
         } else if (random.nextBoolean()) {
             ObjectNode bound = old.deepCopy();
             bound.withObjectProperty("spec").put("nodeName", placement.node());
@@ -294,7 +329,8 @@ class SchedulingQueueTest {
     private void checkLoads(int seed) {
         Map<String, Long> used = new TreeMap<>(Map.of("n0", 0L, "n1", 0L, "n2", 0L));
         List<Long> unfit = new ArrayList<>();
-        pods.forEach((key, pod) -> {
+        store.list(ApiResource.PODS).forEach(pod -> {
+            ObjectKey key = ApiResource.PODS.keyOf(pod);
             long cpu = Quantity.millis(pod.at("/spec/containers/0/resources/requests/cpu"));
             String node = pod.at("/spec").has("nodeName")
                     ? PodFacts.node(pod)
@@ -322,8 +358,12 @@ class SchedulingQueueTest {
             queue.retry();
         }
         List<String> placed = new ArrayList<>();
-        while (queue.hasWaiting()) {
-            ObjectKey key = queue.decideNext();
+        while (queue.hasWork()) {
+            if (!queue.prepare()) {
+                continue;
+            }
+            ObjectKey key = Objects.requireNonNull(queue.decideNext());
+            queue.markExplained(key);
             String node = Objects.requireNonNull(queue.placement(key)).node();
             if (!node.isEmpty()) {
                 placed.add(key.name() + " " + node);
@@ -338,7 +378,7 @@ class SchedulingQueueTest {
 
     private void put(ObjectNode pod) {
         ObjectKey key = ApiResource.PODS.keyOf(pod);
-        queue.podChanged(key, pods.put(key, pod), pod);
+        queue.podChanged(key, store.put(key, pod), pod);
     }
 
     /// The label `app` is the name up to its hyphen.

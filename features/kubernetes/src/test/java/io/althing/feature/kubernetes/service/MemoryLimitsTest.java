@@ -17,13 +17,14 @@ import io.althing.feature.kubernetes.service.storage.ObjectCodec;
 import io.althing.feature.kubernetes.state.ObjectTables;
 import io.althing.platform.read.ReadQueue;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class MemoryLimitsTest {
+    private static final ApiResource ROLES = new ApiResource("rbac.authorization.k8s.io", "v1", "roles", "Role", true);
+
     private final SoloApi solo = new SoloApi(null);
 
     @AfterEach
@@ -54,33 +55,33 @@ class MemoryLimitsTest {
 
     @Test
     void aNamespaceTakesASixthOfTheHeapAndAllTogetherAThird() {
-        ReadQueue queue = solo.context.newRequestQueue("small-heap", 1, 10);
-        ObjectApi api = new ObjectService(
-                        solo.service.objects, caller -> new ClientLink(solo.context, queue, caller), 6 << 20)
-                .forUser(SoloApi.ADMIN);
+        solo.create(MAPS, "first", "{}");
+        ObjectApi api = withHeap(24 << 20);
         for (String namespace : new String[] {"default", "kube-public"}) {
-            IntStream.range(0, 3)
-                    .forEach(i -> api.create(PODS, pod(namespace, "p" + i, 3_000), OPTIONS)
-                            .join());
-            assertThat(failureOf(api.create(PODS, pod(namespace, "p3", 3_000), OPTIONS)))
+            api.create(ROLES, role(namespace, "first", 30_000), OPTIONS).join();
+            assertThat(failureOf(api.create(ROLES, role(namespace, "second", 30_000), OPTIONS)))
                     .hasMessageContaining("exceeded quota")
                     .hasMessageContaining("this namespace");
         }
-        assertThat(failureOf(api.create(PODS, pod("kube-system", "p", 3_000), OPTIONS)))
+        assertThat(failureOf(api.create(ROLES, role("kube-system", "third", 30_000), OPTIONS)))
                 .hasMessageContaining("all namespaces");
 
-        CompletableFuture<?> status = api.patch(
-                PODS,
-                "default",
-                "p0",
-                ObjectApi.PatchType.MERGE,
-                SoloApi.json("{'status':{'message':'" + "x".repeat(150_000) + "'}}"),
-                OPTIONS.of("status"));
-        assertThat(status.join()).isNotNull();
-        assertThat(api.delete(PODS, "default", "p0", ObjectJson.object(), OPTIONS)
+        ObjectNode larger = role("default", "first", 39_000);
+        assertThat(api.update(ROLES, larger, OPTIONS).join()).isNotNull();
+        assertThat(api.delete(ROLES, "default", "first", ObjectJson.object(), OPTIONS)
                         .join()
                         .isGone())
                 .isTrue();
+    }
+
+    private static ObjectNode role(String namespace, String name, int names) {
+        ObjectNode role = SoloApi.object(
+                ROLES,
+                name,
+                "{'rules':[{'apiGroups':[''],'resources':['pods'],'verbs':['get'],'resourceNames':["
+                        + many(names, "'a'") + "]}]}");
+        Metadata.of(role).put("namespace", namespace);
+        return role;
     }
 
     private ObjectApi withHeap(long heapBytes) {
@@ -90,13 +91,17 @@ class MemoryLimitsTest {
     }
 
     @Test
-    void theHeapLimitsOnlyTheKindsThatAreCached() {
+    void theHeapLimitsOnlyTheKindsThatStayInMemory() {
         solo.create(MAPS, "first", "{}");
         ObjectApi api = withHeap(1_000);
         String owners = many(50, "{'apiVersion':'x.io/v1','kind':'Owner','name':'n','uid':'" + "u".repeat(500) + "#'}");
         var owned = SoloApi.object(MAPS, "owned", "{'metadata':{'ownerReferences':[" + owners + "]}}");
 
         assertThat(api.create(MAPS, owned, OPTIONS).join()).isNotNull();
+        assertThat(api.create(PODS, pod("default", "p", 10), OPTIONS).join()).isNotNull();
+        assertThat(api.create(ApiResource.LEASES, ApiResource.LEASES.newObject("default", "l"), OPTIONS)
+                        .join())
+                .isNotNull();
         assertThat(api.create(ApiResource.NAMESPACES, ApiResource.NAMESPACES.newObject("", "shop"), OPTIONS)
                         .join())
                 .isNotNull();

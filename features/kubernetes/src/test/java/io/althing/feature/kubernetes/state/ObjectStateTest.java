@@ -7,6 +7,10 @@ import io.althing.feature.kubernetes.state.ObjectOperation.Condition;
 import io.althing.feature.kubernetes.state.ObjectOutcome.Refused;
 import io.althing.platform.state.RefusalException;
 import io.althing.store.Store;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.UserLimit;
+import io.althing.store.auth.UserLimits;
+import io.althing.store.command.AuthChange;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
@@ -14,6 +18,9 @@ import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModules;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -58,7 +65,7 @@ class ObjectStateTest {
                         null,
                         false,
                         List.of(claims),
-                        new ObjectLinks(key.path(), false, List.of())),
+                        new ObjectLinks(key.path(), false, List.of(), List.of())),
                 lifeMillis,
                 null));
     }
@@ -73,6 +80,36 @@ class ObjectStateTest {
         long revision = after(put(key("a"), new Condition(0, 0, TERM), 0)).revision();
         assertThat(apply(new ObjectOperation.Remove(key("a"), new Condition(revision, 0, TERM - 1), "")))
                 .isEqualTo(Refused.FENCED);
+    }
+
+    @Test
+    void aControllerCreatesObjectsForAUserOnlyUpToTheUsersLimit() {
+        Stream.of(
+                        new AuthChange.AddUser("eve", ""),
+                        new AuthChange.LimitUser("eve", UserLimits.of(UserLimit.STORED_BYTES, 10_000)),
+                        new AuthChange.AddUser("root", ""),
+                        new AuthChange.AddRole("root"),
+                        new AuthChange.GrantRole("root", "root"),
+                        new AuthChange.Enable(Bytes.utf8("key")))
+                .forEach(change -> store.apply(TERM, ++index, timeMillis, List.of(change)));
+        after(createAs("eve", "owner", ABSENT, null));
+
+        var outcomes = IntStream.range(0, 100)
+                .mapToObj(i -> createAs("root", "n" + i, new Condition(0, 0, TERM), key("owner")))
+                .toList();
+
+        assertThat(outcomes.getFirst()).isInstanceOf(ObjectOutcome.Applied.class);
+        assertThat(outcomes.getLast()).isEqualTo(Refused.OWNER_AT_LIMIT);
+    }
+
+    private ModuleResponse createAs(String user, String name, Condition condition, @Nullable StoredKey owner) {
+        var links = new ObjectLinks(name, false, List.of(), List.of());
+        var content = new ObjectContent("v1", Bytes.utf8("x".repeat(1_000)), null, false, List.of(), links);
+        var command = ObjectState.MACHINE.command(
+                Caller.of(user), new ObjectOperation.Put(key(name), condition, user, content, 0, owner));
+        return ((CommandResult.ModuleResult)
+                        store.apply(TERM, ++index, timeMillis, List.of(command)).getFirst())
+                .response();
     }
 
     @Test

@@ -85,6 +85,11 @@ public final class RegistryView {
         return NODES.all().rows(keys, ALL).stream().map(Registered::of).toList();
     }
 
+    /// Returns the first `limit` nodes after a name, or from the start for null.
+    public List<Node> nodesAfter(@Nullable String name, int limit) {
+        return (name == null ? NODES.all() : NODES.all().after(name)).values(keys, limit);
+    }
+
     public @Nullable Registered<Node> node(String name) {
         var row = NODES.row(keys, name);
         return row == null ? null : Registered.of(row);

@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.ObjectLookup;
 import io.althing.feature.kubernetes.controller.ObjectReconciler;
 import io.althing.feature.kubernetes.controller.Owners;
 import io.althing.feature.kubernetes.controller.ReconcilerContext;
@@ -34,6 +35,7 @@ public final class CronJobReconciler implements ObjectReconciler {
 
     private CronJobReconciler(ReconcilerContext context) {
         this.context = context;
+        context.limitQueue(() -> context.stored().keys(CRON_JOBS, null));
     }
 
     @Override
@@ -48,11 +50,14 @@ public final class CronJobReconciler implements ObjectReconciler {
 
     @Override
     public CompletionStage<?> reconcile(ObjectKey key) {
-        ObjectNode cronJob = context.cache().get(key);
+        ObjectLookup objects = context.stored();
+        ObjectNode cronJob = objects.get(key);
         return cronJob == null || Metadata.isDeleting(cronJob)
                 ? completedFuture(null)
                 : context.run(
-                        key, cronJob, plan(cronJob, context.cache().controlledBy(cronJob, JOBS), context.nowMillis()));
+                        key,
+                        cronJob,
+                        plan(cronJob, objects.gather(objects.controlledBy(cronJob, JOBS)), context.nowMillis()));
     }
 
     static WritePlan plan(ObjectNode cronJob, List<ObjectNode> jobs, long nowMillis) {

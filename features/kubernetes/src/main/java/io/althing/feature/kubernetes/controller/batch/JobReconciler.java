@@ -14,9 +14,11 @@ import io.althing.feature.kubernetes.controller.WritePlan;
 import io.althing.feature.kubernetes.controller.workload.PodCreator;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.feature.kubernetes.object.ObjectTags;
 import io.althing.feature.kubernetes.object.Timestamps;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the pods of Jobs, and deletes Jobs whose time to live is over. [JobRun] decides each step.
@@ -29,6 +31,13 @@ public final class JobReconciler implements ObjectReconciler {
     private JobReconciler(ReconcilerContext context) {
         this.context = context;
         this.creator = new PodCreator(context);
+        context.limitQueue(() -> Stream.concat(
+                context.stored().keys(JOBS, null), context.stored().tagged(PODS, null, ObjectTags.FINALIZERS)));
+    }
+
+    @Override
+    public void missedChanges() {
+        creator.forgetAbsent();
     }
 
     @Override
@@ -43,9 +52,10 @@ public final class JobReconciler implements ObjectReconciler {
             context.enqueue(key);
             if (old != null && (current == null || !isRunning(current))) {
                 creator.forget(old);
-                context.cache().controlledBy(old, PODS).stream()
+                context.enqueueAll(context.stored()
+                        .controlledBy(old, PODS)
                         .filter(JobPods::isTracked)
-                        .forEach(pod -> context.enqueue(PODS.keyOf(pod)));
+                        .map(PODS::keyOf));
             }
         }
     }
@@ -61,14 +71,14 @@ public final class JobReconciler implements ObjectReconciler {
             return false;
         }
         JsonNode owner = Owners.controllerOf(pod);
-        ObjectNode job = context.cache()
+        ObjectNode job = context.stored()
                 .get(JOBS.key(Metadata.namespace(pod), owner.path("name").asText()));
         return job == null || !Metadata.uid(job).equals(owner.path("uid").asText()) || !isRunning(job);
     }
 
     @Override
     public CompletionStage<?> reconcile(ObjectKey key) {
-        ObjectNode object = context.cache().get(key);
+        ObjectNode object = context.stored().get(key);
         if (object == null) {
             return completedFuture(null);
         } else if (PODS.isKindOf(key)) {
@@ -82,7 +92,8 @@ public final class JobReconciler implements ObjectReconciler {
         if (!manager.isEmpty() && !manager.equals("kubernetes.io/job-controller")) {
             return completedFuture(null);
         }
-        var run = new JobRun(object, context.cache().controlledBy(object, PODS), context.nowMillis());
+        creator.settle(object);
+        var run = new JobRun(object, () -> context.stored().controlledBy(object, PODS), context.nowMillis());
         return context.run(key, object, run.plan).thenCompose(_ -> creator.create(object, run.newPods));
     }
 

@@ -14,9 +14,9 @@ import io.althing.feature.kubernetes.controller.workload.RemovalOrder;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.Timestamps;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -35,44 +35,76 @@ final class JobRun {
 
     private final ObjectNode job;
     private final JsonNode spec;
-    private final List<ObjectNode> pods;
-    private final List<ObjectNode> active;
-    private final List<ObjectNode> terminating;
+    private final Supplier<Stream<ObjectNode>> pods;
     private final ObjectNode status;
     private final JobTally tally;
     private final long nowMillis;
 
-    JobRun(ObjectNode job, List<ObjectNode> pods, long nowMillis) {
+    /// The first active pods, and the first of those that have lost the tracking finalizer.
+    private final List<ObjectNode> firstActive = new ArrayList<>();
+
+    private final List<ObjectNode> firstUntracked = new ArrayList<>();
+
+    /// The completion indexes of the pods that must not be replaced yet.
+    private final BitSet takenIndexes = new BitSet();
+
+    private int active;
+    private long ready;
+    private int terminating;
+    private long activeRestarts;
+
+    /// @param pods returns a new stream of the Job's pods for each pass
+    JobRun(ObjectNode job, Supplier<Stream<ObjectNode>> pods, long nowMillis) {
         this.job = job;
         this.spec = job.path("spec");
         this.pods = pods;
         this.nowMillis = nowMillis;
-        this.active = pods.stream().filter(PodFacts::isActive).toList();
-        this.terminating = pods.stream()
-                .filter(pod -> Metadata.isDeleting(pod) && !PodFacts.hasEnded(pod))
-                .toList();
-        this.status = StatusConditions.statusOf(job)
-                .put("ready", active.stream().filter(PodFacts::isReady).count())
-                .put("terminating", terminating.size());
-        this.tally = new JobTally(job, pods, status);
-        StatusConditions.count(status, "active", active.size());
+        this.status = StatusConditions.statusOf(job);
+        this.tally = new JobTally(job, status);
+        // Count in a single pass. A pod that ends between two passes would be neither active nor finished.
+        pods.get().forEach(this::count);
+        status.put("ready", ready).put("terminating", terminating);
+        tally.finish();
+        StatusConditions.count(status, "active", active);
         if (!isDecided()) {
             followSuspension();
             checkCompletion();
         }
-        if (isDecided() && active.isEmpty() && terminating.isEmpty() && tally.recorded.isEmpty()) {
+        if (isDecided() && active == 0 && terminating == 0 && tally.recorded.isEmpty()) {
             end();
         }
         plan.status(JOBS, job, status);
         reportNewConditions();
-        tally.recorded.stream().limit(PodCreator.PODS_MAX).forEach(pod -> plan.update(PODS, JobPods.untracked(pod)));
-        active.stream()
-                .filter(pod -> isDecided() || !JobPods.isTracked(pod))
-                .limit(PodCreator.PODS_MAX)
-                .forEach(
-                        pod -> plan.delete(PODS, pod).normal("SuccessfulDelete", "Deleted pod: " + Metadata.name(pod)));
-        if (!isDecided() && active.stream().allMatch(JobPods::isTracked)) {
+        tally.recorded.forEach(pod -> plan.update(PODS, JobPods.untracked(pod)));
+        for (ObjectNode pod : isDecided() ? firstActive : firstUntracked) {
+            plan.delete(PODS, pod).normal("SuccessfulDelete", "Deleted pod: " + Metadata.name(pod));
+        }
+        if (!isDecided() && firstUntracked.isEmpty()) {
             adjustPods();
+        }
+    }
+
+    private void count(ObjectNode pod) {
+        tally.add(pod);
+        if (PodFacts.hasEnded(pod)) {
+            return;
+        }
+        int index = JobPods.index(pod);
+        if (index >= 0 && index < JobTally.INDEX_MAX && (PodFacts.isActive(pod) || JobPods.waitsForEnd(job))) {
+            takenIndexes.set(index);
+        }
+        if (Metadata.isDeleting(pod)) {
+            terminating++;
+            return;
+        }
+        active++;
+        ready += PodFacts.isReady(pod) ? 1 : 0;
+        activeRestarts += RemovalOrder.restarts(pod);
+        if (firstActive.size() < PodCreator.PODS_MAX) {
+            firstActive.add(pod);
+        }
+        if (!JobPods.isTracked(pod) && firstUntracked.size() < PodCreator.PODS_MAX) {
+            firstUntracked.add(pod);
         }
     }
 
@@ -112,9 +144,7 @@ final class JobRun {
 
     private void checkCompletion() {
         long limit = spec.path("backoffLimit").asLong();
-        long restarts = spec.at("/template/spec/restartPolicy").asText().equals("OnFailure")
-                ? active.stream().mapToLong(RemovalOrder::restarts).sum()
-                : 0;
+        long restarts = spec.at("/template/spec/restartPolicy").asText().equals("OnFailure") ? activeRestarts : 0;
         long deadlineMillis = spec.hasNonNull("activeDeadlineSeconds") && !isSuspended()
                 ? Timestamps.millis(status.path("startTime"))
                         + Math.min(spec.path("activeDeadlineSeconds").asLong(), Integer.MAX_VALUE) * 1000
@@ -123,8 +153,7 @@ final class JobRun {
             set(FAILING, "True", "PodFailurePolicy", tally.fatalFailure);
         } else if (tally.failed > limit || restarts >= Math.max(1, limit)) {
             set(FAILING, "True", "BackoffLimitExceeded", "Job has reached the specified backoff limit");
-        } else if (active.isEmpty()
-                && tally.succeeded >= spec.path("completions").asLong(1)) {
+        } else if (active == 0 && tally.succeeded >= spec.path("completions").asLong(1)) {
             // Check for success before the deadline, which may have passed while the cluster had no leader.
             set(SUCCEEDING, "True", "CompletionsReached", "Reached expected number of succeeded pods");
         } else if (deadlineMillis <= nowMillis) {
@@ -171,24 +200,24 @@ final class JobRun {
         // started.
         long left = spec.hasNonNull("completions")
                 ? spec.path("completions").asLong() - tally.succeeded
-                : tally.succeeded > 0 ? active.size() : parallelism;
-        int missing = Math.clamp(left, 0, parallelism) - active.size();
+                : tally.succeeded > 0 ? active : parallelism;
+        int missing = Math.clamp(left, 0, parallelism) - active;
         if (missing < 0) {
             // Remove only the finalizer here. The next step deletes such a pod, and does not count it as a failure.
-            RemovalOrder.first(Math.min(-missing, PodCreator.PODS_MAX), active, this::isUseful)
+            RemovalOrder.first(
+                            Math.min(-missing, PodCreator.PODS_MAX),
+                            () -> pods.get().filter(PodFacts::isActive),
+                            this::isUseful)
                     .forEach(pod -> plan.update(PODS, JobPods.untracked(pod)));
             return;
         }
-        List<ObjectNode> awaited = JobPods.waitsForEnd(job) ? terminating : List.of();
-        int count = Math.min(missing - awaited.size(), PodCreator.countMax(job));
-        if (count > 0 && retryMillis() > nowMillis) {
-            plan.againAt(retryMillis());
+        int count = Math.min(missing - (JobPods.waitsForEnd(job) ? terminating : 0), PodCreator.countMax(job));
+        long retryMillis = count > 0 ? retryMillis() : 0;
+        if (retryMillis > nowMillis) {
+            plan.againAt(retryMillis);
         } else if (count > 0 && JobTally.isIndexed(job)) {
-            Set<Integer> taken = Stream.concat(active.stream(), awaited.stream())
-                    .map(JobPods::index)
-                    .collect(Collectors.toSet());
             IntStream.range(0, spec.path("completions").asInt())
-                    .filter(index -> !tally.completedIndexes.get(index) && !taken.contains(index))
+                    .filter(index -> !tally.completedIndexes.get(index) && !takenIndexes.get(index))
                     .limit(count)
                     .forEach(index -> newPods.add(JobPods.create(job, index)));
         } else {
@@ -204,12 +233,12 @@ final class JobRun {
     /// Returns the earliest time at which new pods may be created. The back-off doubles with each
     /// failure since the last success.
     private long retryMillis() {
-        long successMillis = pods.stream()
+        long successMillis = pods.get()
                 .filter(JobPods::hasSucceeded)
                 .mapToLong(JobPods::endMillis)
                 .max()
                 .orElse(0);
-        var failures = pods.stream()
+        var failures = pods.get()
                 .filter(pod -> PodFacts.phase(pod).equals("Failed") && !Metadata.isDeleting(pod))
                 .mapToLong(JobPods::endMillis)
                 .filter(millis -> millis >= successMillis)

@@ -3,6 +3,7 @@ package io.althing.feature.kubernetes.controller.batch;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.controller.StatusConditions;
+import io.althing.feature.kubernetes.controller.workload.PodCreator;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import java.util.ArrayList;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /// Counts each finished pod of a Job exactly once, although the Job and the pod cannot be written
 /// atomically. It takes three steps, and a new leader can continue after any of them:
@@ -23,24 +23,76 @@ import java.util.stream.Collectors;
 final class JobTally {
     /// The limit for completion indexes. It bounds the memory that a status written by a client can
     /// cause.
-    private static final int INDEX_MAX = 1 << 24;
+    static final int INDEX_MAX = 1 << 24;
 
     private static final Pattern RANGE = Pattern.compile("(\\d{1,9})(?:-(\\d{1,9}))?");
 
-    /// The finished pods whose finalizer may be removed once the status has been written.
+    /// The first finished pods whose finalizer may be removed once the status has been written.
     final List<ObjectNode> recorded = new ArrayList<>();
 
     final BitSet completedIndexes = new BitSet();
-    final long succeeded;
-    final long failed;
+    long succeeded;
+    long failed;
 
     /// The message of a `podFailurePolicy` rule that fails the whole Job; empty if no such rule has
     /// matched.
     String fatalFailure = "";
 
-    /// Counts the pods, and updates the given status in place.
-    JobTally(JsonNode job, List<ObjectNode> pods, ObjectNode status) {
-        int indexes = Math.min(INDEX_MAX, job.path("spec").path("completions").asInt());
+    private final JsonNode job;
+    private final ObjectNode status;
+    private final int indexes;
+    private final Outcome successes;
+    private final Outcome failures;
+
+    /// The pods with one outcome that the count in the status does not contain yet.
+    private final class Outcome {
+        private final String name;
+        private final Set<String> listedBefore;
+        private final Set<String> listed = new LinkedHashSet<>();
+        private long unlisted;
+
+        Outcome(String name) {
+            this.name = name;
+            listedBefore = new LinkedHashSet<>(
+                    ObjectJson.texts(status.path("uncountedTerminatedPods").path(name)));
+        }
+
+        /// Keeps a tracked pod in the list. Returns false if it was not in the list.
+        boolean keep(String uid) {
+            return listedBefore.contains(uid) && listed.add(uid);
+        }
+
+        /// Counts a pod. It is listed only if this step can also remove its finalizer, which keeps
+        /// the list short.
+        void add(ObjectNode pod) {
+            if (recorded.size() < PodCreator.PODS_MAX) {
+                listed.add(Metadata.uid(pod));
+                release(pod);
+            } else {
+                unlisted++;
+            }
+        }
+
+        /// Adds the listed pods whose finalizer is gone to the count in the status.
+        void settle() {
+            long gone =
+                    listedBefore.stream().filter(uid -> !listed.contains(uid)).count();
+            StatusConditions.count(status, name, status.path(name).asLong() + gone);
+        }
+
+        long size() {
+            return listed.size() + unlisted;
+        }
+    }
+
+    /// Starts a count. Pass each pod to [#add], and then call [#finish], which updates the given
+    /// status in place.
+    JobTally(JsonNode job, ObjectNode status) {
+        this.job = job;
+        this.status = status;
+        successes = new Outcome("succeeded");
+        failures = new Outcome("failed");
+        indexes = Math.min(INDEX_MAX, job.path("spec").path("completions").asInt());
         for (Matcher range = RANGE.matcher(status.path("completedIndexes").asText()); range.find(); ) {
             int first = Math.min(indexes, Integer.parseInt(range.group(1)));
             completedIndexes.set(
@@ -48,53 +100,54 @@ final class JobTally {
                     Math.clamp(
                             (range.group(2) == null ? first : Integer.parseInt(range.group(2))) + 1L, first, indexes));
         }
-        List<ObjectNode> tracked = pods.stream().filter(JobPods::isTracked).toList();
-        Set<String> trackedUids = tracked.stream().map(Metadata::uid).collect(Collectors.toSet());
-        Set<String> successes = settle(status, "succeeded", trackedUids);
-        Set<String> failures = settle(status, "failed", trackedUids);
-        for (ObjectNode pod : tracked) {
-            String uid = Metadata.uid(pod);
-            if (successes.contains(uid) || failures.contains(uid)) {
-                recorded.add(pod);
-            } else if (JobPods.hasSucceeded(pod)) {
-                recorded.add(pod);
-                if (!isIndexed(job)) {
-                    successes.add(uid);
-                } else if (JobPods.index(pod) >= 0 && JobPods.index(pod) < indexes) {
-                    completedIndexes.set(JobPods.index(pod));
-                }
-            } else if (JobPods.hasFailed(job, pod)) {
-                recorded.add(pod);
-                JobPods.FailureVerdict verdict = JobPods.judge(job, pod);
-                fatalFailure = verdict.action().equals("FailJob") ? verdict.message() : fatalFailure;
-                if (!verdict.action().equals("Ignore")) {
-                    failures.add(uid);
-                }
+    }
+
+    void add(ObjectNode pod) {
+        if (!JobPods.isTracked(pod)) {
+            return;
+        }
+        String uid = Metadata.uid(pod);
+        if (successes.keep(uid) || failures.keep(uid)) {
+            release(pod);
+        } else if (JobPods.hasSucceeded(pod) && !isIndexed(job)) {
+            successes.add(pod);
+        } else if (JobPods.hasSucceeded(pod)) {
+            release(pod);
+            if (JobPods.index(pod) >= 0 && JobPods.index(pod) < indexes) {
+                completedIndexes.set(JobPods.index(pod));
+            }
+        } else if (JobPods.hasFailed(job, pod)) {
+            JobPods.FailureVerdict verdict = JobPods.judge(job, pod);
+            fatalFailure = verdict.action().equals("FailJob") ? verdict.message() : fatalFailure;
+            if (verdict.action().equals("Ignore")) {
+                release(pod);
+            } else {
+                failures.add(pod);
             }
         }
+    }
+
+    private void release(ObjectNode pod) {
+        if (recorded.size() < PodCreator.PODS_MAX) {
+            recorded.add(pod);
+        }
+    }
+
+    void finish() {
+        successes.settle();
+        failures.settle();
         if (isIndexed(job) && !completedIndexes.isEmpty()) {
             status.put("completedIndexes", ranges(completedIndexes)).put("succeeded", completedIndexes.cardinality());
         }
         ObjectNode uncounted = status.putObject("uncountedTerminatedPods");
-        successes.forEach(uid -> uncounted.withArrayProperty("succeeded").add(uid));
-        failures.forEach(uid -> uncounted.withArrayProperty("failed").add(uid));
+        successes.listed.forEach(uid -> uncounted.withArrayProperty("succeeded").add(uid));
+        failures.listed.forEach(uid -> uncounted.withArrayProperty("failed").add(uid));
         succeeded = status.path("succeeded").asLong() + successes.size();
         failed = status.path("failed").asLong() + failures.size();
     }
 
     static boolean isIndexed(JsonNode job) {
         return job.path("spec").path("completionMode").asText().equals("Indexed");
-    }
-
-    /// Adds the pods in `uncountedTerminatedPods` whose finalizer is gone to the count in the
-    /// status. Returns the uids that must stay in the list.
-    private static Set<String> settle(ObjectNode status, String outcome, Set<String> trackedUids) {
-        Set<String> listed = new LinkedHashSet<>(
-                ObjectJson.texts(status.path("uncountedTerminatedPods").path(outcome)));
-        int before = listed.size();
-        listed.retainAll(trackedUids);
-        StatusConditions.count(status, outcome, status.path(outcome).asLong() + before - listed.size());
-        return listed;
     }
 
     /// Formats a set of indexes as a text such as `0-3,5,7,8`.

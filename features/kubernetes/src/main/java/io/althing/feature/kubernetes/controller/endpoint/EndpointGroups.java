@@ -7,6 +7,7 @@ import io.althing.feature.kubernetes.controller.PodFacts;
 import io.althing.feature.kubernetes.object.AssignedPorts;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.ObjectMemory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +24,9 @@ final class EndpointGroups {
 
     /// The endpoints of each group, in the JSON form that an EndpointSlice uses.
     final Map<Shared, List<ObjectNode>> groups = new LinkedHashMap<>();
+
+    /// The estimated memory of all groups.
+    long bytes;
 
     void addPod(JsonNode service, JsonNode pod) {
         String address = pod.path("status").path("podIP").asText();
@@ -55,6 +59,7 @@ final class EndpointGroups {
                 && pod.path("spec").hasNonNull("hostname")) {
             endpoint.put("hostname", pod.path("spec").path("hostname").asText());
         }
+        bytes += ObjectMemory.of(endpoint);
     }
 
     /// Adds a subset of an Endpoints object.
@@ -80,8 +85,10 @@ final class EndpointGroups {
     private ObjectNode add(ArrayNode ports, String address) {
         ObjectNode endpoint = ObjectJson.object();
         endpoint.putArray("addresses").add(address);
-        groups.computeIfAbsent(new Shared(address.contains(":") ? "IPv6" : "IPv4", ports), _ -> new ArrayList<>())
-                .add(endpoint);
+        List<ObjectNode> group = groups.computeIfAbsent(
+                new Shared(address.contains(":") ? "IPv6" : "IPv4", ports), _ -> new ArrayList<>());
+        bytes += group.isEmpty() ? ObjectMemory.of(ports) : 0;
+        group.add(endpoint);
         return endpoint;
     }
 

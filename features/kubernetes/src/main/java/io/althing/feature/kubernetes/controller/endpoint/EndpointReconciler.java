@@ -26,6 +26,7 @@ public final class EndpointReconciler implements ObjectReconciler {
 
     private EndpointReconciler(ReconcilerContext context) {
         this.context = context;
+        context.limitQueue(() -> context.stored().keys(SERVICES, null));
     }
 
     @Override
@@ -36,20 +37,27 @@ public final class EndpointReconciler implements ObjectReconciler {
             context.enqueueController(old, SERVICES);
             context.enqueueController(current, SERVICES);
         } else if (PODS.isKindOf(key)) {
-            for (ObjectNode service : context.cache().list(SERVICES, key.namespace())) {
-                if (old != null && ServiceEndpoints.selects(service, old)
-                        || current != null && ServiceEndpoints.selects(service, current)) {
-                    context.enqueue(SERVICES.keyOf(service));
-                }
+            enqueueServices(current);
+            if (old != null && (current == null || !Metadata.labels(old).equals(Metadata.labels(current)))) {
+                enqueueServices(old);
             }
+        }
+    }
+
+    private void enqueueServices(@Nullable ObjectNode pod) {
+        if (pod != null) {
+            context.enqueueAll(context.stored()
+                    .maySelect(SERVICES, pod)
+                    .filter(service -> ServiceEndpoints.selects(service, pod))
+                    .map(SERVICES::keyOf));
         }
     }
 
     @Override
     public CompletionStage<?> reconcile(ObjectKey key) {
-        ObjectNode service = context.cache().get(key);
+        ObjectNode service = context.stored().get(key);
         return service == null || Metadata.isDeleting(service)
                 ? completedFuture(null)
-                : context.run(key, service, ServiceEndpoints.plan(service, context.cache()));
+                : context.run(key, service, ServiceEndpoints.plan(service, context.stored()));
     }
 }

@@ -1,13 +1,12 @@
 package io.althing.feature.kubernetes.controller.endpoint;
 
 import static io.althing.feature.kubernetes.object.ApiResource.ENDPOINT_SLICES;
-import static io.althing.feature.kubernetes.object.ApiResource.PODS;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.controller.NameSuffix;
-import io.althing.feature.kubernetes.controller.ObjectCache;
+import io.althing.feature.kubernetes.controller.ObjectLookup;
 import io.althing.feature.kubernetes.controller.Owners;
 import io.althing.feature.kubernetes.controller.WritePlan;
 import io.althing.feature.kubernetes.object.ApiResource;
@@ -27,9 +26,14 @@ final class ServiceEndpoints {
     private static final String MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
     private static final String MANAGER = "endpointslice-controller.k8s.io";
     private static final int SLICE_SIZE = 100;
+    private static final int DELETIONS_MAX = 100;
+
+    /// The endpoints of one Service may take this part of a reconcile's memory. They stay in memory
+    /// until they are written, and the writes of several Services overlap.
+    private static final int ENDPOINTS_PART = 4;
 
     /// As in Kubernetes, an Endpoints object is truncated to this many addresses. The
-    /// EndpointSlices always contain all endpoints.
+    /// EndpointSlices also contain the others.
     private static final int ADDRESSES_MAX = 1_000;
 
     private static final String OVER_CAPACITY = "endpoints.kubernetes.io/over-capacity";
@@ -46,13 +50,23 @@ final class ServiceEndpoints {
                 && LabelSelector.ofLabels(service.path("spec").path("selector")).selects(pod);
     }
 
-    static WritePlan plan(ObjectNode service, ObjectCache cache) {
+    static WritePlan plan(ObjectNode service, ObjectLookup objects) {
+        var plan = new WritePlan();
         var found = new EndpointGroups();
-        ObjectNode endpoints = cache.get(ENDPOINTS.keyOf(service));
+        ObjectNode endpoints = objects.get(ENDPOINTS.keyOf(service));
         if (hasSelector(service)) {
-            cache.list(PODS, Metadata.namespace(service)).stream()
-                    .filter(pod -> selects(service, pod))
-                    .forEach(pod -> found.addPod(service, pod));
+            long bytesMax = objects.gatherBytesMax() / ENDPOINTS_PART;
+            var pods = objects.podsWithLabels(Metadata.namespace(service), service.at("/spec/selector"))
+                    .iterator();
+            while (found.bytes < bytesMax && pods.hasNext()) {
+                found.addPod(service, pods.next());
+            }
+            if (pods.hasNext()) {
+                plan.warning(
+                        "TooManyEndpoints",
+                        "some pods get no traffic, because the endpoints take more than " + (bytesMax >> 20)
+                                + " MiB of memory: select fewer pods, or give the members more heap");
+            }
         } else if (endpoints != null
                 && !Metadata.labels(endpoints).containsKey("endpointslice.kubernetes.io/skip-mirror")
                 && Owners.controllerOf(endpoints).isMissingNode()) {
@@ -71,14 +85,14 @@ final class ServiceEndpoints {
             ObjectNode slice = slice(service, new EndpointGroups.Shared("IPv4", ObjectJson.array()), 0, List.of());
             slices.put(Metadata.name(slice), slice);
         }
-        var plan = new WritePlan();
         slices.values()
                 .forEach(slice -> write(
-                        plan, ENDPOINT_SLICES, cache.get(ENDPOINT_SLICES.keyOf(slice)), slice, "endpoints", "ports"));
-        cache.controlledBy(service, ENDPOINT_SLICES).stream()
+                        plan, ENDPOINT_SLICES, objects.get(ENDPOINT_SLICES.keyOf(slice)), slice, "endpoints", "ports"));
+        objects.controlledBy(service, ENDPOINT_SLICES)
                 .filter(slice -> MANAGER.equals(Metadata.labels(slice).get(MANAGED_BY))
                         && !slices.containsKey(Metadata.name(slice))
                         && !Metadata.isDeleting(slice))
+                .limit(DELETIONS_MAX)
                 .forEach(slice -> plan.delete(ENDPOINT_SLICES, slice));
         if (hasSelector(service)) {
             write(plan, ENDPOINTS, endpoints, endpoints(service, found), "subsets");

@@ -9,6 +9,10 @@ final class NodeSilence {
     /// The number of checks within one grace period.
     private static final int CHECKS = 8;
 
+    /// The revision of the last change of the node or of its Lease that has been taken into
+    /// account.
+    long revision;
+
     private long checkedNanos;
     private long silentMillis;
     private boolean wasHeard;

@@ -11,10 +11,12 @@ import io.althing.feature.kubernetes.controller.PodFacts;
 import io.althing.feature.kubernetes.controller.ReconcilerContext;
 import io.althing.feature.kubernetes.controller.ReconcilerSpec;
 import io.althing.feature.kubernetes.controller.StatusConditions;
+import io.althing.feature.kubernetes.controller.StoredObjects;
 import io.althing.feature.kubernetes.controller.WritePlan;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.feature.kubernetes.object.ObjectTags;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,61 +38,91 @@ public final class PodEvictor implements ObjectReconciler {
     private static final String DISRUPTION = "DisruptionTarget";
 
     private final ReconcilerContext context;
+    private final ControllerSettings settings;
     private final Set<String> readyNodes = new HashSet<>();
 
     /// The time at which each pod was first seen without its Node. The pod is kept for a grace
-    /// period, because the node may register again.
+    /// period, because the node may register again. If the map is full, the grace period of further
+    /// pods starts later.
     private final Map<ObjectKey, Long> strandedMillis = new HashMap<>();
 
     private long anyReadyMillis = Long.MAX_VALUE;
 
     private PodEvictor(ReconcilerContext context) {
         this.context = context;
+        this.settings = context.platform().provided(ControllerSettings.class);
+        context.limitQueue(() -> context.stored().taggedWithPrefix(PODS, ObjectTags.BOUND));
+    }
+
+    @Override
+    public void missedChanges() {
+        StoredObjects stored = context.stored();
+        strandedMillis.keySet().removeIf(key -> stored.get(key) == null);
+        readyNodes.clear();
+        stored.load(stored.keys(NODES, null))
+                .filter(PodEvictor::isReady)
+                .forEach(node -> readyNodes.add(Metadata.name(node)));
+        followReadyNodes();
+    }
+
+    private static boolean isReady(@Nullable ObjectNode node) {
+        return node != null && NodeTaints.readiness(node).equals("True");
+    }
+
+    private void followReadyNodes() {
+        if (readyNodes.isEmpty()) {
+            anyReadyMillis = Long.MAX_VALUE;
+        } else if (anyReadyMillis == Long.MAX_VALUE) {
+            anyReadyMillis = context.nowMillis();
+            context.sweepAgain();
+        }
     }
 
     @Override
     public void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current) {
         if (PODS.isKindOf(key) && current == null) {
             strandedMillis.remove(key);
-        } else if (PODS.isKindOf(key)) {
+        } else if (PODS.isKindOf(key)
+                && current != null
+                && !PodFacts.node(current).isEmpty()) {
             context.enqueue(key);
         } else if (NODES.isKindOf(key)) {
-            if (current != null && NodeTaints.readiness(current).equals("True")) {
+            if (isReady(current)) {
                 readyNodes.add(key.name());
             } else {
                 readyNodes.remove(key.name());
             }
-            if (readyNodes.isEmpty()) {
-                anyReadyMillis = Long.MAX_VALUE;
-            } else if (anyReadyMillis == Long.MAX_VALUE) {
-                anyReadyMillis = context.nowMillis();
-                context.cache().keys(PODS).forEach(context::enqueue);
+            followReadyNodes();
+            if (old == null
+                    || current == null
+                    || isReady(old) != isReady(current)
+                    || !old.path("spec").equals(current.path("spec"))) {
+                context.enqueueAll(context.stored().tagged(PODS, null, ObjectTags.node(key.name())));
             }
-            context.cache().podsOn(key.name()).forEach(pod -> context.enqueue(PODS.keyOf(pod)));
         }
     }
 
     @Override
     public CompletionStage<?> reconcile(ObjectKey key) {
-        ObjectNode pod = context.cache().get(key);
+        ObjectNode pod = context.stored().get(key);
         if (pod == null || PodFacts.node(pod).isEmpty()) {
             return completedFuture(null);
         }
         long nowMillis = context.nowMillis();
-        ObjectNode node = context.cache().get(NODES.key("", PodFacts.node(pod)));
+        ObjectNode node = context.stored().get(NODES.key("", PodFacts.node(pod)));
         if (node == null) {
-            long dueMillis = strandedMillis.computeIfAbsent(key, _ -> nowMillis)
-                    + context.platform()
-                            .provided(ControllerSettings.class)
-                            .nodeGrace()
-                            .toMillis();
+            if (strandedMillis.size() < settings.queueKeysMax()) {
+                strandedMillis.putIfAbsent(key, nowMillis);
+            }
+            long dueMillis = strandedMillis.getOrDefault(key, nowMillis)
+                    + settings.nodeGrace().toMillis();
             return dueMillis > nowMillis
                     ? context.run(key, pod, new WritePlan().againAt(dueMillis))
-                    : forceDelete(pod, "PodGC: node no longer exists");
+                    : forceDelete(pod, "PodGC: node no longer exists").thenRun(() -> strandedMillis.remove(key));
         }
         strandedMillis.remove(key);
         if (Metadata.isDeleting(pod)) {
-            boolean isOff = !readyNodes.contains(PodFacts.node(pod))
+            boolean isOff = !isReady(node)
                     && node.path("spec")
                             .path("taints")
                             .findValuesAsText("key")

@@ -2,7 +2,7 @@ package io.althing.feature.kubernetes.controller.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.althing.feature.kubernetes.controller.ObjectCache;
+import io.althing.feature.kubernetes.controller.ObjectLookup;
 import io.althing.feature.kubernetes.controller.Owners;
 import io.althing.feature.kubernetes.controller.ReconcilerContext;
 import io.althing.feature.kubernetes.controller.WritePlan;
@@ -22,17 +22,17 @@ final class Adoption {
 
     /// Returns the writes that adopt the matching objects without a controller, and that release
     /// the owned objects which no longer match.
-    static WritePlan plan(ObjectCache cache, ObjectNode owner, ApiResource type) {
+    static WritePlan plan(ObjectLookup objects, ObjectNode owner, ApiResource type) {
         var plan = new WritePlan();
         if (Metadata.isDeleting(owner)) {
             return plan;
         }
         LabelSelector selector = selectorOf(owner);
         Stream.concat(
-                        cache.controlledBy(owner, type).stream()
+                        objects.controlledBy(owner, type)
                                 .filter(each -> !selector.selects(each))
                                 .map(each -> Owners.release(each.deepCopy(), Set.of(Metadata.uid(owner)))),
-                        cache.withoutController(type, Metadata.namespace(owner)).stream()
+                        objects.withoutController(type, Metadata.namespace(owner))
                                 .filter(each -> selector.selects(each) && !Metadata.isDeleting(each))
                                 .map(each -> Owners.adopt(each.deepCopy(), owner)))
                 .limit(CHANGES_MAX)
@@ -47,11 +47,10 @@ final class Adoption {
         context.enqueueController(old, ownerType);
         context.enqueueController(current, ownerType);
         if (current != null && Owners.controllerOf(current).isMissingNode()) {
-            for (ObjectNode owner : context.cache().list(ownerType, Metadata.namespace(current))) {
-                if (selectorOf(owner).selects(current)) {
-                    context.enqueue(ownerType.keyOf(owner));
-                }
-            }
+            context.enqueueAll(context.stored()
+                    .maySelect(ownerType, current)
+                    .filter(owner -> selectorOf(owner).selects(current))
+                    .map(ownerType::keyOf));
         }
     }
 

@@ -6,7 +6,7 @@ import static io.althing.feature.kubernetes.object.ApiResource.REPLICA_SETS;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.althing.feature.kubernetes.controller.ObjectCache;
+import io.althing.feature.kubernetes.controller.ObjectLookup;
 import io.althing.feature.kubernetes.controller.ObjectReconciler;
 import io.althing.feature.kubernetes.controller.Owners;
 import io.althing.feature.kubernetes.controller.PodFacts;
@@ -27,6 +27,7 @@ public final class DeploymentReconciler implements ObjectReconciler {
 
     private DeploymentReconciler(ReconcilerContext context) {
         this.context = context;
+        context.limitQueue(() -> context.stored().keys(DEPLOYMENTS, null));
     }
 
     @Override
@@ -38,23 +39,23 @@ public final class DeploymentReconciler implements ObjectReconciler {
         } else if (PODS.isKindOf(key) && old != null && (current == null || PodFacts.hasEnded(current))) {
             // The strategy Recreate waits for terminating pods, which no ReplicaSet status counts, so react to the
             // pod itself.
-            ObjectKey set =
-                    context.cache().keyOf(Owners.controllerOf(old).path("uid").asText());
-            context.enqueueController(set == null ? null : context.cache().get(set), DEPLOYMENTS);
+            ObjectKey set = context.stored()
+                    .keyOfUid(Owners.controllerOf(old).path("uid").asText());
+            context.enqueueController(set == null ? null : context.stored().get(set), DEPLOYMENTS);
         }
     }
 
     @Override
     public CompletionStage<?> reconcile(ObjectKey key) {
-        ObjectCache cache = context.cache();
-        ObjectNode deployment = cache.get(key);
+        ObjectLookup objects = context.stored();
+        ObjectNode deployment = objects.get(key);
         if (deployment == null) {
             return completedFuture(null);
         }
-        WritePlan adoption = Adoption.plan(cache, deployment, REPLICA_SETS);
+        WritePlan adoption = Adoption.plan(objects, deployment, REPLICA_SETS);
         return context.run(
                 key,
                 deployment,
-                adoption.steps().isEmpty() ? Rollout.plan(deployment, cache, context.nowMillis()) : adoption);
+                adoption.steps().isEmpty() ? Rollout.plan(deployment, objects, context.nowMillis()) : adoption);
     }
 }

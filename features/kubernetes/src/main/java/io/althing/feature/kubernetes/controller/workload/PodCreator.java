@@ -91,7 +91,7 @@ public final class PodCreator {
                                                 Metadata.of(pod)
                                                         .path("generateName")
                                                         .asText()));
-            } else if (!WriteFailures.isRace(failure) && context.cache().keyOf(Metadata.uid(owner)) != null) {
+            } else if (!WriteFailures.isRace(failure) && context.stored().keyOfUid(Metadata.uid(owner)) != null) {
                 uncertain
                         .computeIfAbsent(Metadata.uid(owner), _ -> new ArrayList<>())
                         .add(name);
@@ -101,13 +101,28 @@ public final class PodCreator {
 
     private String nameFor(JsonNode owner, String prefix) {
         List<String> names = uncertain.getOrDefault(Metadata.uid(owner), new ArrayList<>());
-        names.removeIf(name -> context.cache().get(PODS.key(Metadata.namespace(owner), name)) != null);
         for (int i = 0; i < names.size(); i++) {
             if (names.get(i).startsWith(prefix)) {
                 return names.remove(i);
             }
         }
         return prefix + NameSuffix.of(context.platform().random().nextLong(), SUFFIX_LENGTH);
+    }
+
+    /// Forgets the uncertain pods of an owner that have appeared. Call it before you count the
+    /// pods. Otherwise a pod that appears after the count would be replaced by one with a new name.
+    public void settle(JsonNode owner) {
+        if (uncertain.get(Metadata.uid(owner)) instanceof List<String> names) {
+            names.removeIf(name -> context.stored().get(PODS.key(Metadata.namespace(owner), name)) != null);
+            if (names.isEmpty()) {
+                forget(owner);
+            }
+        }
+    }
+
+    /// Frees the state that is kept for all owners that no longer exist.
+    public void forgetAbsent() {
+        uncertain.keySet().removeIf(uid -> context.stored().keyOfUid(uid) == null);
     }
 
     /// Frees the state that is kept for an owner. Call it when the owner is gone.

@@ -16,7 +16,7 @@ import io.althing.feature.kubernetes.controller.WritePlan;
 import io.althing.feature.kubernetes.object.LabelSelector;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectKey;
-import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +36,12 @@ public final class ReplicaSetReconciler implements ObjectReconciler {
     private ReplicaSetReconciler(ReconcilerContext context) {
         this.context = context;
         this.creator = new PodCreator(context);
+        context.limitQueue(() -> context.stored().keys(REPLICA_SETS, null));
+    }
+
+    @Override
+    public void missedChanges() {
+        creator.forgetAbsent();
     }
 
     @Override
@@ -59,17 +65,19 @@ public final class ReplicaSetReconciler implements ObjectReconciler {
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     public CompletionStage<?> reconcile(ObjectKey key) {
-        ObjectNode set = context.cache().get(key);
+        ObjectNode set = context.stored().get(key);
         if (set == null) {
             return completedFuture(null);
         }
-        WritePlan adoption = Adoption.plan(context.cache(), set, PODS);
+        WritePlan adoption = Adoption.plan(context.stored(), set, PODS);
         if (!adoption.steps().isEmpty()) {
             return context.run(key, set, adoption);
         }
-        List<ObjectNode> pods = activePods(set);
-        int missing =
-                Metadata.isDeleting(set) ? 0 : set.path("spec").path("replicas").asInt() - pods.size();
+        creator.settle(set);
+        int missing = Metadata.isDeleting(set)
+                ? 0
+                : set.path("spec").path("replicas").asInt()
+                        - (int) activePods(set).count();
         int count = Math.min(Math.abs(missing), PodCreator.countMax(set));
         CompletableFuture<?> change = missing > 0
                 ? creator.create(
@@ -77,7 +85,7 @@ public final class ReplicaSetReconciler implements ObjectReconciler {
                         Stream.generate(() -> PodCreator.fromTemplate(set, "-"))
                                 .limit(count)
                                 .toList())
-                : remove(set, pods, count);
+                : remove(set, count);
         return change.handle((_, failure) -> {
                     if (failure == null) {
                         return context.run(key, set, statusPlan(set, "", ""));
@@ -93,16 +101,15 @@ public final class ReplicaSetReconciler implements ObjectReconciler {
                 .thenCompose(result -> result.thenApply(_ -> key));
     }
 
-    private List<ObjectNode> activePods(ObjectNode set) {
-        return context.cache().controlledBy(set, PODS).stream()
-                .filter(PodFacts::isActive)
-                .toList();
+    private Stream<ObjectNode> activePods(ObjectNode set) {
+        return context.stored().controlledBy(set, PODS).filter(PodFacts::isActive);
     }
 
-    private CompletableFuture<?> remove(ObjectNode set, List<ObjectNode> pods, int count) {
+    private CompletableFuture<?> remove(ObjectNode set, int count) {
         long nowMillis = context.nowMillis();
-        List<ObjectNode> removed =
-                count == 0 ? List.of() : RemovalOrder.first(count, pods, pod -> availableMillis(set, pod) <= nowMillis);
+        List<ObjectNode> removed = count == 0
+                ? List.of()
+                : RemovalOrder.first(count, () -> activePods(set), pod -> availableMillis(set, pod) <= nowMillis);
         return CompletableFuture.allOf(removed.stream()
                 .map(pod -> context.run(
                         REPLICA_SETS.keyOf(set),
@@ -128,27 +135,30 @@ public final class ReplicaSetReconciler implements ObjectReconciler {
     ///     failure
     private WritePlan statusPlan(ObjectNode set, String reason, String message) {
         long nowMillis = context.nowMillis();
-        List<ObjectNode> pods = activePods(set);
         var plan = new WritePlan();
-        long[] availableMillis =
-                pods.stream().mapToLong(pod -> availableMillis(set, pod)).toArray();
-        Arrays.stream(availableMillis).filter(millis -> millis > nowMillis).forEach(plan::againAt);
         var labels = LabelSelector.ofLabels(set.at("/spec/template/metadata/labels"));
+        int replicas = 0;
+        int labeled = 0;
+        int ready = 0;
+        int available = 0;
+        for (Iterator<ObjectNode> pods = activePods(set).iterator(); pods.hasNext(); ) {
+            ObjectNode pod = pods.next();
+            replicas++;
+            labeled += labels.selects(pod) ? 1 : 0;
+            ready += PodFacts.isReady(pod) ? 1 : 0;
+            long availableMillis = availableMillis(set, pod);
+            if (availableMillis <= nowMillis) {
+                available++;
+            } else {
+                plan.againAt(availableMillis);
+            }
+        }
         ObjectNode status = StatusConditions.statusOf(set)
-                .put("replicas", pods.size())
+                .put("replicas", replicas)
                 .put("observedGeneration", Metadata.generation(set));
-        StatusConditions.count(
-                status,
-                "fullyLabeledReplicas",
-                pods.stream().filter(labels::selects).count());
-        StatusConditions.count(
-                status, "readyReplicas", pods.stream().filter(PodFacts::isReady).count());
-        StatusConditions.count(
-                status,
-                "availableReplicas",
-                Arrays.stream(availableMillis)
-                        .filter(millis -> millis <= nowMillis)
-                        .count());
+        StatusConditions.count(status, "fullyLabeledReplicas", labeled);
+        StatusConditions.count(status, "readyReplicas", ready);
+        StatusConditions.count(status, "availableReplicas", available);
         if (reason.isEmpty()) {
             StatusConditions.remove(status, "ReplicaFailure");
         } else if (!isFailing(set)) {

@@ -6,7 +6,7 @@ import static io.althing.feature.kubernetes.object.ApiResource.REPLICA_SETS;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.althing.feature.kubernetes.controller.ObjectCache;
+import io.althing.feature.kubernetes.controller.ObjectLookup;
 import io.althing.feature.kubernetes.controller.PodFacts;
 import io.althing.feature.kubernetes.controller.StatusConditions;
 import io.althing.feature.kubernetes.controller.WritePlan;
@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Computes the next step of a Deployment's rollout from the current objects in the cache.
+/// Computes the next step of a Deployment's rollout from the current objects.
 final class Rollout {
     private final ObjectNode deployment;
-    private final ObjectCache cache;
+    private final ObjectLookup objects;
     private final RolloutSizes sizes;
     private final WritePlan plan = new WritePlan();
 
@@ -31,11 +31,11 @@ final class Rollout {
 
     private final List<ObjectNode> all;
 
-    private Rollout(ObjectNode deployment, ObjectCache cache) {
+    private Rollout(ObjectNode deployment, ObjectLookup objects) {
         this.deployment = deployment;
-        this.cache = cache;
+        this.objects = objects;
         this.sizes = RolloutSizes.of(deployment);
-        this.old = cache.controlledBy(deployment, REPLICA_SETS);
+        this.old = objects.gather(objects.controlledBy(deployment, REPLICA_SETS));
         old.sort(Comparator.<ObjectNode>comparingLong(set -> Revisions.number(set, Revisions.REVISION))
                 .thenComparingLong(Metadata::creationMillis));
         this.current = old.reversed().stream()
@@ -46,15 +46,15 @@ final class Rollout {
         this.all = Stream.concat(old.stream(), Stream.of(current)).toList();
     }
 
-    static WritePlan plan(ObjectNode deployment, ObjectCache cache, long nowMillis) {
-        var rollout = new Rollout(deployment, cache);
+    static WritePlan plan(ObjectNode deployment, ObjectLookup objects, long nowMillis) {
+        var rollout = new Rollout(deployment, objects);
         rollout.decide(nowMillis);
         return rollout.plan;
     }
 
     private void decide(long nowMillis) {
         ObjectNode status = RolloutStatus.of(deployment, all, nowMillis);
-        if (!exists(current) && cache.get(REPLICA_SETS.keyOf(current)) != null) {
+        if (!exists(current) && objects.get(REPLICA_SETS.keyOf(current)) != null) {
             ObjectNode before = StatusConditions.statusOf(deployment);
             plan.status(
                     DEPLOYMENTS,
@@ -150,8 +150,8 @@ final class Rollout {
 
     private boolean hasOldPods() {
         return old.stream()
-                .anyMatch(set -> wanted(set) > 0
-                        || !cache.controlledBy(set, PODS).stream().allMatch(PodFacts::hasEnded));
+                .anyMatch(set ->
+                        wanted(set) > 0 || !objects.controlledBy(set, PODS).allMatch(PodFacts::hasEnded));
     }
 
     private void resize(long[] next) {

@@ -12,6 +12,7 @@ import io.althing.feature.kubernetes.state.ObjectScope;
 import io.althing.feature.kubernetes.state.ObjectState;
 import io.althing.feature.kubernetes.state.ObjectTables;
 import io.althing.feature.kubernetes.state.ObjectVersion;
+import io.althing.feature.kubernetes.state.PagedReads;
 import io.althing.feature.kubernetes.state.PastObjects;
 import io.althing.feature.kubernetes.state.StoredKey;
 import io.althing.feature.kubernetes.state.StoredObject;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads objects from one member's local state, and derives the served resources from the
@@ -38,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 /// Some kinds are cached in parsed form. Each use checks the cache against an [ObjectMark], so the
 /// cache is never older than the state.
 public final class MemberObjects implements LocalObjects {
+    private static final int PAGE_KEYS = 128;
+
     private record Parsed(long mark, NavigableMap<ObjectKey, ObjectNode> byKey, List<ObjectNode> all) {}
 
     private record Defined(ObjectNode definition, List<Resource> resources) {}
@@ -107,6 +111,14 @@ public final class MemberObjects implements LocalObjects {
         var scope = new ObjectScope(type.group(), type.plural(), within, null);
         return read(keys ->
                 scope.in(ObjectTables.OBJECTS, null).scan(keys).map(this::parse).toList());
+    }
+
+    @Override
+    public Stream<ObjectNode> scan(ApiResource type, String namespace) {
+        var scope = new ObjectScope(type.group(), type.plural(), namespace, null);
+        return PagedReads.<StoredKey>stream(last ->
+                        read(keys -> scope.in(ObjectTables.OBJECTS, last).keys(keys, PAGE_KEYS)))
+                .flatMap(key -> find(type, namespace, key.name()).stream());
     }
 
     @Override

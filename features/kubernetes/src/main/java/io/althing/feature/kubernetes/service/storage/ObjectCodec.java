@@ -7,7 +7,9 @@ import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.ObjectKey;
 import io.althing.feature.kubernetes.object.ObjectMemory;
+import io.althing.feature.kubernetes.object.ObjectTags;
 import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.feature.kubernetes.state.ObjectContent;
 import io.althing.feature.kubernetes.state.ObjectLinks;
@@ -103,10 +105,10 @@ public final class ObjectCodec {
                 sealed,
                 Metadata.isDeleting(object),
                 claims,
-                linksOf(object));
+                linksOf(key, object));
     }
 
-    private static ObjectLinks linksOf(ObjectNode object) {
+    private static ObjectLinks linksOf(StoredKey key, ObjectNode object) {
         var blockedByUid = new TreeMap<String, Boolean>();
         for (JsonNode reference : Metadata.ownerReferences(object)) {
             blockedByUid.merge(
@@ -119,7 +121,8 @@ public final class ObjectCodec {
                 Metadata.isDeleting(object),
                 blockedByUid.entrySet().stream()
                         .map(each -> new ObjectLinks.Owner(each.getKey(), each.getValue()))
-                        .toList());
+                        .toList(),
+                ObjectTags.of(new ObjectKey(key.group(), key.plural(), key.namespace(), key.name()), object));
     }
 
     /// Estimates the bytes of heap that a stored object needs as a parsed tree.

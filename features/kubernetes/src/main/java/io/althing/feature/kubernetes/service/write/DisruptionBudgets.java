@@ -11,6 +11,7 @@ import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.Timestamps;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 
 /// Checks an eviction against the PodDisruptionBudgets of its pod, by counting the ready pods.
@@ -28,8 +29,8 @@ final class DisruptionBudgets {
 
     private DisruptionBudgets() {}
 
-    /// Returns the budgets that protect a pod. A running pod that is not ready may be about to become
-    /// ready, so it is protected too, unless the budget says otherwise.
+    /// Returns the budgets that protect a pod. A running pod that is not ready may be about to
+    /// become ready, so it is protected too, unless the budget says otherwise.
     static List<ObjectNode> of(LocalObjects objects, ObjectNode pod) {
         boolean isRunning =
                 !Metadata.isDeleting(pod) && pod.at("/status/phase").asText().equals("Running");
@@ -50,14 +51,17 @@ final class DisruptionBudgets {
     /// @throws ApiStatusException 429 if too few pods would be ready without this pod
     static ObjectNode charge(LocalObjects objects, ObjectNode budget, ObjectNode pod, long nowMillis) {
         JsonNode spec = budget.path("spec");
-        List<ObjectNode> pods = objects.list(ApiResource.PODS, Metadata.namespace(pod)).stream()
+        Iterator<ObjectNode> pods = objects.scan(ApiResource.PODS, Metadata.namespace(pod))
                 .filter(LabelSelector.of(spec.path("selector"))::selects)
-                .toList();
+                .iterator();
         ObjectNode charged = budget.deepCopy();
         ObjectNode entries = charged.withObjectProperty("status").putObject("disruptedPods");
         entries.put(Metadata.name(pod), Timestamps.seconds(nowMillis));
         long othersReady = 0;
-        for (ObjectNode other : pods) {
+        int selected = 0;
+        while (pods.hasNext()) {
+            ObjectNode other = pods.next();
+            selected++;
             String name = Metadata.name(other);
             if (!isReady(other) || name.equals(Metadata.name(pod))) {
                 continue;
@@ -71,8 +75,8 @@ final class DisruptionBudgets {
             }
         }
         long needed = spec.hasNonNull("maxUnavailable")
-                ? pods.size() - amount(spec.path("maxUnavailable"), pods.size())
-                : amount(spec.path("minAvailable"), pods.size());
+                ? selected - amount(spec.path("maxUnavailable"), selected)
+                : amount(spec.path("minAvailable"), selected);
         if (othersReady < needed) {
             long ready = othersReady + (isReady(pod) ? 1 : 0);
             String why = "The disruption budget " + Metadata.name(budget) + " needs " + needed

@@ -12,14 +12,13 @@ import io.althing.store.data.Limit;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
-/// Limits the heap that cached objects need. Without this quota, too many objects would crash each
+/// Limits the heap that parsed objects need. Without this quota, too many objects would crash each
 /// leader in turn. Thread-safe.
 ///
-/// The quota covers the kinds that members hold as parsed trees: in the controllers' cache at the
-/// leader, or for authorization and admission at each member. All other kinds, such as ConfigMaps
-/// and custom resources, need no heap and have no limit here.
+/// The quota covers the kinds of which members hold all objects as parsed trees: the nodes in the
+/// scheduler, and the configuration that authorization and admission need. Only the disk limits the
+/// number of all other objects, such as pods, Services and custom resources.
 ///
 /// The usage is not stored. A member adds up the writes that it admits, and measures the state
 /// again after admitting 1/16 of a limit. So each other member can exceed the limit by that
@@ -47,27 +46,30 @@ final class ParsedObjectQuota {
             "roles." + RBAC,
             "rolebindings." + RBAC);
 
-    private static final List<String> KINDS = Stream.concat(
-                    SMALL_KINDS.stream(),
-                    Stream.of(
-                            "nodes",
-                            "limitranges",
-                            "poddisruptionbudgets.policy",
-                            "priorityclasses.scheduling.k8s.io",
-                            "customresourcedefinitions.apiextensions.k8s.io",
-                            "clusterroles." + RBAC,
-                            "clusterrolebindings." + RBAC,
-                            "mutatingwebhookconfigurations." + ADMISSION,
-                            "validatingwebhookconfigurations." + ADMISSION,
-                            "validatingadmissionpolicies." + ADMISSION,
-                            "validatingadmissionpolicybindings." + ADMISSION))
-            .toList();
+    /// The kinds that the quota covers.
+    private static final List<String> KINDS = List.of(
+            "nodes",
+            "limitranges",
+            "poddisruptionbudgets.policy",
+            "priorityclasses.scheduling.k8s.io",
+            "customresourcedefinitions.apiextensions.k8s.io",
+            "roles." + RBAC,
+            "rolebindings." + RBAC,
+            "clusterroles." + RBAC,
+            "clusterrolebindings." + RBAC,
+            "mutatingwebhookconfigurations." + ADMISSION,
+            "validatingwebhookconfigurations." + ADMISSION,
+            "validatingadmissionpolicies." + ADMISSION,
+            "validatingadmissionpolicybindings." + ADMISSION);
+
+    /// The memory of the sums that the scheduler keeps for a node.
+    private static final int NODE_SUMS_BYTES = 16 << 10;
 
     private static final String ALL = "";
     private static final int ALL_PART_OF_HEAP = 3;
     private static final int UNMEASURED_PART = 16;
 
-    /// Updates may exceed a limit by `limit / UPDATES_PART`, so that pods can still get their
+    /// Updates may exceed a limit by `limit / UPDATES_PART`, so that nodes can still get their
     /// status when the quota is full.
     private static final int UPDATES_PART = 4;
 
@@ -97,7 +99,7 @@ final class ParsedObjectQuota {
     ///     and 413 if the object is too large
     void admit(MemberObjects objects, WriteTarget target, ObjectContent content) {
         StoredKey key = target.key();
-        if (!KINDS.contains(key.resource())) {
+        if (!KINDS.contains(key.resource()) && !SMALL_KINDS.contains(key.resource())) {
             return;
         }
         long bytes = memoryOf(key, content);
@@ -112,6 +114,8 @@ final class ParsedObjectQuota {
                     "RequestEntityTooLarge",
                     "the object has too many values: it takes " + bytes
                             + " bytes of the members' memory, and the limit for its kind is " + OBJECT_BYTES_MAX);
+        } else if (!KINDS.contains(key.resource())) {
+            return;
         }
         if (byNamespace.size() > NAMESPACES_MAX) {
             byNamespace.clear();
@@ -138,7 +142,7 @@ final class ParsedObjectQuota {
                 throw ApiStatusException.forbidden(
                         target.type(),
                         target.key().name(),
-                        "exceeded quota: the pods, workloads, Services and other cached objects of "
+                        "exceeded quota: the roles, bindings, nodes and other objects in memory of "
                                 + (namespace.equals(ALL) ? "all namespaces" : "this namespace")
                                 + " have reached their limit of "
                                 + (limit >> 20)
@@ -162,6 +166,6 @@ final class ParsedObjectQuota {
         byte[] json = content.json().array();
         return ObjectMark.ofGroup(key.group()) != null
                 ? ObjectMemory.of(json)
-                : ObjectMemory.withoutManagedFields(json);
+                : ObjectMemory.withoutManagedFields(json) + (key.resource().equals("nodes") ? NODE_SUMS_BYTES : 0);
     }
 }

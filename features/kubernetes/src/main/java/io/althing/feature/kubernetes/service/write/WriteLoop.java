@@ -123,6 +123,12 @@ record WriteLoop(
                 return CompletableFuture.completedFuture(plan);
             } else if (response == ObjectOutcome.Refused.FENCED) {
                 throw ClusterFailures.unavailable("this controller's member no longer leads, so its write is refused");
+            } else if (response == ObjectOutcome.Refused.OWNER_AT_LIMIT) {
+                throw new ApiStatusException(
+                        403,
+                        "Forbidden",
+                        "exceeded quota: the user who wrote the owner of this object has reached the limit"
+                                + " stored-bytes: delete some of the user's data, or raise the limit");
             }
             return again(read(), number);
         });

@@ -25,8 +25,14 @@ import org.jspecify.annotations.Nullable;
 public final class ControlPlaneWorkload implements Workload {
     private static final long STEP_NANOS_MAX = 500_000_000;
     private static final long CONVERGENCE_NANOS = TimeUnit.SECONDS.toNanos(100);
+
+    /// The cache holds only about three objects, so that most reads go to the store.
     private static final ControllerSettings SETTINGS = new ControllerSettings(
-            Set.copyOf(ControllerSettings.NAMES), Duration.ofSeconds(SimulatedNodes.LEASE_SECONDS));
+            Set.copyOf(ControllerSettings.NAMES),
+            Duration.ofSeconds(SimulatedNodes.LEASE_SECONDS),
+            64,
+            32 << 10,
+            16 << 20);
 
     private final WorkloadContext context;
     private final RandomGenerator random;

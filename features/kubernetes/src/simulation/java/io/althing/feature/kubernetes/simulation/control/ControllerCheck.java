@@ -1,6 +1,5 @@
 package io.althing.feature.kubernetes.simulation.control;
 
-import static io.althing.feature.kubernetes.object.ApiResource.CONFIG_MAPS;
 import static io.althing.feature.kubernetes.object.ApiResource.JOBS;
 import static io.althing.feature.kubernetes.object.ApiResource.NAMESPACES;
 import static io.althing.feature.kubernetes.object.ApiResource.NODES;
@@ -9,7 +8,6 @@ import static io.althing.feature.kubernetes.object.ApiResource.REPLICA_SETS;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.althing.feature.kubernetes.controller.ObjectCache;
 import io.althing.feature.kubernetes.controller.Owners;
 import io.althing.feature.kubernetes.controller.PodFacts;
 import io.althing.feature.kubernetes.controller.StatusConditions;
@@ -27,12 +25,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /// Replays the history of all objects, and checks each change that a controller has made against
 /// the controllers' guarantees.
 final class ControllerCheck {
-    private final ObjectCache objects = new ObjectCache(List.of(PODS, REPLICA_SETS, CONFIG_MAPS, NODES));
+    private final Map<ObjectKey, ObjectNode> objects = new TreeMap<>();
+    private final Map<String, ObjectKey> byUid = new HashMap<>();
     private final LeaderTerms terms;
     private final Set<String> deletedByUsers;
     private final HistoryRecorder history;
@@ -81,7 +81,13 @@ final class ControllerCheck {
         if (current != null) {
             Metadata.of(current).put("resourceVersion", Long.toString(revision));
         }
-        ObjectNode old = objects.put(key, current);
+        ObjectNode old = current == null ? objects.remove(key) : objects.put(key, current);
+        if (old != null) {
+            byUid.remove(Metadata.uid(old));
+        }
+        if (current != null) {
+            byUid.put(Metadata.uid(current), key);
+        }
         if (old == null && current != null) {
             created(key, current);
         } else if (old != null && current != null) {
@@ -112,7 +118,9 @@ final class ControllerCheck {
         }
         String deployment = PODS.isKindOf(key) ? deploymentOf(object) : "";
         if (!deployment.isEmpty()) {
-            long pods = objects.list(PODS).stream()
+            long pods = objects.entrySet().stream()
+                    .filter(each -> PODS.isKindOf(each.getKey()))
+                    .map(Map.Entry::getValue)
                     .filter(pod -> PodFacts.isActive(pod) && deploymentOf(pod).equals(deployment))
                     .count();
             require(
@@ -123,7 +131,7 @@ final class ControllerCheck {
     }
 
     private String deploymentOf(JsonNode pod) {
-        ObjectKey key = objects.keyOf(Owners.controllerOf(pod).path("uid").asText());
+        ObjectKey key = byUid.get(Owners.controllerOf(pod).path("uid").asText());
         return key != null && REPLICA_SETS.isKindOf(key)
                 ? Owners.controllerOf(Objects.requireNonNull(objects.get(key)))
                         .path("uid")
@@ -166,7 +174,7 @@ final class ControllerCheck {
         if (key.name().startsWith("map-") && !deletedByUsers.contains(Metadata.uid(object))) {
             require(!Metadata.ownerReferences(object).isEmpty(), key, "it was collected without having an owner");
             for (JsonNode reference : Metadata.ownerReferences(object)) {
-                ObjectKey owner = objects.keyOf(reference.path("uid").asText());
+                ObjectKey owner = byUid.get(reference.path("uid").asText());
                 require(
                         owner == null || Metadata.isDeleting(Objects.requireNonNull(objects.get(owner))),
                         key,
@@ -178,21 +186,23 @@ final class ControllerCheck {
     private void removed(ObjectKey key, ObjectNode object) {
         if (NAMESPACES.isKindOf(key)) {
             require(
-                    objects.allKeys().stream()
-                            .noneMatch(each -> each.namespace().equals(key.name())),
+                    objects.keySet().stream().noneMatch(each -> each.namespace().equals(key.name())),
                     key,
                     "a namespace is gone before its contents");
         }
         List<String> finalizers = Metadata.finalizers(object);
-        for (ObjectKey each : objects.dependents(Metadata.uid(object))) {
-            ObjectNode dependent = Objects.requireNonNull(objects.get(each));
+        for (ObjectNode dependent : objects.values()) {
+            if (ObjectJson.stream(Metadata.ownerReferences(dependent))
+                    .noneMatch(owner -> owner.path("uid").asText().equals(Metadata.uid(object)))) {
+                continue;
+            }
             // Exempt dependents that changed after the deletion began. They can appear between the collector's
             // decision and its write.
             boolean isEarlier = Metadata.revision(dependent) < marked.getOrDefault(Metadata.uid(object), 0L);
             require(
                     !isEarlier || !finalizers.contains("orphan") && !finalizers.contains("foregroundDeletion"),
                     key,
-                    "it is gone before " + each.name() + " was released or deleted");
+                    "it is gone before " + Metadata.name(dependent) + " was released or deleted");
         }
     }
 }

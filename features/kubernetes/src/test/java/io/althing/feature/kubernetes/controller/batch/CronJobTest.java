@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.feature.kubernetes.controller.ExampleObjects;
-import io.althing.feature.kubernetes.controller.ObjectCache;
+import io.althing.feature.kubernetes.controller.ExampleStore;
 import io.althing.feature.kubernetes.object.CronSchedule;
 import java.time.Instant;
 import java.util.List;
@@ -22,17 +22,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CronJobTest {
     private static final long HOUR = 3_600_000;
 
-    private final ObjectCache cache = new ObjectCache(List.of(CRON_JOBS, JOBS));
+    private final ExampleStore store = new ExampleStore();
 
     private void start(String spec) {
-        cache.put(
+        store.put(
                 CRON_JOBS.key("shop", "report"),
                 object(CRON_JOBS, "report", "'spec':{'schedule':'@hourly','jobTemplate':{'spec':{}}," + spec + "}"));
     }
 
     private List<String> reconcile(long nowMillis) {
         return ExampleObjects.apply(
-                CronJobReconciler.plan(cache.list(CRON_JOBS).getFirst(), cache.list(JOBS), nowMillis), cache);
+                CronJobReconciler.plan(store.list(CRON_JOBS).getFirst(), store.list(JOBS), nowMillis), store);
     }
 
     @ParameterizedTest
@@ -86,7 +86,7 @@ class CronJobTest {
         start("'successfulJobsHistoryLimit':0");
         assertThat(reconcile(NOW + HOUR - 1)).isEmpty();
         assertThat(reconcile(NOW + 500 * HOUR)).containsExactly("SuccessfulCreate");
-        cache.list(JOBS).getFirst().set("status", json("{'conditions':[{'type':'Complete','status':'True'}]}"));
+        store.list(JOBS).getFirst().set("status", json("{'conditions':[{'type':'Complete','status':'True'}]}"));
         assertThat(reconcile(NOW + 500 * HOUR)).containsExactly("SuccessfulDelete");
         assertThat(reconcile(NOW + 500 * HOUR)).isEmpty();
     }

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.controller.ExampleObjects;
-import io.althing.feature.kubernetes.controller.ObjectCache;
+import io.althing.feature.kubernetes.controller.ExampleStore;
 import io.althing.feature.kubernetes.controller.PodFacts;
 import io.althing.feature.kubernetes.controller.WritePlan;
 import io.althing.feature.kubernetes.object.Metadata;
@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class JobRunTest {
-    private final ObjectCache cache = new ObjectCache(List.of(JOBS, PODS));
+    private final ExampleStore store = new ExampleStore();
     private int created;
 
     private void start(String spec) {
@@ -27,29 +27,29 @@ class JobRunTest {
                 "job",
                 "'spec':{'parallelism':2,'backoffLimit':1,'template':{'spec':{'containers':[{'name':'main'}]}}}");
         job.withObjectProperty("spec").setAll(json("{" + spec + "}"));
-        cache.put(JOBS.keyOf(job), job);
+        store.put(JOBS.keyOf(job), job);
         settle(NOW);
     }
 
     private ObjectNode job() {
-        return cache.list(JOBS).getFirst();
+        return store.list(JOBS).getFirst();
     }
 
     private void settle(long nowMillis) {
         for (int i = 0; i < 6 && JobRun.ending(job()).isMissingNode(); i++) {
-            var run = new JobRun(job(), cache.list(PODS), nowMillis);
-            ExampleObjects.apply(run.plan, cache);
+            var run = new JobRun(job(), store.list(PODS)::stream, nowMillis);
+            ExampleObjects.apply(run.plan, store);
             for (ObjectNode pod : run.newPods) {
                 Metadata.of(pod)
                         .put("name", "pod-" + created++)
                         .put("creationTimestamp", Timestamps.seconds(nowMillis));
-                ExampleObjects.apply(new WritePlan().create(PODS, pod), cache);
+                ExampleObjects.apply(new WritePlan().create(PODS, pod), store);
             }
         }
     }
 
     private List<ObjectNode> active() {
-        return cache.list(PODS).stream().filter(PodFacts::isActive).toList();
+        return store.list(PODS).stream().filter(PodFacts::isActive).toList();
     }
 
     private static void exit(ObjectNode pod, int code) {
@@ -73,14 +73,14 @@ class JobRunTest {
             // A leader that stops after the status leaves the finalizer to the next one.
             job().set(
                             "status",
-                            ((WritePlan.Update) new JobRun(job(), cache.list(PODS), NOW)
+                            ((WritePlan.Update) new JobRun(job(), store.list(PODS)::stream, NOW)
                                             .plan
                                             .steps()
                                             .getFirst())
                                     .object()
                                     .path("status"));
             settle(NOW);
-            cache.put(PODS.keyOf(pod), null);
+            store.put(PODS.keyOf(pod), null);
         }
         assertThat(ending()).isEqualTo("CompletionsReached");
         assertThat(job().at("/status/succeeded").asInt()).isEqualTo(5).isEqualTo(created);
@@ -110,7 +110,7 @@ class JobRunTest {
         start("'completions':2,'activeDeadlineSeconds':30");
         job().withObjectProperty("spec").put("suspend", true);
         settle(NOW + 20_000);
-        assertThat(cache.list(PODS)).isEmpty();
+        assertThat(store.list(PODS)).isEmpty();
         job().withObjectProperty("spec").put("suspend", false);
         settle(NOW + 100_000);
         assertThat(active()).hasSize(2);

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.controller.ExampleObjects;
-import io.althing.feature.kubernetes.controller.ObjectCache;
+import io.althing.feature.kubernetes.controller.ExampleStore;
 import io.althing.feature.kubernetes.object.AssignedPorts;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ServiceEndpointsTest {
-    private final ObjectCache cache = new ObjectCache(List.of(PODS, ENDPOINT_SLICES, ServiceEndpoints.ENDPOINTS));
+    private final ExampleStore store = new ExampleStore();
     private final ObjectNode service =
             object(SERVICES, "web", "'spec':{'selector':{'app':'web'},'ports':[{'port':80,'targetPort':'http'}]}");
 
@@ -30,14 +30,14 @@ class ServiceEndpointsTest {
                 "'metadata':{'labels':{'app':'web'}},'spec':{'containers':[{'ports':[{'name':'http','containerPort':"
                         + port + "}]}]}," + "'status':{'podIP':'10.0.0.1','conditions':[{'type':'Ready','status':'"
                         + ready + "'}]}");
-        cache.put(PODS.keyOf(pod), pod);
+        store.put(PODS.keyOf(pod), pod);
         return pod;
     }
 
     private List<String> reconcile() {
-        ExampleObjects.apply(ServiceEndpoints.plan(service, cache), cache);
-        assertThat(ServiceEndpoints.plan(service, cache).steps()).isEmpty();
-        return cache.list(ENDPOINT_SLICES).stream()
+        ExampleObjects.apply(ServiceEndpoints.plan(service, store), store);
+        assertThat(ServiceEndpoints.plan(service, store).steps()).isEmpty();
+        return store.list(ENDPOINT_SLICES).stream()
                 .flatMap(slice -> ObjectJson.stream(slice.path("endpoints"))
                         .map(each -> each.at("/targetRef/name").asText() + ":" + slice.at("/ports/0/port")
                                 + Stream.of("ready", "serving", "terminating")
@@ -66,20 +66,20 @@ class ServiceEndpointsTest {
                         "b:9090[]",
                         "c:8080[serving, terminating]",
                         "d:23000[ready, serving]");
-        JsonNode subsets = cache.list(ServiceEndpoints.ENDPOINTS).getFirst().path("subsets");
+        JsonNode subsets = store.list(ServiceEndpoints.ENDPOINTS).getFirst().path("subsets");
         assertThat(subsets.findValuesAsText("name")).containsExactly("a", "b", "d");
         assertThat(subsets.at("/1/notReadyAddresses")).hasSize(1);
 
-        cache.list(PODS).forEach(pod -> cache.put(PODS.keyOf(pod), null));
+        store.list(PODS).forEach(pod -> store.put(PODS.keyOf(pod), null));
         assertThat(reconcile()).isEmpty();
-        assertThat(cache.list(ENDPOINT_SLICES)).hasSize(1);
+        assertThat(store.list(ENDPOINT_SLICES)).hasSize(1);
     }
 
     @Test
     void aSliceHasAHundredEndpoints() {
         IntStream.range(0, 201).forEach(i -> pod("pod-" + i, 8080, "True"));
         assertThat(reconcile()).hasSize(201);
-        assertThat(cache.list(ENDPOINT_SLICES))
+        assertThat(store.list(ENDPOINT_SLICES))
                 .map(slice -> slice.path("endpoints").size())
                 .containsExactlyInAnyOrder(100, 100, 1);
     }
@@ -87,7 +87,7 @@ class ServiceEndpointsTest {
     @Test
     void theSlicesOfAServiceWithoutASelectorFollowItsEndpoints() {
         service.withObjectProperty("spec").remove("selector");
-        cache.put(
+        store.put(
                 ServiceEndpoints.ENDPOINTS.keyOf(service),
                 object(
                         ServiceEndpoints.ENDPOINTS,

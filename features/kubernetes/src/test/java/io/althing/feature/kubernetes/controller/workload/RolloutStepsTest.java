@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.controller.ExampleObjects;
-import io.althing.feature.kubernetes.controller.ObjectCache;
+import io.althing.feature.kubernetes.controller.ExampleStore;
 import io.althing.feature.kubernetes.controller.Owners;
 import io.althing.feature.kubernetes.controller.PodFacts;
 import io.althing.feature.kubernetes.controller.StatusConditions;
@@ -21,10 +21,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class RolloutStepsTest {
-    private final ObjectCache cache = new ObjectCache(List.of(DEPLOYMENTS, REPLICA_SETS, PODS));
+    private final ExampleStore store = new ExampleStore();
 
     private void deploy(int replicas, String strategy) {
-        cache.put(
+        store.put(
                 DEPLOYMENTS.key("shop", "web"),
                 object(
                         DEPLOYMENTS,
@@ -38,7 +38,7 @@ class RolloutStepsTest {
     }
 
     private ObjectNode deployment() {
-        return cache.list(DEPLOYMENTS).getFirst();
+        return store.list(DEPLOYMENTS).getFirst();
     }
 
     private ObjectNode spec() {
@@ -50,7 +50,7 @@ class RolloutStepsTest {
     }
 
     private void reconcile(long nowMillis) {
-        ExampleObjects.apply(Rollout.plan(deployment(), cache, nowMillis), cache);
+        ExampleObjects.apply(Rollout.plan(deployment(), store, nowMillis), store);
     }
 
     /// Does what the controller of ReplicaSets does: unavailable pods go first.
@@ -67,18 +67,18 @@ class RolloutStepsTest {
     private void settle() {
         for (int i = 0; i < 100; i++) {
             reconcile(NOW);
-            cache.list(REPLICA_SETS).forEach(set -> count(set, Integer.MAX_VALUE));
+            store.list(REPLICA_SETS).forEach(set -> count(set, Integer.MAX_VALUE));
         }
     }
 
     private long sum(String pointer) {
-        return cache.list(REPLICA_SETS).stream()
+        return store.list(REPLICA_SETS).stream()
                 .mapToLong(set -> set.at(pointer).asLong())
                 .sum();
     }
 
     private Map<String, String> byVersion(String pointer) {
-        return cache.list(REPLICA_SETS).stream()
+        return store.list(REPLICA_SETS).stream()
                 .collect(Collectors.toMap(
                         set -> set.at("/spec/template/spec/hostname").asText(),
                         set -> set.at(pointer).asText()));
@@ -97,11 +97,11 @@ class RolloutStepsTest {
             int replicas = random.nextInt(1, 13);
             int surgePercent = random.nextInt(3) * 25;
             int unavailable = random.nextInt(surgePercent == 0 ? 1 : 0, 4);
-            cache.list(REPLICA_SETS).forEach(set -> cache.put(REPLICA_SETS.keyOf(set), null));
+            store.list(REPLICA_SETS).forEach(set -> store.put(REPLICA_SETS.keyOf(set), null));
             deploy(replicas, rolling("'" + surgePercent + "%'", "" + unavailable));
             settle();
             for (int step = 0; step < 200; step++) {
-                List<ObjectNode> sets = cache.list(REPLICA_SETS);
+                List<ObjectNode> sets = store.list(REPLICA_SETS);
                 switch (random.nextInt(20)) {
                     case 0 -> setVersion(List.of("v1", "v2", "v3", "broken").get(random.nextInt(4)));
                     case 1, 2, 3, 4, 5, 6, 7, 8 -> reconcile(NOW);
@@ -166,15 +166,15 @@ class RolloutStepsTest {
     void recreateWaitsForPodsThatAreBeingDeleted() {
         deploy(2, "{'type':'Recreate'}");
         settle();
-        cache.put(
+        store.put(
                 PODS.key("shop", "old"),
                 Owners.adopt(
                         object(PODS, "old", "'metadata':{'deletionTimestamp':'2026-03-02T12:00:30Z'}"),
-                        cache.list(REPLICA_SETS).getFirst()));
+                        store.list(REPLICA_SETS).getFirst()));
         setVersion("v2");
         settle();
         assertThat(byVersion("/spec/replicas")).isEqualTo(Map.of("v1", "0"));
-        cache.put(PODS.key("shop", "old"), null);
+        store.put(PODS.key("shop", "old"), null);
         settle();
         assertThat(byVersion("/spec/replicas")).isEqualTo(Map.of("v1", "0", "v2", "2"));
     }
@@ -183,7 +183,7 @@ class RolloutStepsTest {
     void aNameThatIsTakenChangesTheHash() {
         deploy(1, rolling("1", "0"));
         String name = Metadata.name(Revisions.newSet(deployment()));
-        cache.put(REPLICA_SETS.key("shop", name), object(REPLICA_SETS, name, ""));
+        store.put(REPLICA_SETS.key("shop", name), object(REPLICA_SETS, name, ""));
         settle();
         assertThat(deployment().at("/status/collisionCount").asInt()).isEqualTo(1);
         assertThat(progress()).isEqualTo("NewReplicaSetAvailable");
@@ -204,7 +204,7 @@ class RolloutStepsTest {
                 object(PODS, "unready", "'spec':{'nodeName':'n'},'status':{'phase':'Running'}"),
                 object(PODS, "pending", "'spec':{'nodeName':'n'}"),
                 object(PODS, "unbound", ""));
-        assertThat(RemovalOrder.first(5, pods, PodFacts::isReady))
+        assertThat(RemovalOrder.first(5, pods::stream, PodFacts::isReady))
                 .map(Metadata::name)
                 .containsExactly("unbound", "pending", "unready", "cheap", "young");
     }
