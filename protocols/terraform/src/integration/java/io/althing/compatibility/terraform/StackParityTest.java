@@ -154,7 +154,8 @@ class StackParityTest {
     }
 
     /// `-Dalthing.aws=FOLDER`: three unchanged modules of terraform-aws-modules with the real AWS
-    /// provider, and moto as the cloud. `docs/use/stacks.md` lists what the folder must contain.
+    /// provider, and moto as the cloud. `docs/contribute/tests.md` lists what the folder must
+    /// contain.
     @Test
     void awsModulesArePlannedAndAppliedAlike() throws IOException {
         String given = System.getProperty("althing.aws", "");
