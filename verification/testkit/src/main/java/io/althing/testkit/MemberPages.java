@@ -35,7 +35,7 @@ public final class MemberPages {
     }
 
     /// Returns the value of the named metric in the text of a metrics page, or -1 if the metric is
-    /// missing.
+    /// missing or its value is not an integer.
     public static long metric(String page, String name) {
         Matcher found = Pattern.compile("(?m)^" + name + " (-?\\d+)$").matcher(page);
         return found.find() ? Long.parseLong(found.group(1)) : -1;

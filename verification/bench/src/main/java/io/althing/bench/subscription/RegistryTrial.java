@@ -180,7 +180,8 @@ public final class RegistryTrial implements Trial {
         TimedWait.pause((double) TTL.toSeconds());
     }
 
-    /// Counts the instances that are still registered, apart from the changing ones.
+    /// Counts the instances that are still registered, except those that the trial keeps
+    /// registering again.
     private static long count(ServiceAdmin admin, int services) throws IOException {
         long count = 0;
         for (int i = 0; i < services; i++) {

@@ -93,7 +93,8 @@ public final class CoordinationQueries {
     }
 
     /// Returns whether the request, if it were applied now, would have to wait behind at least
-    /// `others` requests.
+    /// `others` requests. Always false for a request that barges, does not wait, or has another
+    /// priority than the default.
     public boolean mustWaitBehind(CoordinationRequest.Acquire operation, int others) {
         if (!operation.options().waits()
                 || operation.options().barges()

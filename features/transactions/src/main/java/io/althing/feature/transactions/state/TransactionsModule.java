@@ -38,7 +38,7 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
 
     /// The number of row locks above which finished transactions are deleted early, oldest first. A
     /// lock's row stays until its transaction is deleted.
-    @Limit(of = "row locks of all transactions")
+    @Limit(of = "row locks of all transactions", beyond = "finished transactions are deleted early")
     public static final int LOCKS_MAX = 200_000;
 
     public static final TransactionsModule MACHINE = new TransactionsModule();

@@ -202,7 +202,7 @@ public final class JsonFields {
         return value == null ? List.of() : texts(value, place + name);
     }
 
-    /// Converts a JSON list of strings.
+    /// Converts a JSON list of strings. A null element becomes an empty string.
     ///
     /// @param place the path of the value, for the error message
     /// @throws ApiException if the value is not a list of strings
