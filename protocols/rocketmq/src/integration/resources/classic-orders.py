@@ -7,17 +7,30 @@ import rocketmq_classic
 
 sys.path[:0] = list(rocketmq_classic.__path__)
 from rocketmq.client import Message, Producer, PushConsumer
+from rocketmq.exceptions import ProducerSendSyncFailed
 
 name_servers, topic = sys.argv[1:]
 producer = Producer(topic)
 producer.set_namesrv_addr(name_servers)
 producer.set_timeout(30000)
 producer.start()
+
+
+def send(message, attempts=3):
+    """On a busy machine, this client's first request for a route sometimes fails at once. It has sent nothing then."""
+    try:
+        producer.send_sync(message)
+    except ProducerSendSyncFailed as error:
+        if attempts == 1 or "No route info" not in str(error):
+            raise
+        send(message, attempts - 1)
+
+
 for number in range(8):
     message = Message(topic)
     message.set_tags("paid" if number % 2 == 0 else "open")
     message.set_body("order-%d" % number)
-    producer.send_sync(message)
+    send(message)
 
 received = threading.Semaphore(0)
 

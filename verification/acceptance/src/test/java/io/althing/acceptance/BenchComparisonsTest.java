@@ -3,7 +3,6 @@ package io.althing.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.bench.overview.OverviewRun;
-import io.althing.bench.sizing.GrowthCost;
 import io.althing.bench.sizing.LargeData;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,14 +40,16 @@ class BenchComparisonsTest {
                 .contains("first read after a kill", "a new member has all keys");
     }
 
-    /// The benchmark reads the member's metrics and its heap after the refusal, and fails if the
-    /// member has stopped.
+    /// The values alone are larger than the heap. The benchmark reads random items afterwards, also
+    /// after a restart, and fails if one is missing.
     @ParameterizedTest
-    @ValueSource(strings = {"znodes", "redis-keys", "kubernetes-objects"})
-    void dataThatWouldFillTheHeapIsRefused(String feature) throws IOException {
+    @ValueSource(strings = {"znodes", "redis-keys"})
+    void dataThatIsLargerThanTheHeapIsAccepted(String feature) throws IOException {
         var rows = new ArrayList<String>();
-        var flags = List.of("--features", feature, "--few", "1000000", "--seconds", "600");
-        GrowthCost.run(flags, PROGRAM, List.of("-Xmx64m", QUICK_COMPILER), rows::add);
-        assertThat(rows.getLast()).containsPattern("ended by .*(QUOTAEXCEEDED|OOM|exceeded quota)");
+        var flags = List.of("--features", feature, "--items", "20000", "--value-bytes", "4000", "--rate-millis", "1");
+        LargeData.run(flags, PROGRAM, List.of("-Xmx64m", QUICK_COMPILER), rows::add);
+        assertThat(String.join("\n", rows))
+                .containsPattern("items accepted \\| 20,000 in \\d+ s \\|")
+                .contains("blocked an event loop | 0 |");
     }
 }

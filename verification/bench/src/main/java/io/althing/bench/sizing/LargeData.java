@@ -2,6 +2,7 @@ package io.althing.bench.sizing;
 
 import com.google.errorprone.annotations.FormatMethod;
 import io.althing.bench.client.ClosedLoop;
+import io.althing.bench.client.MemberMetrics;
 import io.althing.bench.client.NamedFlags;
 import io.althing.bench.client.TimedWait;
 import io.althing.bench.client.Timing;
@@ -123,6 +124,9 @@ public final class LargeData {
                 grow(member, clients.of(feature));
             }
             out.accept("longest pause of the collector | " + CollectorPauses.describe(log));
+            print(
+                    "reads from the disk that blocked an event loop | %,.0f",
+                    MemberMetrics.sum(member.endpoints(), "althing_event_loop_reads_total"));
             restart(member, port);
             if (joins) {
                 List<String> java = ServerProgram.in(program).javaCommand(options);
