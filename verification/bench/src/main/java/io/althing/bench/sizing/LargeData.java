@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -46,6 +47,7 @@ public final class LargeData {
             "--join", "no",
             "--peers", "none");
     private static final int FEW = 10_000;
+    private static final int NAME_BYTES = 40;
     private static final int MILLION = 1_000_000;
     private static final int FILL_STEP = 50_000;
     private static final int ROUND_REQUESTS = 1_000;
@@ -137,8 +139,6 @@ public final class LargeData {
     }
 
     private void grow(BenchCluster member, LargeItems.Requests requests) throws IOException {
-        fill(requests, Math.min(FEW, wanted), () -> false);
-        rates(member, requests);
         for (int size : wanted > MILLION ? List.of(MILLION, wanted) : List.of(wanted)) {
             if (end.isEmpty()) {
                 fill(requests, size, () -> false);
@@ -212,30 +212,40 @@ public final class LargeData {
         if (items == 0) {
             throw new IOException("the member accepts no items: " + end);
         }
-        rate(member, "random reads", requests.read());
-        rate(member, "random writes", requests.write());
+        // The few items come last, so that the member's code is fully compiled for the rates to compare with.
+        int tenCaches = (int) Math.min(items, 10 * cacheBytes(member) / (NAME_BYTES + flags.number("--value-bytes")));
+        for (int among : new LinkedHashSet<>(List.of(items, tenCaches, Math.min(items, FEW)))) {
+            rate(member, "random reads", requests.read(), among);
+            rate(member, "random writes", requests.write(), among);
+        }
     }
 
-    /// Sends requests for random items: first to warm up, and then just as long to measure.
-    private void rate(BenchCluster member, String what, IntFunction<CompletionStage<?>> request) throws IOException {
-        repeat(what, request);
+    private static long cacheBytes(BenchCluster member) throws IOException {
+        return (long) MemberMetrics.sum(member.endpoints(), "althing_store_cache_max_bytes");
+    }
+
+    /// Sends requests for random items among the first ones: first to warm up, and then just as
+    /// long to measure.
+    private void rate(BenchCluster member, String what, IntFunction<CompletionStage<?>> request, int among)
+            throws IOException {
+        repeat(what, request, among);
         long cpuNanos = member.usage(0).cpuNanos();
         long fromNanos = System.nanoTime();
-        long count = repeat(what, request);
+        long count = repeat(what, request, among);
         print(
-                "%s with %,d items | %,.0f/s; %,.0f µs of CPU time each",
+                "%s among %,d items | %,.0f/s; %,.0f µs of CPU time each",
                 what,
-                items,
+                among,
                 count / Timing.secondsSince(fromNanos),
                 (member.usage(0).cpuNanos() - cpuNanos) / 1e3 / count);
     }
 
-    private long repeat(String what, IntFunction<CompletionStage<?>> request) throws IOException {
+    private long repeat(String what, IntFunction<CompletionStage<?>> request, int among) throws IOException {
         long fromNanos = System.nanoTime();
         long count = 0;
         do {
             int[] numbers =
-                    random.ints(Math.min(items, ROUND_REQUESTS), 0, items).toArray();
+                    random.ints(Math.min(items, ROUND_REQUESTS), 0, among).toArray();
             ClosedLoop.run(
                     what, numbers.length, FeatureItems.OUTSTANDING, LIMIT_SECONDS, i -> request.apply(numbers[i]));
             count += numbers.length;
