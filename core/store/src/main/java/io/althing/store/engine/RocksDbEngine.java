@@ -40,6 +40,10 @@ final class RocksDbEngine implements Engine {
     private final RocksDB database;
     private final List<ColumnFamilyHandle> families;
     private final ReadOptions reads = new ReadOptions();
+
+    /// Pages of the index are cached in the heap, so they bypass the cache of blocks.
+    private final ReadOptions pageReads = new ReadOptions().setFillCache(false);
+
     private final WriteOptions writes = new WriteOptions().setDisableWAL(true);
     private final CloseLock closeLock = new CloseLock();
     private final AtomicLong checkpointNumber = new AtomicLong();
@@ -96,7 +100,7 @@ final class RocksDbEngine implements Engine {
         CacheOnly.beforeRead();
         closeLock.enter();
         try {
-            return database.get(family(column), reads, key);
+            return database.get(family(column), column == Column.INDEX ? pageReads : reads, key);
         } catch (RocksDBException e) {
             throw new EngineFailure("cannot read from the store in " + directory, e);
         } finally {
@@ -218,6 +222,7 @@ final class RocksDbEngine implements Engine {
         families.forEach(ColumnFamilyHandle::close);
         database.close();
         reads.close();
+        pageReads.close();
         writes.close();
         options.close();
         backgroundErrors.close();

@@ -4,15 +4,17 @@ import java.util.List;
 import java.util.Properties;
 import org.rocksdb.AbstractEventListener;
 import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.Filter;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 
-/// The options with which RocksDB is opened. They keep its memory outside the heap near 150 MB,
-/// however large the data is.
+/// The options with which RocksDB is opened. Outside the heap, it needs about 150 MB, and up to
+/// 15 MB for each GB of its files.
 final class RocksDbOptions implements AutoCloseable {
     private static final long MIB = 1 << 20;
 
@@ -22,14 +24,17 @@ final class RocksDbOptions implements AutoCloseable {
 
     private static final long BLOCK_CACHE_BYTES = 32 * MIB;
 
+    private static final int FILTER_BITS_PER_KEY = 10;
+
     final DBOptions database;
     final ColumnFamilyOptions column;
 
-    /// The options for the pages of the index. A page is read alone and at random, so its blocks
-    /// are small and not compressed. That makes a read nearly three times as fast.
+    /// The options for the pages of the index. A page is read alone and at random, so each
+    /// block holds one page and is not compressed. That makes a read nearly three times as fast.
     final ColumnFamilyOptions index;
 
     private final Cache blockCache;
+    private final Filter filter = new BloomFilter(FILTER_BITS_PER_KEY);
 
     RocksDbOptions(AbstractEventListener listener) {
         blockCache = new LRUCache(BLOCK_CACHE_BYTES);
@@ -52,22 +57,26 @@ final class RocksDbOptions implements AutoCloseable {
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setStatsDumpPeriodSec(0)
                 .setListeners(List.of(listener));
-        column = columnOptions(8 << 10, CompressionType.LZ4_COMPRESSION);
-        index = columnOptions(4 << 10, CompressionType.NO_COMPRESSION);
+        column = columnOptions(4 << 10, CompressionType.LZ4_COMPRESSION);
+        index = columnOptions(1 << 10, CompressionType.NO_COMPRESSION);
     }
 
     private ColumnFamilyOptions columnOptions(int blockBytes, CompressionType compression) {
-        // There are no bloom filters, because every read is a scan or looks up a key that exists. Index blocks stay
-        // in memory with their open files, outside the cache: they are larger than a shard of the small cache, and
-        // a read that must load one takes 250 us instead of 7 us. They need about 5 MB per GB of data.
+        // Deletions make files overlap, and the filters keep a read from loading a block of each of them. Filters and
+        // index blocks stay in memory with their open files, outside the cache: they are larger than a shard of the
+        // small cache, and a read that must load one takes 250 us instead of 7 us.
         var table = new BlockBasedTableConfig()
                 .setBlockCache(blockCache)
                 .setBlockSize(blockBytes)
+                .setFilterPolicy(filter)
                 .setFormatVersion(5);
         return new ColumnFamilyOptions()
                 .setTableFormatConfig(table)
                 .setCompressionType(compression)
                 .setWriteBufferSize(MEMTABLES_BYTES)
+                .setOptimizeFiltersForHits(true)
+                .setMemtablePrefixBloomSizeRatio(0.02)
+                .setMemtableWholeKeyFiltering(true)
                 .setMaxWriteBufferNumber(3);
     }
 
@@ -77,5 +86,6 @@ final class RocksDbOptions implements AutoCloseable {
         index.close();
         database.close();
         blockCache.close();
+        filter.close();
     }
 }
