@@ -30,7 +30,7 @@ import java.util.function.IntFunction;
 
 /// Implements `./althing bench large`. For each feature, it fills a new member with far more data
 /// than its heap could hold. It prints each figure as soon as it is known, because a run can take
-/// hours.
+/// an hour.
 public final class LargeData {
     private static final List<String> FEATURES =
             List.of("etcd-keys", "redis-keys", "znodes", "messages", "kubernetes-objects");
@@ -95,12 +95,13 @@ public final class LargeData {
         for (String feature : features) {
             Path folder = Files.createTempDirectory("althing-bench");
             try {
-                new LargeData(flags, "Althing", feature, out)
-                        .measure(program, options, folder, joins && feature.equals("etcd-keys"));
                 ComparedSystem peer = feature.equals("znodes") ? new ZooKeeperSystem() : EtcdSystem.installed();
                 if (peers.contains(peer.name())
                         && List.of("etcd-keys", "znodes").contains(feature)) {
                     new LargeData(flags, peer.version(), feature, out).measurePeer(peer, folder.resolve("peer"));
+                } else {
+                    new LargeData(flags, "Althing", feature, out)
+                            .measure(program, options, folder, joins && feature.equals("etcd-keys"));
                 }
             } finally {
                 FileTrees.delete(folder);
