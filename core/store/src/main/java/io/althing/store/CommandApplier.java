@@ -246,7 +246,7 @@ final class CommandApplier {
     CommandResult delete(Command.DeleteRange delete) {
         budget.delete(
                 delete.range().isSingle() ? 1 : IndexRanges.count(clients().keys(), delete.range()));
-        var entries = IndexRanges.entries(clients().keys(), delete.range());
+        var entries = IndexRanges.entries(clients().keys(), delete.range(), budget);
         var previous = new ArrayList<KeyValue>();
         for (KeyEntry entry : entries) {
             if (delete.returnPrevious() && answers.tryReserve(MemoryBudget.PAIR_BYTES + entry.sizeBytes())) {

@@ -1,6 +1,7 @@
 package io.althing.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
@@ -14,6 +15,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.index.StoreOptions;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
@@ -124,6 +126,33 @@ class WorkBudgetTest {
         assertThat(store.revision()).isEqualTo(revision);
         assertThat(store.keys(200).get(KEY)).isNull();
         assertThat(store.size().keys()).isZero();
+    }
+
+    private void putRows(int from, int to) {
+        assertThat(apply(request(keys -> IntStream.range(from, to)
+                        .forEach(row -> keys.put(Bytes.utf8("" + (10_000_000 + row)), Bytes.EMPTY)))))
+                .isNull();
+    }
+
+    @Test
+    void aLongListOfKeysIsChargedAsMemory() {
+        putRows(0, 3_000);
+        KeyspaceView keys = store.keys(200).charging(WorkBudget.forRead(Long.MAX_VALUE, 100_000));
+
+        assertThat(keys.rangeWithoutValues(ALL, 1_024)).hasSize(1_024);
+        assertThatThrownBy(() -> keys.rangeWithoutValues(ALL, 3_000)).isInstanceOf(WorkBudget.Exceeded.class);
+    }
+
+    @Test
+    void aReaderWithoutABudgetCannotListMoreRowsThanFitIntoTheHeap() {
+        long rowsMax = Math.max(100_000, StoreOptions.DEFAULT.cacheBytes() / 512);
+        for (int from = 0; from <= rowsMax; from += 50_000) {
+            putRows(from, from + 50_000);
+        }
+
+        assertThat(store.keys(200).rangeWithoutValues(ALL, 2_000)).hasSize(2_000);
+        assertThatThrownBy(() -> store.keys(200).rangeWithoutValues(ALL, Integer.MAX_VALUE))
+                .isInstanceOf(WorkBudget.Exceeded.class);
     }
 
     @Test

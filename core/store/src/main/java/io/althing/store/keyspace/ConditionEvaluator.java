@@ -4,6 +4,7 @@ import io.althing.store.command.KeyCondition;
 import io.althing.store.command.KeyCondition.Target;
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import java.util.List;
 
@@ -27,20 +28,29 @@ public final class ConditionEvaluator {
     }
 
     private boolean holds(KeyCondition keyCondition) {
-        source.budget()
-                .step(keyCondition.range().isSingle() ? 1 : IndexRanges.count(source.keys(), keyCondition.range()));
-        var entries = IndexRanges.entries(source.keys(), keyCondition.range());
-        if (entries.isEmpty()) {
-            // For a missing key, the numeric fields compare as zero. A comparison of its value always fails, even
-            // NOT_EQUAL.
-            return keyCondition.target() != Target.VALUE && holds(keyCondition, MISSING);
+        KeyRange range = keyCondition.range();
+        if (range.isSingle()) {
+            source.budget().step(1);
+            KeyEntry entry = source.keys().get(range.from().array());
+            return entry == null ? holdsForNoKey(keyCondition) : holds(keyCondition, entry);
         }
-        for (KeyEntry entry : entries) {
+        int count = IndexRanges.count(source.keys(), range);
+        source.budget().step(count);
+        var cursor = source.keys().ascending(IndexRanges.firstRank(source.keys(), range));
+        for (int left = count; left > 0 && cursor.next(); left--) {
+            KeyEntry entry = cursor.entry();
+            source.budget().read(entry.key().length);
             if (!holds(keyCondition, entry)) {
                 return false;
             }
         }
-        return true;
+        return count > 0 || holdsForNoKey(keyCondition);
+    }
+
+    /// For a missing key, the numeric fields compare as zero. A comparison of its value always
+    /// fails, even NOT_EQUAL.
+    private boolean holdsForNoKey(KeyCondition keyCondition) {
+        return keyCondition.target() != Target.VALUE && holds(keyCondition, MISSING);
     }
 
     private boolean holds(KeyCondition keyCondition, KeyEntry entry) {

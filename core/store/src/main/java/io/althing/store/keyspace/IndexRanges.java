@@ -11,6 +11,13 @@ import java.util.function.Function;
 /// Counts and lists the keys of a range in an index. It works with ranks: the rank of a key is the
 /// number of keys that sort before it.
 public final class IndexRanges {
+    /// Lists up to this length are not charged as memory. Scans read in batches of this size, and
+    /// keep only one batch.
+    private static final int SHORT_LIST = 1_024;
+
+    /// The heap that a listed key is charged with, besides its bytes.
+    private static final int LISTED_KEY_BYTES = 120;
+
     private IndexRanges() {}
 
     public static int firstRank(Tree<KeyEntry> keys, KeyRange range) {
@@ -22,7 +29,8 @@ public final class IndexRanges {
         return Math.max(0, end - firstRank(keys, range));
     }
 
-    public static List<KeyEntry> entries(Tree<KeyEntry> keys, KeyRange range) {
+    /// Returns all entries of a range, and charges the memory of a long list.
+    public static List<KeyEntry> entries(Tree<KeyEntry> keys, KeyRange range, WorkBudget budget) {
         if (range.isSingle()) {
             var entry = keys.get(range.from().array());
             return entry == null ? List.of() : List.of(entry);
@@ -32,6 +40,7 @@ public final class IndexRanges {
         var cursor = keys.ascending(firstRank(keys, range));
         while (entries.size() < count && cursor.next()) {
             entries.add(cursor.entry());
+            chargeMemory(budget, entries.size(), entries.getLast().key().length);
         }
         return entries;
     }
@@ -44,9 +53,18 @@ public final class IndexRanges {
         budget.step(left);
         var pairs = new ArrayList<KeyValue>(left);
         for (var cursor = keys.ascending(firstRank(keys, range)); left > 0 && cursor.next(); left--) {
-            budget.lookUp(cursor.entry().key().length);
-            pairs.add(pair.apply(cursor.entry()));
+            KeyEntry entry = cursor.entry();
+            budget.lookUp(entry.key().length);
+            pairs.add(pair.apply(entry));
+            // Callers decode these keys, so each is in memory twice.
+            chargeMemory(budget, pairs.size(), 2L * entry.key().length);
         }
         return pairs;
+    }
+
+    private static void chargeMemory(WorkBudget budget, int listed, long keyBytes) {
+        if (listed > SHORT_LIST) {
+            budget.read(LISTED_KEY_BYTES + keyBytes);
+        }
     }
 }

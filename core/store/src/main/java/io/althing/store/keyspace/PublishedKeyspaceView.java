@@ -5,6 +5,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.WorkBudget;
+import io.althing.store.index.StoreOptions;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.VersionCompactedException;
 import io.althing.store.tree.Tree;
@@ -28,6 +29,11 @@ public record PublishedKeyspaceView(
         WorkBudget budget,
         Consumer<VersionCompactedException> onMissingPage)
         implements KeyspaceView {
+    /// The longest list for a reader without a budget, such as a controller: about 130,000 rows
+    /// with a heap of 512 MiB. A table can be far larger than the heap, and a read that fails is
+    /// better than a member that runs out of memory at each start.
+    private static final long UNBUDGETED_ROWS_MAX = Math.max(100_000, StoreOptions.DEFAULT.cacheBytes() / 512);
+
     @Override
     public KeyspaceView charging(WorkBudget other) {
         return new PublishedKeyspaceView(
@@ -67,6 +73,7 @@ public record PublishedKeyspaceView(
 
     @Override
     public List<KeyValue> range(KeyRange range, int limit) {
+        checkLength(range, limit);
         var stored = new ArrayList<KeyValue>();
         var pairs = readIndex(() -> IndexRanges.pairs(state.keys(), range, limit, budget, entry -> {
             budget.load(entry.valueBytes, true);
@@ -88,7 +95,14 @@ public record PublishedKeyspaceView(
 
     @Override
     public List<KeyValue> rangeWithoutValues(KeyRange range, int limit) {
+        checkLength(range, limit);
         return readIndex(() -> IndexRanges.pairs(state.keys(), range, limit, budget, KeyEntry::withoutValue));
+    }
+
+    private void checkLength(KeyRange range, int limit) {
+        if (budget == WorkBudget.NONE && limit > UNBUDGETED_ROWS_MAX && count(range) > UNBUDGETED_ROWS_MAX) {
+            throw WorkBudget.forRead().exceeded(WorkBudget.Excess.READ_BYTES);
+        }
     }
 
     private List<KeyValue> withValues(List<KeyValue> bare) {

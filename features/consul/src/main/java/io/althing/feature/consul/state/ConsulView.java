@@ -122,7 +122,7 @@ public final class ConsulView {
     }
 
     /// Returns the highest revision at which any of the rows was changed, or 0 if there are no
-    /// rows. Reads nothing from the disk.
+    /// rows. Loads no values.
     private long lastChange(Slice<?, ?> rows) {
         return rows.scan(keys).mapToLong(Row::modRevision).max().orElse(0);
     }

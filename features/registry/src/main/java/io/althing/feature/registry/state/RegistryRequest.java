@@ -21,6 +21,14 @@ public record RegistryRequest(List<RegistryOperation> operations) {
     @Limit(of = "services whose names differ only in case")
     public static final int SPELLINGS_MAX = 16;
 
+    /// A change of a node's health rewrites all its instances in one command.
+    @Limit(of = "instances on one node")
+    public static final int INSTANCES_PER_NODE_MAX = 100_000;
+
+    /// Every member holds these checks in memory, to divide them among the members.
+    @Limit(of = "health checks that the members run")
+    public static final int CHECKS_TO_RUN_MAX = 100_000;
+
     public RegistryRequest {
         operations = List.copyOf(operations);
     }

@@ -35,11 +35,14 @@ final class RegistryTables {
     /// service.
     static final Table<NameOnNode, Empty> INSTANCE_NAMES = Table.ofKeys(4, "instance names", NameOnNode.class);
 
+    static final Table<InstanceKey, Empty> DRAINING = Table.ofKeys(21, "draining instances", InstanceKey.class);
+
     /// The instances, ordered by service. Each row is attached to the lease of the instance's
     /// owner, if it has one.
     static final Table<InstanceKey, ServiceInstance> INSTANCES = Table.of(
                     5, "instances", InstanceKey.class, ServiceInstance.class)
-            .indexedBy(INSTANCE_NAMES, (key, _) -> List.of(NameOnNode.of(key.id.node(), key.id.name(), key.service)));
+            .indexedBy(INSTANCE_NAMES, (key, _) -> List.of(NameOnNode.of(key.id.node(), key.id.name(), key.service)))
+            .indexedBy(DRAINING, (key, each) -> each.state() == InstanceState.DRAINING ? List.of(key) : List.of());
 
     static final Table<Spelling, Empty> SERVICE_SPELLINGS = Table.ofKeys(6, "service spellings", Spelling.class);
 

@@ -181,6 +181,14 @@ public final class RegistryView {
                 .toList();
     }
 
+    /// Returns the instances in the state `DRAINING`, as a lazy stream.
+    public Stream<Registered<ServiceInstance>> drainingInstances() {
+        return RegistryTables.DRAINING
+                .all()
+                .scan(keys)
+                .map(row -> Registered.of(Objects.requireNonNull(INSTANCES.row(keys, row.key()))));
+    }
+
     /// Returns the number of instances on a node, without reading them.
     public int instanceCountOn(String node) {
         return INSTANCE_NAMES.where(node).count(keys);

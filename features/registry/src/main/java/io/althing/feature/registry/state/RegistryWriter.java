@@ -15,6 +15,7 @@ import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.platform.state.Empty;
+import io.althing.platform.state.Refusal;
 import io.althing.platform.state.Row;
 import io.althing.store.module.Workspace;
 import java.util.List;
@@ -133,6 +134,10 @@ final class RegistryWriter {
         if (spellings.size() >= RegistryRequest.SPELLINGS_MAX && !spellings.contains(service)) {
             throw Reason.TOO_MANY_SPELLINGS.about(service);
         }
+        if (view.instanceCountOn(id.node()) >= RegistryRequest.INSTANCES_PER_NODE_MAX && view.instance(id) == null) {
+            throw Refusal.Kind.RESOURCE_EXHAUSTED.because("the node " + id.node() + " has "
+                    + RegistryRequest.INSTANCES_PER_NODE_MAX + " instances, which is the limit: use another node");
+        }
         changes.putInstance(put.instance(), put.state(), put.lease(), node);
     }
 
@@ -144,6 +149,10 @@ final class RegistryWriter {
         }
         checkRevision(() -> view.check(id), ifRevision, id.name());
         changes.putCheck(check);
+        if (RegistryTables.CHECKS_TO_RUN.all().count(keys) > RegistryRequest.CHECKS_TO_RUN_MAX) {
+            throw Refusal.Kind.RESOURCE_EXHAUSTED.because("the members run " + RegistryRequest.CHECKS_TO_RUN_MAX
+                    + " health checks, which is the limit: let agents run the checks, or use a TTL");
+        }
     }
 
     private void linkLease(RegistryOperation.LinkLease link) {

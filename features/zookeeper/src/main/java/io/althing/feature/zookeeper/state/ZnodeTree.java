@@ -9,8 +9,11 @@ import io.althing.platform.state.Empty;
 import io.althing.platform.state.Row;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -100,8 +103,20 @@ public final class ZnodeTree {
         List<String> reserved = ZnodePaths.reservedChildren(path);
         return reserved.isEmpty()
                 ? names
-                : Stream.concat(names, reserved.stream().filter(each -> each.compareTo(name) > 0))
-                        .sorted();
+                : merged(names.iterator(), reserved.stream().filter(each -> each.compareTo(name) > 0));
+    }
+
+    /// Merges a few names into sorted ones lazily. Sorting them together would load all names.
+    private static Stream<String> merged(Iterator<String> many, Stream<String> few) {
+        var next = new PriorityQueue<>(few.toList());
+        return Stream.<Optional<String>>generate(() -> {
+                    if (many.hasNext()) {
+                        next.add(many.next());
+                    }
+                    return Optional.ofNullable(next.poll());
+                })
+                .takeWhile(Optional::isPresent)
+                .map(Optional::get);
     }
 
     /// Returns how many nodes there are below a path.

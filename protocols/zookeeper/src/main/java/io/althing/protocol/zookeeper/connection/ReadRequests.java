@@ -17,6 +17,7 @@ import io.althing.protocol.zookeeper.wire.Response;
 import io.althing.protocol.zookeeper.wire.Response.Part;
 import io.althing.store.data.Limit;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.jute.Record;
@@ -57,8 +58,12 @@ final class ReadRequests {
         private final int error;
 
         RefusedException(ZooKeeperError error) {
-            super(error.name(), null, false, false);
-            this.error = error.code();
+            this(error.code());
+        }
+
+        RefusedException(int error) {
+            super("error " + error, null, false, false);
+            this.error = error;
         }
     }
 
@@ -84,6 +89,14 @@ final class ReadRequests {
     /// The most bytes of node data and child names in the response to one `multiRead`.
     @Limit(of = "nodes in the response to one `multiRead`", unit = Limit.Unit.BYTES)
     private static final long TOGETHER_BYTES_MAX = 16 << 20;
+
+    @Limit(
+            of = "names in one list of children, with 40 more bytes for each",
+            unit = Limit.Unit.BYTES,
+            beyond = "`MARSHALLINGERROR`")
+    private static final long CHILDREN_BYTES_MAX = 32 << 20;
+
+    private static final int CHILD_OVERHEAD_BYTES = 40;
 
     private final Credentials credentials;
     private final ConnectionWatches watches;
@@ -207,13 +220,13 @@ final class ReadRequests {
                 case GetChildrenRequest get -> {
                     String path = path(get.getPath());
                     readable(tree, path);
-                    yield Found.of(new GetChildrenResponse(tree.children(path)))
+                    yield Found.of(new GetChildrenResponse(children(tree, path)))
                             .watching(get.getWatch(), path, WatchMode.CHILDREN);
                 }
                 case GetChildren2Request get -> {
                     String path = path(get.getPath());
                     var node = readable(tree, path);
-                    yield Found.of(new GetChildren2Response(tree.children(path), Records.stat(node.stat())))
+                    yield Found.of(new GetChildren2Response(children(tree, path), Records.stat(node.stat())))
                             .watching(get.getWatch(), path, WatchMode.CHILDREN);
                 }
                 case GetACLRequest get -> Found.of(acl(tree, path(get.getPath())));
@@ -227,6 +240,20 @@ final class ReadRequests {
         } catch (RefusedException e) {
             return Found.failed(e.error);
         }
+    }
+
+    /// Lists the children of a node, which can have far more of them than fit into the heap.
+    private static List<String> children(ZnodeTree tree, String path) throws RefusedException {
+        var names = new ArrayList<String>();
+        long bytes = 0;
+        for (Iterator<String> all = tree.childrenAfter(path, "").iterator(); all.hasNext(); ) {
+            names.add(all.next());
+            bytes += CHILD_OVERHEAD_BYTES + names.getLast().length();
+            if (bytes > CHILDREN_BYTES_MAX) {
+                throw new RefusedException(ErrorCode.MARSHALLING_ERROR);
+            }
+        }
+        return names;
     }
 
     /// Returns the path that the client sent. As in ZooKeeper, a missing or empty path means the

@@ -58,12 +58,10 @@ public final class DrainConfirmations implements Controller, ChangeFeed.Listener
     public long restart() {
         context.wake();
         return context.read(RegistryModule.MACHINE, keys -> {
-            var registry = new RegistryView(keys);
             draining.clear();
-            for (String service : registry.services().keySet()) {
-                registry.instances(service)
-                        .forEach(each -> note(each.value().definition().id(), each.value(), each.changeRevision()));
-            }
+            new RegistryView(keys)
+                    .drainingInstances()
+                    .forEach(each -> note(each.value().definition().id(), each.value(), each.changeRevision()));
             return keys.revision();
         });
     }
