@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonPrimitive;
+import io.althing.server.listener.FreePorts;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -70,13 +70,8 @@ class AgentProcessTest {
         member.close();
     }
 
-    /// A port that is free for TCP and UDP.
     static int port() throws IOException {
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (var tcp = new ServerSocket(0, 1, loopback);
-                var udp = new DatagramSocket(tcp.getLocalPort(), loopback)) {
-            return udp.getLocalPort();
-        }
+        return FreePorts.take(1).getFirst();
     }
 
     private static String statusLine(int port, String headers) throws IOException {

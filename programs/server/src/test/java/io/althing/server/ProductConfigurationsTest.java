@@ -6,11 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.ServerConfigParser;
 import io.althing.server.config.Settings;
+import io.althing.server.listener.FreePorts;
 import io.althing.server.tls.TestAuthority;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -121,7 +120,7 @@ class ProductConfigurationsTest {
                 .replace("{logs}", root.toString());
         Map<String, String> ports = new TreeMap<>();
         for (Matcher port = PORT.matcher(placed); port.find(); ) {
-            ports.putIfAbsent(port.group(1), freePort());
+            ports.putIfAbsent(port.group(1), FreePorts.take(1).getFirst().toString());
         }
         return PORT.matcher(placed).replaceAll(port -> ports.getOrDefault(port.group(1), "0"));
     }
@@ -131,11 +130,5 @@ class ProductConfigurationsTest {
         KeyPair keys = TestAuthority.keys("RSA", 2048);
         TestAuthority.write(file, new PemObject("PRIVATE KEY", keys.getPrivate().getEncoded()));
         return file;
-    }
-
-    private static String freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.2"))) {
-            return Integer.toString(socket.getLocalPort());
-        }
     }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.althing.node.MemberStartException;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.UsageException;
+import io.althing.server.listener.FreePorts;
 import io.althing.server.tls.CommandTls;
 import io.althing.server.tls.TestAuthority;
 import io.etcd.jetcd.api.KVGrpc;
@@ -11,8 +12,6 @@ import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -50,18 +49,12 @@ public final class TlsTestServer implements AutoCloseable {
         List<String> all = new ArrayList<>(List.of(
                 "--data-dir=" + directory.resolve("data"),
                 "--listen-client-urls=" + scheme + "://127.0.0.1:0",
-                "--listen-peer-urls=http://127.0.0.1:" + freePort(),
+                "--listen-peer-urls=http://127.0.0.1:" + FreePorts.take(1).getFirst(),
                 "--initial-advertise-peer-urls=http://127.0.0.1:1"));
         all.addAll(flags);
         return AlthingServer.start(ServerConfig.of(all), (reason, cause) -> {
             throw new AssertionError(reason, cause);
         });
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     int port() {

@@ -1,5 +1,6 @@
 package io.althing.testkit;
 
+import io.althing.server.listener.FreePorts;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;

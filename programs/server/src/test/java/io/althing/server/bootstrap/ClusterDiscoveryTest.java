@@ -9,9 +9,8 @@ import io.althing.node.MemberStartException;
 import io.althing.server.AlthingServer;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.UsageException;
+import io.althing.server.listener.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,17 +34,11 @@ class ClusterDiscoveryTest {
                 "--name=" + name,
                 "--data-dir=" + root.resolve(name),
                 "--listen-client-urls=http://127.0.0.1:0",
-                "--listen-peer-urls=http://127.0.0.1:" + freePort()));
+                "--listen-peer-urls=http://127.0.0.1:" + FreePorts.take(1).getFirst()));
         flags.addAll(List.of(more));
         return AlthingServer.start(ServerConfig.of(flags), (reason, cause) -> {
             throw new AssertionError(reason, cause);
         });
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private static Set<List<String>> peers(AlthingServer server) {

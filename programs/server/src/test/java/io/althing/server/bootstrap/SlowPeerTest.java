@@ -8,6 +8,7 @@ import io.althing.node.MemberStartException;
 import io.althing.server.AlthingServer;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.UsageException;
+import io.althing.server.listener.FreePorts;
 import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import java.io.IOException;
@@ -95,16 +96,10 @@ class SlowPeerTest {
                 });
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
-    }
-
     @Test
     void anEmptyDirectoryIsRefusedByASlowMember() throws Exception {
-        int busyPort = freePort();
-        int lostPort = freePort();
+        int busyPort = FreePorts.take(1).getFirst();
+        int lostPort = FreePorts.take(1).getFirst();
         try (SlowProxy proxy = SlowProxy.to(busyPort)) {
             String busyUrl = "http://127.0.0.1:" + proxy.outside.getLocalPort();
             String lostUrl = "http://127.0.0.1:" + lostPort;
@@ -129,7 +124,7 @@ class SlowPeerTest {
     @Test
     @Timeout(50)
     void aSilentMemberDoesNotDelayTheResponseOfAnother() throws Exception {
-        int port = freePort();
+        int port = FreePorts.take(1).getFirst();
         String url = "http://127.0.0.1:" + port;
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 AlthingServer _ = start("busy", port, url, "busy=" + url)) {

@@ -2,7 +2,7 @@ package io.althing.compatibility.rocketmq;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.althing.testkit.FreePorts;
+import io.althing.server.listener.FreePorts;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.RunningProgram;
 import java.io.IOException;
@@ -13,8 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// RocketMQ's own name server and broker, as processes. The property `rocketmq.jars` names the folder with their
-/// jars, and `rocketmq.java` a program `java` for versions that need an older one.
+/// RocketMQ's own name server and broker, as processes. The property `rocketmq.jars` names the
+/// folder with their jars, and `rocketmq.java` a program `java` for versions that need an older
+/// one.
 final class RealBroker implements AutoCloseable {
     private static final String JARS = System.getProperty("rocketmq.jars", "");
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.acceptance.deployment.Deployment.Output;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.server.config.ServerConfig;
-import io.althing.testkit.FreePorts;
+import io.althing.server.listener.FreePorts;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;
@@ -30,7 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Helm renders the chart, the server reads the arguments, and Kubernetes' API server judges the objects.
+/// Helm renders the chart, the server reads the arguments, and Kubernetes' API server judges the
+/// objects.
 class HelmChartTest {
     private static final String CHART = OPS.resolve("helm/althing").toString();
     private static final String CONTAINER = "spec.template.spec.containers.0";

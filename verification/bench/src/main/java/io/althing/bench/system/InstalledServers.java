@@ -1,6 +1,6 @@
 package io.althing.bench.system;
 
-import io.althing.testkit.FreePorts;
+import io.althing.server.listener.FreePorts;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import java.io.IOException;
@@ -52,7 +52,8 @@ public final class InstalledServers {
         return cluster.awaitServing();
     }
 
-    /// Starts servers of Consul with the timing that it recommends for production. They may have no leader yet.
+    /// Starts servers of Consul with the timing that it recommends for production. They may have no
+    /// leader yet.
     public static BenchCluster consul(Path folder, int members) throws IOException {
         List<Integer> ports = FreePorts.take(3 * members);
         BenchCluster cluster = cluster(folder);

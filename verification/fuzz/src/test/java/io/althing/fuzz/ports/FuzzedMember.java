@@ -8,8 +8,8 @@ import io.althing.platform.ProtocolModules;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.server.config.ProtocolFlags;
+import io.althing.server.listener.FreePorts;
 import io.althing.store.auth.User;
-import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,7 +36,8 @@ import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// A member with all protocols in a process of its own, which ends if its small heap does not suffice.
+/// A member with all protocols in a process of its own, which ends if its small heap does not
+/// suffice.
 final class FuzzedMember implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
@@ -52,7 +53,8 @@ final class FuzzedMember implements AutoCloseable {
             + " stacks/state/ stacks/admin/ stacks/approve/"
             + " topic/ topic-settings/ consumer-group/ transaction/ transaction-worker/";
 
-    /// The anonymous clients of these protocols have the same rights, and those of the others have none.
+    /// The anonymous clients of these protocols have the same rights, and those of the others have
+    /// none.
     private static final List<String> ADMITTED = List.of("etcd", "dns", "seata", "apollo");
 
     /// @param name `client`, `metrics`, `peer`, or the flag of a protocol's port
@@ -127,7 +129,8 @@ final class FuzzedMember implements AutoCloseable {
         }
     }
 
-    /// The class path of tests also has a protocol from the server's tests, which the built program lacks.
+    /// The class path of tests also has a protocol from the server's tests, which the built program
+    /// lacks.
     private static List<String> protocols() {
         return ProtocolModules.installed().stream()
                 .filter(module ->

@@ -9,7 +9,7 @@ import io.althing.client.Althing;
 import io.althing.client.kv.Get;
 import io.althing.client.kv.KeyValue;
 import io.althing.client.tasks.TaskState;
-import io.althing.testkit.FreePorts;
+import io.althing.server.listener.FreePorts;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;
@@ -39,8 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// acknowledge a call nor write in an incarnation that a later one has replaced.
 ///
 /// `-Dalthing.tasks.faults=N` injects N random faults into three hosts in network namespaces, each
-/// with a member, an agent and a driver. With 0 there are one member, one driver and two hosts on the
-/// loopback interface, and the actor's host is frozen once.
+/// with a member, an agent and a driver. With 0 there are one member, one driver and two hosts on
+/// the loopback interface, and the actor's host is frozen once.
 @EnabledIfSystemProperty(named = "althing.tasks.faults", matches = "\\d+")
 @Tag("extended")
 class TaskChaosTest {
@@ -156,8 +156,8 @@ class TaskChaosTest {
         drivers[host] = processes.start("driver" + host, network.on(host, driver));
     }
 
-    /// Waits until each driver has had a round without errors that began after now. A driver that has
-    /// lost its session is started again.
+    /// Waits until each driver has had a round without errors that began after now. A driver that
+    /// has lost its session is started again.
     private void awaitWholeRounds() throws IOException {
         for (int i = 0; i < DRIVERS; i++) {
             int host = i;
@@ -303,8 +303,8 @@ class TaskChaosTest {
                                 counting())));
     }
 
-    /// Prints the incarnation of each of the actor's writes, in the order of their revisions. It is a
-    /// process because only a host reaches the members.
+    /// Prints the incarnation of each of the actor's writes, in the order of their revisions. It is
+    /// a process because only a host reaches the members.
     static final class Writes {
         private Writes() {}
 

@@ -1,6 +1,6 @@
 package io.althing.compatibility.kubernetes.peer;
 
-import io.althing.testkit.FreePorts;
+import io.althing.server.listener.FreePorts;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.ForeignPrograms;
@@ -27,8 +27,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/// A kube-apiserver on etcd, with which tests compare our responses. All tests of a JVM share it, and
-/// are skipped if the programs are not installed. No controllers run, and pods need no service account.
+/// A kube-apiserver on etcd, with which tests compare our responses. All tests of a JVM share it,
+/// and are skipped if the programs are not installed. No controllers run, and pods need no service
+/// account.
 public final class RealApiServer {
     private static final Duration START = Duration.ofMinutes(3);
     private static @Nullable JsonApi shared;

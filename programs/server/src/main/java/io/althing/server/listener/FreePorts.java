@@ -1,4 +1,4 @@
-package io.althing.testkit;
+package io.althing.server.listener;
 
 import java.io.IOException;
 import java.net.InetAddress;
