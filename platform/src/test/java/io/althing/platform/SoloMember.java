@@ -3,6 +3,7 @@ package io.althing.platform;
 import io.althing.node.ClusterHealth;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.node.StorageQuota;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.platform.feature.Features;
 import io.althing.raft.RaftRole;
@@ -104,6 +105,11 @@ public final class SoloMember implements Member, AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    @Override
+    public StorageQuota quota() {
+        return StorageQuota.NONE;
     }
 
     @Override

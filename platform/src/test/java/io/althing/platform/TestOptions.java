@@ -10,15 +10,6 @@ public final class TestOptions {
     private TestOptions() {}
 
     public static ProtocolOptions of(long responseBytesMax, long responsesBytesMax, Duration slowAfter) {
-        return of(responseBytesMax, responsesBytesMax, slowAfter, 0);
-    }
-
-    public static ProtocolOptions withQuota(long quotaBytes) {
-        return of(0, 0, ProtocolOptions.DEFAULT.slowAfter(), quotaBytes);
-    }
-
-    private static ProtocolOptions of(
-            long responseBytesMax, long responsesBytesMax, Duration slowAfter, long quotaBytes) {
         return new ProtocolOptions(
                 ProtocolOptions.DEFAULT.tokenLife(),
                 null,
@@ -27,7 +18,7 @@ public final class TestOptions {
                 responseBytesMax,
                 responsesBytesMax,
                 slowAfter,
-                quotaBytes,
+                0,
                 ProtocolOptions.DEFAULT.temporaryDirectory(),
                 false);
     }

@@ -98,6 +98,9 @@ public interface Member {
     /// Returns this member's own applied state, which may be stale but is always consistent.
     StoreView store();
 
+    /// Returns the limits on the data of each feature that this member enforces.
+    StorageQuota quota();
+
     default WatchHub watches() {
         return store().watches();
     }
@@ -130,7 +133,8 @@ public interface Member {
     /// member that has not started yet.
     List<MemberView> members();
 
-    /// Asks the leader which members are alive and caught up. Calls back within an election timeout.
+    /// Asks the leader which members are alive and caught up. Calls back within an election
+    /// timeout.
     void health(Consumer<ClusterHealth> reply);
 
     /// Returns the time since this member last heard from a leader or, if it never has, since its

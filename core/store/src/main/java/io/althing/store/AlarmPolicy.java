@@ -22,9 +22,17 @@ final class AlarmPolicy {
         if (isRaised(memberAlarms, MemberAlarm.Kind.CORRUPT) && isWrite(command)) {
             return Failure.CORRUPT;
         }
-        boolean isFull = isRaised(memberAlarms, MemberAlarm.Kind.NO_SPACE)
+        boolean isFull = memberAlarms.stream().anyMatch(alarm -> alarm.kind().refusesPuts())
                 || new FullDisks(memberAlarms, membership).refusesNewData();
-        return isFull && takesSpace(command) ? Failure.NO_SPACE : null;
+        return isFull && putsKeys(command) ? Failure.NO_SPACE : null;
+    }
+
+    /// Returns whether a command may put a key of clients. Requests to modules are not judged here,
+    /// but by what they add: see [ModuleApplier#apply].
+    private static boolean putsKeys(Command command) {
+        return command instanceof Command.Batch(var commands)
+                ? commands.stream().anyMatch(AlarmPolicy::putsKeys)
+                : command instanceof KeyOperation && takesSpace(command);
     }
 
     /// Clears the `DIVERGED` and `DISK_FULL` alarms of members that have been removed from the

@@ -15,6 +15,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.StoreInvariant;
 import io.althing.store.data.WorkBudget;
+import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.keyspace.IndexRanges;
 import io.althing.store.keyspace.KeyEntry;
 import io.althing.store.keyspace.PendingKeyspace;
@@ -266,13 +267,16 @@ final class CommandApplier {
     }
 
     private CommandResult compact(Command.Compact compact) {
-        if (compact.revision() <= pendingState.compactedRevision()) {
-            return failed(Failure.COMPACTED);
-        }
         if (compact.revision() > pendingState.revision()) {
             return failed(Failure.FUTURE_REVISION);
         }
-        pendingState.compact(compact.revision());
+        boolean isAll = compact.keyspace() == Command.Compact.ALL_KEYSPACES;
+        if (!pendingState.compact(isAll ? KeyspaceId.CLIENTS : compact.keyspace(), compact.revision())) {
+            return failed(Failure.COMPACTED);
+        }
+        if (isAll) {
+            pendingState.modules().forEach(module -> pendingState.compact(module.number(), compact.revision()));
+        }
         return new CommandResult.Compacted(pendingState.revision());
     }
 

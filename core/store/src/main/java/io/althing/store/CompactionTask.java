@@ -1,67 +1,112 @@
 package io.althing.store;
 
+import io.althing.store.account.OldVersions;
 import io.althing.store.data.ByteReader;
-import io.althing.store.data.ByteWriter;
 import io.althing.store.encoding.ChangeKey;
 import io.althing.store.encoding.ChangeRecord;
 import io.althing.store.encoding.ChangeRows;
+import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.encoding.MetaRows;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
+import io.althing.store.keyspace.CompactedRevisions;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Deletes compacted versions from the engine, in steps of bounded size.
 ///
-/// After a compaction at revision R, no revision below R can be read. The task goes through the
-/// revisions r up to R in order. It deletes the versions that were superseded at r and, if r is
-/// below R, the records of deletions at r. The record of a deletion at R stays, because a watcher
-/// may start at R; the next compaction begins at R again and deletes it. A step that a crash
-/// interrupted is repeated, which is harmless.
+/// After a compaction of a keyspace at revision R, no revision below R can be read. The task goes
+/// through the revisions r up to R in order. It deletes the versions that were superseded at r and,
+/// if r is below R, the records of deletions at r. The record of a deletion at R stays, because a
+/// watcher may start at R; the next compaction begins at R again and deletes it. A step that a
+/// crash interrupted is repeated, which is harmless.
 ///
 /// The progress of this task differs between members, so it must never be visible in a result.
 final class CompactionTask {
     /// A step is limited both in revisions and in changes, because one revision can hold many
     /// changes.
-    private static final int STEP_REVISIONS = 1_000;
+    private static final int STEP_REVISIONS_MIN = 1_000;
 
-    private static final int STEP_CHANGES = 10_000;
+    private static final int STEP_REVISIONS_MAX = 20_000;
+    private static final int CHANGES_PER_REVISION = 10;
 
     private final Engine engine;
+    private final OldVersions oldVersions;
     private final AtomicLong compactedVersions = new AtomicLong();
-    private long completedRevision;
 
-    CompactionTask(Engine engine) {
+    /// The numbers of all keyspaces. They take turns, so the one that is first is served next.
+    private final ArrayDeque<Integer> keyspaces = new ArrayDeque<>();
+
+    /// For each keyspace, the revision up to which superseded versions have been deleted.
+    private final long[] completed = new long[KeyspaceId.MAX + 1];
+
+    /// The store's revision at the last step, if that step left work; otherwise 0.
+    private long revisionAtLastStep;
+
+    CompactionTask(Engine engine, OldVersions oldVersions, List<Integer> modules) {
         this.engine = engine;
-        this.completedRevision = completedRevision(engine);
+        this.oldVersions = oldVersions;
+        keyspaces.add(KeyspaceId.CLIENTS);
+        keyspaces.addAll(modules);
+        keyspaces.forEach(keyspace -> completed[keyspace] = completedRevision(engine, keyspace));
     }
 
     /// Reads from the engine the revision up to which superseded versions have been deleted.
-    static long completedRevision(Engine engine) {
-        byte[] row = engine.get(Column.META, MetaRows.compactionKey());
+    static long completedRevision(Engine engine, int keyspace) {
+        byte[] row = engine.get(Column.META, MetaRows.compactionKey(keyspace));
         return row == null ? 0 : new ByteReader(row).readLong();
     }
 
-    boolean hasWork(long compactedRevision) {
-        return completedRevision < compactedRevision;
+    boolean hasWork(CompactedRevisions compacted) {
+        return highestRevision(compacted) > 0;
+    }
+
+    /// Returns the highest compacted revision whose versions are not all deleted, or 0 for none.
+    long highestRevision(CompactedRevisions compacted) {
+        long highest = 0;
+        for (int keyspace : keyspaces) {
+            if (completed[keyspace] < compacted.of(keyspace)) {
+                highest = Math.max(highest, compacted.of(keyspace));
+            }
+        }
+        return highest;
     }
 
     /// Deletes the next part of the compacted versions. Returns whether more work is left.
-    boolean step(long compactedRevision) {
-        if (!hasWork(compactedRevision)) {
+    ///
+    /// @param storeRevision the store's current revision. A step covers twice as many revisions as
+    ///     were written since the last one, so that heavy writing cannot outrun the task
+    boolean step(CompactedRevisions compacted, long storeRevision) {
+        if (!hasWork(compacted)) {
             return false;
         }
+        int keyspace;
+        do {
+            keyspace = keyspaces.remove();
+            keyspaces.add(keyspace);
+        } while (completed[keyspace] >= compacted.of(keyspace));
+        long written = revisionAtLastStep == 0 ? 0 : storeRevision - revisionAtLastStep;
+        step(keyspace, compacted.of(keyspace), Math.clamp(2 * written, STEP_REVISIONS_MIN, STEP_REVISIONS_MAX));
+        boolean hasMore = hasWork(compacted);
+        revisionAtLastStep = hasMore ? storeRevision : 0;
+        return hasMore;
+    }
+
+    private void step(int keyspace, long compactedRevision, int revisionsMax) {
         var batch = engine.newBatch();
         long done = compactedRevision;
         long revision = 0;
         int revisions = 0;
         int changes = 0;
-        byte[] to = ChangeKey.from(compactedRevision + 1);
-        try (var cursor = engine.scan(Column.CHANGES, ChangeKey.from(completedRevision), to)) {
+        byte[] to = ChangeKey.from(keyspace, compactedRevision + 1);
+        try (var cursor = engine.scan(Column.CHANGES, ChangeKey.from(keyspace, completed[keyspace]), to)) {
             while (cursor.next()) {
                 byte[] row = cursor.key();
                 if (ChangeKey.revision(row) != revision) {
+                    boolean isEnough = revisions >= revisionsMax || changes >= revisionsMax * CHANGES_PER_REVISION;
                     // Never stop at the revision where this step began, or the task would make no progress.
-                    if (revision > completedRevision && (revisions >= STEP_REVISIONS || changes >= STEP_CHANGES)) {
+                    if (isEnough && revision > completed[keyspace]) {
                         done = revision;
                         break;
                     }
@@ -76,11 +121,10 @@ final class CompactionTask {
                         compactedRevision);
             }
         }
-        byte[] progress = new ByteWriter(Long.BYTES).writeLong(done).toByteArray();
-        batch.put(Column.META, MetaRows.compactionKey(), progress);
+        batch.put(Column.META, MetaRows.compactionKey(keyspace), MetaRows.revisionRow(done));
+        oldVersions.writeTo(batch);
         engine.write(batch);
-        completedRevision = done;
-        return hasWork(compactedRevision);
+        completed[keyspace] = done;
     }
 
     /// Returns how many old versions were deleted since the store was opened. Thread-safe.
@@ -90,8 +134,11 @@ final class CompactionTask {
 
     private void removeSuperseded(Engine.Batch batch, byte[] row, ChangeRecord change, long compactedRevision) {
         long revision = ChangeKey.revision(row);
-        ChangeRows.deleteSuperseded(batch, ChangeKey.keyspace(row), ChangeKey.userKey(row), revision, change);
-        if (change.previousRevision() != 0) {
+        int keyspace = ChangeKey.keyspace(row);
+        // The revision at which a step begins is visited a second time, but only for its deletions.
+        if (revision > completed[keyspace] && change.previousRevision() != 0) {
+            ChangeRows.deleteSuperseded(batch, keyspace, ChangeKey.userKey(row), revision, change);
+            oldVersions.remove(keyspace, change.previous());
             compactedVersions.incrementAndGet();
         }
         if (change.isDelete() && revision < compactedRevision) {

@@ -1,5 +1,7 @@
 package io.althing.store;
 
+import static io.althing.store.encoding.KeyspaceId.CLIENTS;
+
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.encoding.ChangeKey;
@@ -12,9 +14,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Computes a checksum over all versions of keys up to a revision. Compacted versions are left out,
-/// even if they are still on disk. The checksum is a sum, so the order of the versions does not
-/// matter.
+/// Computes a checksum over all versions of the keys of clients up to a revision. Compacted
+/// versions are left out, even if they are still on disk. The checksum is a sum, so the order of
+/// the versions does not matter.
 final class HistoryHash {
     /// The most compacted but not yet deleted changes that one scan handles. A scan keeps the
     /// versions that these changes superseded in memory, so with more changes the keys are divided
@@ -30,7 +32,8 @@ final class HistoryHash {
         this.engine = engine;
         this.upTo = upTo;
         this.compacted = compacted;
-        this.walks = 1 + (int) (Math.max(0, compacted - CompactionTask.completedRevision(engine)) / UNSWEPT_MAX);
+        this.walks =
+                1 + (int) (Math.max(0, compacted - CompactionTask.completedRevision(engine, CLIENTS)) / UNSWEPT_MAX);
     }
 
     /// Computes the checksum at a revision; see [Store#hash].
@@ -70,8 +73,8 @@ final class HistoryHash {
     /// Returns the rows of versions that are compacted but not yet deleted.
     private Set<Bytes> superseded(int walk) {
         Set<Bytes> rows = new LinkedHashSet<>();
-        byte[] from = ChangeKey.from(CompactionTask.completedRevision(engine));
-        try (var cursor = engine.scan(Column.CHANGES, from, ChangeKey.from(compacted + 1))) {
+        byte[] from = ChangeKey.from(CLIENTS, CompactionTask.completedRevision(engine, CLIENTS));
+        try (var cursor = engine.scan(Column.CHANGES, from, ChangeKey.from(CLIENTS, compacted + 1))) {
             while (cursor.next()) {
                 byte[] row = cursor.key();
                 if (!isOfWalk(row, walk)) {
@@ -80,7 +83,7 @@ final class HistoryHash {
                 long previous = ChangeRecord.decodeHead(cursor.valueHead(ChangeRecord.MAX_HEAD_BYTES))
                         .previousRevision();
                 if (previous != 0) {
-                    rows.add(Bytes.wrap(ChangeKey.of(ChangeKey.keyspace(row), ChangeKey.userKey(row), previous)));
+                    rows.add(Bytes.wrap(ChangeKey.of(CLIENTS, ChangeKey.userKey(row), previous)));
                 }
             }
         }
@@ -89,7 +92,7 @@ final class HistoryHash {
 
     private long versions(int walk, Set<Bytes> superseded) {
         long sum = 0;
-        try (var cursor = engine.scan(Column.CHANGES, ChangeKey.from(0), ChangeKey.from(upTo + 1))) {
+        try (var cursor = engine.scan(Column.CHANGES, ChangeKey.from(CLIENTS, 0), ChangeKey.from(CLIENTS, upTo + 1))) {
             while (cursor.next()) {
                 byte[] row = cursor.key();
                 if (!isOfWalk(row, walk) || superseded.contains(Bytes.wrap(row))) {

@@ -5,11 +5,12 @@ import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserPermissions;
+import io.althing.store.cluster.FullDisks;
 import io.althing.store.command.Authorizer;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.GrowthLimit;
 import io.althing.store.command.ModulePermissions;
-import io.althing.store.command.ModuleRejection;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.UnreadableDataException;
 import io.althing.store.encoding.KeyspaceId;
@@ -75,27 +76,33 @@ final class ModuleApplier implements ModulePermissions {
                 + ", which this member does not have: add it to the class path");
     }
 
-    /// Applies a request to its module and enforces the module's quota. The caller must still end
-    /// the command in the pending state.
+    /// Applies a request to its module, and undoes it if it exceeds its [GrowthLimit]. The caller
+    /// must still end the command in the pending state.
     CommandResult apply(Command.ModuleRequest moduleRequest) {
         var workspace = workspace(moduleRequest.module());
-        long quota = workspace.module.quotaBytes();
-        if (quota == 0) {
+        boolean areDisksFull = moduleRequest.takesSpace()
+                && !pendingState.alarms().isEmpty()
+                && new FullDisks(pendingState.alarms(), pendingState.membership()).refusesNewData();
+        GrowthLimit limit = areDisksFull ? GrowthLimit.FEATURE_FULL : moduleRequest.growthLimit();
+        if (limit == GrowthLimit.NONE) {
             var response = workspace.module.apply(moduleRequest, workspace);
             return new CommandResult.ModuleResult(pendingState.readRevision(), response);
         }
         var savepoint = pendingState.savepoint();
         long bytesBefore = workspace.keyspace.liveBytes();
+        int rowsBefore = workspace.keyspace.keys().size();
+        int leasesBefore = pendingState.leases().count();
         var response = workspace.module.apply(moduleRequest, workspace);
-        long bytesAfter = workspace.keyspace.liveBytes();
-        // A request that does not add data is applied even if the module is above its quota, which may have been
-        // lowered.
-        if (bytesAfter > quota && bytesAfter > bytesBefore) {
-            savepoint.run();
-            response = new ModuleRejection("the data of " + workspace.module.name() + " would take " + bytesAfter
-                    + " bytes and its quota is " + quota + ": delete some of it first");
+        var refusal = limit.refusal(
+                workspace.keyspace.liveBytes() - bytesBefore,
+                workspace.keyspace.keys().size() - rowsBefore,
+                pendingState.leases().count() - leasesBefore);
+        if (refusal == null) {
+            return new CommandResult.ModuleResult(pendingState.readRevision(), response);
         }
-        return new CommandResult.ModuleResult(pendingState.readRevision(), response);
+        savepoint.run();
+        return new CommandResult.Failed(
+                pendingState.revision(), areDisksFull ? CommandResult.Failure.NO_SPACE : refusal);
     }
 
     boolean isOfController(Command.ModuleRequest moduleRequest) {

@@ -1,5 +1,6 @@
 package io.althing.store;
 
+import io.althing.store.account.OldVersions;
 import io.althing.store.account.PendingAccounts;
 import io.althing.store.auth.AuthState;
 import io.althing.store.cluster.AuditRecord;
@@ -9,12 +10,14 @@ import io.althing.store.data.ByteWriter;
 import io.althing.store.data.StoreInvariant;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.AuthRows;
+import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.encoding.MembershipRows;
 import io.althing.store.encoding.MetaRows;
 import io.althing.store.encoding.RollingHash;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import io.althing.store.index.StoreIndex;
+import io.althing.store.keyspace.CompactedRevisions;
 import io.althing.store.keyspace.KeyspaceState;
 import io.althing.store.keyspace.LeaseEntry;
 import io.althing.store.keyspace.PastVersionReader;
@@ -42,6 +45,7 @@ final class PendingState {
     private final WorkBudget budget = new WorkBudget();
     private final PendingLeases leases;
     private final PendingAccounts accounts;
+    private final OldVersions oldVersions;
     private final PendingKeyspace clients;
     private final List<PendingKeyspace> modules;
     private final PendingSource source;
@@ -53,7 +57,7 @@ final class PendingState {
     private long term;
     private long index;
     private long revision;
-    private long compactedRevision;
+    private CompactedRevisions compacted;
 
     /// The cluster time of the last entry that had a time, or 0 before the first such entry. See
     /// [io.althing.store.module.Workspace#timeMillis].
@@ -83,12 +87,14 @@ final class PendingState {
         var applied = start.applied();
         this.engine = engine;
         this.accounts = storeIndex.accounts();
+        this.oldVersions = storeIndex.oldVersions();
         this.leases = new PendingLeases(start.leases(), storeIndex.attachments(), accounts, budget);
         Function<KeyspaceState, PendingKeyspace> pending = state -> new PendingKeyspace(
                 storeIndex.keyspace(state.number()),
                 versionReaders.apply(state.number()),
                 leases,
                 accounts,
+                oldVersions,
                 budget,
                 applied.revision());
         this.clients = pending.apply(start.clients());
@@ -104,7 +110,7 @@ final class PendingState {
         this.index = applied.index();
         this.revision = applied.revision();
         this.configuration = applied.configuration();
-        this.compactedRevision = start.compactedRevision();
+        this.compacted = start.compacted();
         this.timeMillis = applied.timeMillis();
     }
 
@@ -211,8 +217,9 @@ final class PendingState {
         return hasChanges() ? revision + 1 : revision;
     }
 
+    /// Returns the compacted revision of the keys of clients.
     long compactedRevision() {
-        return compactedRevision;
+        return compacted.of(KeyspaceId.CLIENTS);
     }
 
     /// Returns the keyspace that holds the keys of clients.
@@ -269,9 +276,17 @@ final class PendingState {
         leases.remove(id, isByModule);
     }
 
-    void compact(long upTo) {
-        compactedRevision = upTo;
+    /// Raises the compacted revision of a keyspace. Returns false if it is not below `upTo`.
+    boolean compact(int keyspace, long upTo) {
+        if (upTo <= compacted.of(keyspace)) {
+            return false;
+        }
+        compacted = compacted.with(keyspace, upTo);
         hash.add(upTo);
+        if (keyspace != KeyspaceId.CLIENTS) {
+            writeMeta(MetaRows.compactedRevisionKey(keyspace), MetaRows.revisionRow(upTo));
+        }
+        return true;
     }
 
     MembershipState membership() {
@@ -362,9 +377,10 @@ final class PendingState {
     /// Writes all changes since the last call to the engine as one batch, and returns the new
     /// published state.
     PublishedState publish() {
-        var state = new MetaRows.State(term, index, revision, compactedRevision, hash.value(), timeMillis);
+        var state = new MetaRows.State(term, index, revision, compactedRevision(), hash.value(), timeMillis);
         var out = batch();
         out.put(Column.META, MetaRows.stateKey(), state.encode(scratch));
+        oldVersions.writeTo(out);
         engine.write(out);
         batch = null;
         if (hasUnpublishedModules) {
@@ -382,7 +398,7 @@ final class PendingState {
                 authState,
                 Collections.unmodifiableSortedSet(new TreeSet<>(memberAlarms)),
                 new Store.Applied(term, index, revision, hash.value(), timeMillis, configuration),
-                compactedRevision);
+                compacted);
     }
 
     /// Returns a counter that grows with each write to the engine's batch. A savepoint cannot roll

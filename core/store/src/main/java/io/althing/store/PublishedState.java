@@ -4,6 +4,8 @@ import io.althing.store.account.AccountEntry;
 import io.althing.store.auth.AuthState;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.MembershipState;
+import io.althing.store.encoding.KeyspaceId;
+import io.althing.store.keyspace.CompactedRevisions;
 import io.althing.store.keyspace.KeyEntry;
 import io.althing.store.keyspace.KeyspaceState;
 import io.althing.store.keyspace.LeaseAttachment;
@@ -29,9 +31,7 @@ record PublishedState(
         AuthState authState,
         SortedSet<MemberAlarm> memberAlarms,
         Store.Applied applied,
-        long compactedRevision) {
-    static final long NEVER_COMPACTED = -1;
-
+        CompactedRevisions compacted) {
     /// The revision of an empty store, which is 1 as in etcd.
     static final long FIRST_REVISION = 1;
 
@@ -40,13 +40,9 @@ record PublishedState(
         return clients.keys();
     }
 
-    /// Returns the total size in bytes of the current keys and values in all keyspaces.
-    long liveBytes() {
-        long sum = clients.liveBytes();
-        for (KeyspaceState module : modules) {
-            sum += module.liveBytes();
-        }
-        return sum;
+    /// Returns the compacted revision of the keys of clients.
+    long compactedRevision() {
+        return compacted.of(KeyspaceId.CLIENTS);
     }
 
     AccountEntry account(long account) {

@@ -1,7 +1,6 @@
 package io.althing.store;
 
 import io.althing.store.account.AccountEntry;
-import io.althing.store.account.PendingAccounts;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.DerivedRoles;
@@ -86,7 +85,7 @@ public final class Store implements StoreView, AutoCloseable {
         this.pendingState = new PendingState(
                 engine, storeIndex, number -> keyspaces.get(number).versionReader(), publishedState);
         this.commandApplier = new CommandApplier(pendingState, modules);
-        this.compactionTask = new CompactionTask(engine);
+        this.compactionTask = new CompactionTask(engine, storeIndex.oldVersions(), modules.numbers());
     }
 
     /// Opens the store in this engine, without state machine modules.
@@ -204,18 +203,23 @@ public final class Store implements StoreView, AutoCloseable {
 
     @Override
     public boolean isCompactionDone() {
-        return CompactionTask.completedRevision(engine) >= compactedRevision();
+        return CompactionTask.completedRevision(engine, KeyspaceId.CLIENTS) >= compactedRevision();
     }
 
     /// Deletes a bounded number of compacted versions, and returns whether more are left. Call it
     /// on the apply thread, when all applied entries are published.
     public boolean compactStep() {
-        long compactedRevision = publishedState.compactedRevision();
+        long compactedRevision = compactionTask.highestRevision(publishedState.compacted());
         if (storeIndex.checkpointRevision() < compactedRevision) {
             // A start reads the changes after the last checkpoint, so none of them may be deleted.
             checkpointIndex();
         }
-        return compactionTask.step(compactedRevision);
+        return compactionTask.step(publishedState.compacted(), revision());
+    }
+
+    /// Returns whether [#compactStep] has work. Call it on the apply thread.
+    public boolean isCompactionDue() {
+        return compactionTask.hasWork(publishedState.compacted());
     }
 
     /// Returns whether [#maintainIndex] has work. A checkpoint is due sooner if the member is idle.
@@ -342,8 +346,8 @@ public final class Store implements StoreView, AutoCloseable {
     }
 
     @Override
-    public long compactedRevision() {
-        return publishedState.compactedRevision();
+    public long compactedRevision(int keyspace) {
+        return publishedState.compacted().of(keyspace);
     }
 
     @Override
@@ -417,13 +421,8 @@ public final class Store implements StoreView, AutoCloseable {
     }
 
     @Override
-    public long liveBytes() {
-        return publishedState.liveBytes();
-    }
-
-    @Override
-    public long memoryBytes() {
-        return PendingAccounts.LEASE_BYTES * leaseCount();
+    public StoreUsage usage() {
+        return new StoreUsage(publishedState, storeIndex.oldVersions(), modules);
     }
 
     @Override
@@ -435,7 +434,8 @@ public final class Store implements StoreView, AutoCloseable {
     public StoreSize size() {
         PublishedState now = publishedState;
         long ownBytes = MetaRows.State.BYTES + now.applied().configuration().length;
-        return new StoreSize(now.keys().size(), now.liveBytes(), now.liveBytes() + ownBytes, engine.sizeBytes());
+        return new StoreSize(
+                now.keys().size(), liveBytes(), usage().ofClients().totalBytes() + ownBytes, engine.sizeBytes());
     }
 
     PublishedState publishedState() {

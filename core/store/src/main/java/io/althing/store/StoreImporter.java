@@ -95,6 +95,7 @@ public final class StoreImporter {
 
     private void write(int keyspace, KeyChange keyChange, int place, long milestone) {
         ChangeRows.write(batch, keyspace, keyChange, place, milestone, scratch);
+        storeIndex.oldVersions().add(keyspace, keyChange.previous());
         wrote(keyChange.pair().key().length() + keyChange.pair().value().length());
     }
 
@@ -134,11 +135,13 @@ public final class StoreImporter {
         }
     }
 
-    /// Completes the import and makes the state durable.
+    /// Completes the import and makes the state durable. The keyspaces of modules count as
+    /// compacted at the current revision, so that their watchers read the imported state.
     ///
     /// @param present the current revision of the state, which must not be lower than that of any
     ///     version
-    /// @param compactedRevision the revision of the last compaction, or -1 if there was none
+    /// @param compactedRevision the compacted revision of the keys of clients, or -1 if there was
+    ///     none
     /// @param configuration the encoded Raft configuration, as in [Store#configuration]
     public Store.Applied finish(long term, long index, long present, long compactedRevision, byte[] configuration) {
         long newest = PublishedState.FIRST_REVISION;
@@ -152,6 +155,10 @@ public final class StoreImporter {
         hash.add(present);
         hash.add(compactedRevision);
         hash.add(index);
+        for (int module : keyspaces.tailMap(KeyspaceId.CLIENTS, false).keySet()) {
+            meta(MetaRows.compactedRevisionKey(module), MetaRows.revisionRow(present));
+        }
+        storeIndex.oldVersions().writeTo(batch);
         put(Column.META, MetaRows.configurationKey(), configuration);
         var state = new MetaRows.State(term, index, present, compactedRevision, hash.value(), 0);
         put(Column.META, MetaRows.stateKey(), state.encode(scratch));

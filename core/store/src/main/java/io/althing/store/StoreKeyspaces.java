@@ -53,7 +53,7 @@ final class StoreKeyspaces {
                 versionReader,
                 number,
                 () -> published.get().applied().revision(),
-                () -> published.get().compactedRevision());
+                () -> published.get().compacted().of(number));
         var keyspace = new Keyspace(number, versionReader, watches, history);
         all.put(number, keyspace);
         watches.attach(history);

@@ -10,6 +10,7 @@ import io.althing.store.encoding.MetaRows;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import io.althing.store.index.StoreIndex;
+import io.althing.store.keyspace.CompactedRevisions;
 import io.althing.store.keyspace.LeaseEntry;
 import io.althing.store.module.StateMachineModules;
 import io.althing.store.tree.Tree;
@@ -35,7 +36,7 @@ public final class StoreLoader {
     static MetaRows.State loadPosition(Engine engine) {
         byte[] stateRow = engine.get(Column.META, MetaRows.stateKey());
         return stateRow == null
-                ? new MetaRows.State(0, 0, PublishedState.FIRST_REVISION, PublishedState.NEVER_COMPACTED, 0, 0)
+                ? new MetaRows.State(0, 0, PublishedState.FIRST_REVISION, CompactedRevisions.NEVER, 0, 0)
                 : MetaRows.State.decode(stateRow);
     }
 
@@ -75,7 +76,7 @@ public final class StoreLoader {
                         state.stateHash(),
                         state.timeMillis(),
                         configuration == null ? new byte[0] : configuration),
-                state.compactedRevision());
+                CompactedRevisions.load(engine, state.compactedRevision(), modules.numbers()));
     }
 
     private Tree<LeaseEntry> loadLeases(PendingAccounts accounts) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /// A fixed view of one published state and its history, for copying it while the store goes on
@@ -73,7 +74,7 @@ public final class StoreSnapshot implements AutoCloseable {
         while (true) {
             PublishedState now = published.get();
             var storeSnapshot = of(now, engine);
-            if (published.get().compactedRevision() == now.compactedRevision()) {
+            if (published.get().compacted().equals(now.compacted())) {
                 return storeSnapshot;
             }
             // Try again: a compaction has happened meanwhile, so versions may be missing from the snapshot.
@@ -83,13 +84,16 @@ public final class StoreSnapshot implements AutoCloseable {
 
     static StoreSnapshot of(PublishedState publishedState, Engine engine) {
         // Read this before the cursors are opened, because compaction continues concurrently.
-        boolean isCompactionDone = CompactionTask.completedRevision(engine) >= publishedState.compactedRevision();
-        byte[] end = ChangeKey.from(publishedState.applied().revision() + 1);
+        boolean isCompactionDone =
+                CompactionTask.completedRevision(engine, KeyspaceId.CLIENTS) >= publishedState.compactedRevision();
+        long end = publishedState.applied().revision() + 1;
+        IntFunction<Engine.Cursor> open =
+                keyspace -> engine.scan(Column.CHANGES, ChangeKey.from(keyspace, 0), ChangeKey.from(keyspace, end));
         var changes = new TreeMap<Integer, Engine.Cursor>();
         try {
-            changes.put(KeyspaceId.CLIENTS, engine.scan(Column.CHANGES, ChangeKey.from(0), end));
+            changes.put(KeyspaceId.CLIENTS, open.apply(KeyspaceId.CLIENTS));
             for (KeyspaceState module : publishedState.modules()) {
-                changes.put(module.number(), engine.scan(Column.CHANGES, ChangeKey.from(0), end));
+                changes.put(module.number(), open.apply(module.number()));
             }
             var audit = engine.scan(Column.META, MetaRows.auditKey(0), MetaRows.auditTo());
             return new StoreSnapshot(publishedState, isCompactionDone, changes, audit);
@@ -103,7 +107,7 @@ public final class StoreSnapshot implements AutoCloseable {
         return publishedState.applied();
     }
 
-    /// Returns the revision of the last compaction, or -1 if there was none.
+    /// Returns the revision of the last compaction of the keys of clients, or -1 if there was none.
     public long compactedRevision() {
         return publishedState.compactedRevision();
     }
@@ -168,9 +172,6 @@ public final class StoreSnapshot implements AutoCloseable {
         long revision = 0;
         while (rows.next()) {
             byte[] row = rows.key();
-            if (ChangeKey.keyspace(row) != keyspace) {
-                continue;
-            }
             if (ChangeKey.revision(row) != revision) {
                 show(visitor, revision, together);
                 revision = ChangeKey.revision(row);

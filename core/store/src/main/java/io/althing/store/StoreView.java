@@ -1,6 +1,7 @@
 package io.althing.store;
 
 import io.althing.store.account.AccountEntry;
+import io.althing.store.account.PendingAccounts;
 import io.althing.store.auth.AuthState;
 import io.althing.store.cluster.FullDisks;
 import io.althing.store.cluster.MemberAlarm;
@@ -11,7 +12,9 @@ import io.althing.store.command.KeyOperation;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.data.StoreSize;
+import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.index.CacheUsage;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.watch.WatchHub;
@@ -30,13 +33,18 @@ public interface StoreView {
         return applied().revision();
     }
 
-    /// Returns the revision of the last compaction, or -1 if there was none.
-    long compactedRevision();
+    /// Returns the revision of the last compaction of the keys of clients, or -1 if there was none.
+    default long compactedRevision() {
+        return compactedRevision(KeyspaceId.CLIENTS);
+    }
+
+    /// Returns the revision of the last compaction of a keyspace, or -1 if there was none.
+    long compactedRevision(int keyspace);
 
     /// How many old versions compaction has removed since the store was opened.
     long compactedVersions();
 
-    /// Whether the data of compacted versions is removed from the disk.
+    /// Whether the compacted versions of the keys of clients are removed from the disk.
     boolean isCompactionDone();
 
     /// Returns the keys of a range with their revisions and leases, but without their values. Does
@@ -50,11 +58,18 @@ public interface StoreView {
 
     /// Returns the total size in bytes of the current keys and values in all keyspaces. The call is
     /// cheap.
-    long liveBytes();
+    default long liveBytes() {
+        return usage().all().stream().mapToLong(KeyspaceUsage::liveBytes).sum();
+    }
+
+    /// Returns how much space the keyspaces and the users use now.
+    StoreUsage usage();
 
     /// Estimates how many bytes of heap the leases need. Keys and values need none beyond the
     /// cache.
-    long memoryBytes();
+    default long memoryBytes() {
+        return PendingAccounts.LEASE_BYTES * leaseCount();
+    }
 
     /// Returns how much of its cache the store uses. The call is cheap.
     CacheUsage cacheUsage();
@@ -114,8 +129,8 @@ public interface StoreView {
     /// files.
     StoreSize size();
 
-    /// Computes a checksum of all versions of keys up to a revision. This takes seconds to minutes,
-    /// so never call it on a thread that others wait for.
+    /// Computes a checksum of all versions of the keys of clients up to a revision. This takes
+    /// seconds to minutes, so never call it on a thread that others wait for.
     ///
     /// @param revision 0 or less for the latest revision
     /// @return [CommandResult.Hashed], or [CommandResult.Failed] with COMPACTED or FUTURE_REVISION

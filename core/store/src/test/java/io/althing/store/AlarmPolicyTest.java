@@ -38,7 +38,9 @@ class AlarmPolicyTest {
         assertThat(refusal(new Command.Transaction(List.of(), List.of(), List.of(putOf("b", "y")))))
                 .as("on the way not taken too")
                 .isEqualTo(Failure.NO_SPACE);
-        assertThat(refusal(Command.GrantLease.ofSeconds(2, 60))).isEqualTo(Failure.NO_SPACE);
+        assertThat(refusal(Command.GrantLease.ofSeconds(2, 60)))
+                .as("sessions of other features need leases")
+                .isNull();
         assertThat(refusal(always(deleteOf("a")))).isNull();
         assertThat(refusal(deleteOf("a"))).isNull();
         assertThat(refusal(new Command.RevokeLease(1))).isNull();

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 class FailureContainmentTest {
-    private static final ScriptModule SCRIPT = new ScriptModule(9, "script", 0);
+    private static final ScriptModule SCRIPT = new ScriptModule(9, "script");
     private static final Command.ModuleRequest FAULTY_REQUEST =
             new Command.ModuleRequest(7, List.of(), true, Bytes.EMPTY);
     private static final List<Runnable> NOT_DETERMINISTIC = List.of(

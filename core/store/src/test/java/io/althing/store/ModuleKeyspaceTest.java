@@ -5,14 +5,17 @@ import static io.althing.store.StoreFixture.single;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.CommandResult.Failure;
+import io.althing.store.command.GrowthLimit;
 import io.althing.store.command.KeyCondition;
-import io.althing.store.command.ModuleRejection;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
+import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.encoding.MetaRows;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
@@ -29,6 +32,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -36,9 +40,9 @@ import org.junit.jupiter.params.provider.FieldSource;
 /// Keyspaces of state machine modules beside clients' keys.
 class ModuleKeyspaceTest {
     private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
-    private static final ScriptModule FIRST = new ScriptModule(7, "first", 0);
-    private static final ScriptModule SECOND = new ScriptModule(9, "second", 0);
-    private static final ScriptModule SMALL = new ScriptModule(11, "small", 20);
+    private static final ScriptModule FIRST = new ScriptModule(7, "first");
+    private static final ScriptModule SECOND = new ScriptModule(9, "second");
+    private static final ScriptModule SMALL = new ScriptModule(11, "small");
     private static final StateMachineModules MODULES = StateMachineModules.of(FIRST, SECOND, SMALL);
     private static final List<ScriptModule> BOTH = List.of(FIRST, SECOND);
 
@@ -59,7 +63,7 @@ class ModuleKeyspaceTest {
     }
 
     private void compact(long revision) {
-        apply(new Command.Compact(revision));
+        apply(new Command.Compact(revision, Command.Compact.ALL_KEYSPACES));
         while (store.compactStep()) {
             // To the end.
         }
@@ -267,24 +271,76 @@ class ModuleKeyspaceTest {
     }
 
     @Test
-    void aRequestBeyondTheQuotaChangesNothing() {
-        apply(SMALL.request("put a 123456789"));
+    void aFullFeatureRefusesOnlyGrowth() {
+        apply(SMALL.request("put a 1234; put b 1"));
 
-        var result = (CommandResult.ModuleResult) apply(SMALL.request("timer t 10; put b 123456789; put c 1"));
-
-        assertThat(result.response())
-                .isInstanceOfSatisfying(
-                        ModuleRejection.class,
-                        rejection ->
-                                assertThat(rejection.text()).contains("small").contains("quota is 20"));
-        assertThat(pairs(SMALL)).containsExactly("a=123456789");
+        assertThat(limited(GrowthLimit.FEATURE_FULL, "timer t 10; put c 1")).isEqualTo(Failure.FEATURE_FULL);
+        assertThat(limited(GrowthLimit.FEATURE_FULL, "put a " + "x".repeat(300)))
+                .isEqualTo(Failure.FEATURE_FULL);
+        assertThat(limited(GrowthLimit.FEATURE_OVERFULL, "put a 12345")).isEqualTo(Failure.FEATURE_FULL);
+        assertThat(limited(GrowthLimit.USER_FULL, "put c 1")).isEqualTo(Failure.STORED_BYTES_LIMIT);
+        assertThat(limited(GrowthLimit.LEASES_FULL, "timer t 10")).isEqualTo(Failure.TOO_MANY_LEASES);
+        assertThat(pairs(SMALL)).containsExactly("a=1234", "b=1");
         assertThat(store.leaseCount()).isZero();
-        assertThat(((CommandResult.ModuleResult) apply(SMALL.request("put b 12345678")))
-                        .response()
-                        .isRefusal())
-                .isFalse();
-        apply(SECOND.request("put b 123456789012345678901234567890"));
-        assertThat(pairs(SECOND)).hasSize(1);
+
+        assertThat(limited(GrowthLimit.FEATURE_OVERFULL, "put a 4321")).isNull();
+        assertThat(limited(GrowthLimit.FEATURE_FULL, "put a 54321")).isNull();
+        assertThat(limited(GrowthLimit.FEATURE_FULL, "delete b; put c 1")).isNull();
+        assertThat(limited(GrowthLimit.LEASES_FULL, "put d 1")).isNull();
+        assertThat(pairs(SMALL)).containsExactly("a=54321", "c=1", "d=1");
+    }
+
+    private @Nullable Failure limited(GrowthLimit limit, String script) {
+        return apply(SMALL.request(script).limitedBy(limit)) instanceof CommandResult.Failed failed
+                ? failed.failure()
+                : null;
+    }
+
+    @Test
+    void theAlarmOfEtcdsQuotaDoesNotAffectModules() {
+        apply(new Command.RaiseAlarm(new MemberAlarm(1, MemberAlarm.Kind.QUOTA_FULL)));
+
+        assertThat(limited(GrowthLimit.NONE, "put a 1")).isNull();
+        assertThat(apply(putOf("a", "1"))).isInstanceOf(CommandResult.Failed.class);
+    }
+
+    @Test
+    void fullDisksRefuseOnlyGrowth() {
+        apply(SMALL.request("put a 1"));
+        apply(new Command.RaiseAlarm(new MemberAlarm(1, MemberAlarm.Kind.DISK_FULL)));
+
+        assertThat(limited(GrowthLimit.NONE, "put b 1")).isEqualTo(Failure.NO_SPACE);
+        assertThat(limited(GrowthLimit.NONE, "put a 2")).isNull();
+    }
+
+    @Test
+    void eachKeyspaceHasItsOwnHistory() {
+        for (String value : List.of("1", "2")) {
+            apply(FIRST.request("put a " + value));
+            apply(SECOND.request("put a " + value));
+            apply(putOf("a", value));
+        }
+        long oldBytes = store.usage().ofClients().oldBytes();
+
+        apply(new Command.Compact(store.revision(), FIRST.number()));
+        restart();
+        assertThat(store.compactStep()).isFalse();
+        restart();
+
+        assertThat(store.watches(FIRST.number())
+                        .open(ALL, 1, true, true, false, () -> {})
+                        .poll(1_000))
+                .isInstanceOf(StoreWatcher.PollResult.Compacted.class);
+        assertThat(events(store.watches(SECOND.number()).open(ALL, 1, true, true, false, () -> {})))
+                .containsExactly("3 a=1", "6 a=2");
+        assertThat(events(store.watches().open(ALL, 1, true, true, false, () -> {})))
+                .containsExactly("4 a=1", "7 a=2");
+        assertThat(store.usage().all()).extracting(KeyspaceUsage::oldBytes).containsExactly(oldBytes, 0L, oldBytes, 0L);
+
+        apply(new Command.Compact(store.revision()));
+        assertThat(store.compactStep()).isFalse();
+        assertThat(store.usage().all()).extracting(KeyspaceUsage::oldBytes).containsExactly(0L, 0L, oldBytes, 0L);
+        assertThat(store.compactedRevision(SECOND.number())).isEqualTo(-1);
     }
 
     @Test
@@ -317,7 +373,7 @@ class ModuleKeyspaceTest {
     }
 
     @Test
-    void aSnapshotBringsModulesWithTheirHistory() throws Exception {
+    void aSnapshotBringsTheCurrentStateOfModules() throws Exception {
         apply(FIRST.request("put a 1; put b 1"));
         apply(putOf("x", "1"));
         apply(FIRST.request("put a 2; delete b"));
@@ -334,8 +390,10 @@ class ModuleKeyspaceTest {
             assertThat(copy.keys(FIRST.number()).range(ALL, 9))
                     .isEqualTo(store.keys(FIRST.number()).range(ALL, 9));
             assertThat(copy.hash(0)).isEqualTo(store.hash(0));
-            assertThat(events(copy.watches(FIRST.number()).open(ALL, 1, true, true, false, () -> {})))
-                    .containsExactly("2 a=1", "2 b=1", "4 a=2", "4 b=null");
+            assertThat(copy.compactedRevision(FIRST.number())).isEqualTo(store.revision());
+            assertThat(copy.usage().all()).isEqualTo(store.usage().all());
+            assertThat(copy.compactStep()).isFalse();
+            assertThat(copy.usage().of(FIRST.number()).oldBytes()).isZero();
         }
     }
 

@@ -37,7 +37,7 @@ class PagedIndexTest {
     private static final long CACHE_BYTES = 128 << 10;
     private static final long RETENTION_MILLIS = 10_000;
     private static final StoreOptions OPTIONS = new StoreOptions(CACHE_BYTES, 16, 1_000, RETENTION_MILLIS);
-    private static final ScriptModule MODULE = new ScriptModule(7, "script", 0);
+    private static final ScriptModule MODULE = new ScriptModule(7, "script");
     private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
 
     private final MemoryDirectory home = new MemoryDirectory();
@@ -89,7 +89,7 @@ class PagedIndexTest {
         fill();
         // A start that read these rows would now find no keys.
         Engine.Batch batch = store.engine().newBatch();
-        batch.deleteRange(Column.CHANGES, ChangeKey.from(0), ChangeKey.from(store.revision() + 1));
+        batch.deleteRange(Column.CHANGES, ChangeKey.from(0, 0), ChangeKey.from(0, store.revision() + 1));
         store.engine().write(batch);
         long liveBytes = store.liveBytes();
         restart();

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 /// What is charged to users, and their limit of stored bytes.
 class StoredBytesTest {
     private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
-    private static final ScriptModule FIRST = new ScriptModule(7, "first", 0);
-    private static final ScriptModule SECOND = new ScriptModule(9, "second", 0);
+    private static final ScriptModule FIRST = new ScriptModule(7, "first");
+    private static final ScriptModule SECOND = new ScriptModule(9, "second");
     private static final StateMachineModules MODULES = StateMachineModules.of(FIRST, SECOND);
     /// The memory that counts for each key besides its content.
     private static final int KEY = 96;
@@ -210,10 +210,12 @@ class StoredBytesTest {
         if (choice == 0) {
             store.checkpointIndex();
         } else if (choice == 1) {
-            apply(new Command.Compact(store.revision()));
+            apply(new Command.Compact(store.revision(), Command.Compact.ALL_KEYSPACES));
             while (store.compactStep()) {
                 // To the end.
             }
+            assertThat(store.usage().all()).allMatch(usage -> usage.oldBytes() == 0);
+            assertThat(USERS).allMatch(user -> store.usage().oldBytesOfAccount(User.account(user)) == 0);
         } else if (choice < 5) {
             restart();
         }

@@ -10,9 +10,9 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/// Creates the errors that several features and protocols report, and converts other failures into a
-/// [RequestException]. Errors whose message begins with `etcdserver:` have the kind and the text that
-/// etcd uses, because its clients compare both.
+/// Creates the errors that several features and protocols report, and converts other failures into
+/// a [RequestException]. Errors whose message begins with `etcdserver:` have the kind and the text
+/// that etcd uses, because its clients compare both.
 public final class RequestErrors {
     /// The message of the error for a call without a user while authentication is on.
     public static final String USER_EMPTY = "etcdserver: user name is empty";
@@ -21,7 +21,11 @@ public final class RequestErrors {
     public static final String INVALID_TOKEN = "etcdserver: invalid auth token";
 
     public static final String STORED_BYTES_LIMIT = "the user would store more than its limit stored-bytes: delete"
-            + " some of its data, or raise the limit with `ctl limit set`";
+            + " some of its data, or raise the limit with `ctl limit set`. Its old versions count too, until they are"
+            + " compacted";
+
+    public static final String FEATURE_FULL = "this feature has reached its quota and accepts no more data: delete some"
+            + " of its data, or raise --feature-quota-bytes. `ctl doctor` shows what uses the space";
 
     public static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
@@ -144,6 +148,13 @@ public final class RequestErrors {
         return new RequestException(ErrorKind.UNAVAILABLE, "etcdserver: no leader");
     }
 
+    /// Returns whether a request was refused because a quota, a user's limit or the disks are full.
+    public static boolean isOutOfSpace(RequestException error) {
+        return error.reason().equals(Failure.FEATURE_FULL.name())
+                || error.reason().equals(Failure.STORED_BYTES_LIMIT.name())
+                || error.getMessage().equals(of(Failure.NO_SPACE).getMessage());
+    }
+
     public static RequestException of(Failure failure) {
         return switch (failure) {
             case KEY_NOT_FOUND -> keyNotFound();
@@ -156,6 +167,8 @@ public final class RequestErrors {
                         ErrorKind.OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision");
             case NO_SPACE ->
                 new RequestException(ErrorKind.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded");
+            case FEATURE_FULL -> withReason(ErrorKind.RESOURCE_EXHAUSTED, FEATURE_FULL, Failure.FEATURE_FULL.name());
+            case TOO_MANY_LEASES -> tooManyLeases();
             case STORED_BYTES_LIMIT ->
                 withReason(ErrorKind.RESOURCE_EXHAUSTED, STORED_BYTES_LIMIT, Failure.STORED_BYTES_LIMIT.name());
             case CORRUPT -> new RequestException(ErrorKind.DATA_LOSS, "etcdserver: corrupt cluster");

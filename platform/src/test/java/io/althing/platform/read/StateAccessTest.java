@@ -235,7 +235,7 @@ class StateAccessTest {
     void aSubscriptionGoesOnAfterACompaction() throws InterruptedException {
         write("a", "second");
         write("a", "third");
-        apply(new Command.Compact(member.store().revision()));
+        apply(new Command.Compact(member.store().revision(), Command.Compact.ALL_KEYSPACES));
         follow(1);
         assertThat(next()).isEqualTo("restart");
         write("a", "fourth");

@@ -11,6 +11,7 @@ import io.althing.node.environment.Environment;
 import io.althing.node.environment.FatalErrorHandler;
 import io.althing.node.maintenance.AutoCompaction;
 import io.althing.node.maintenance.DiskSpaceMonitor;
+import io.althing.node.maintenance.HistoryRetention;
 import io.althing.node.maintenance.MemberVolumes;
 import io.althing.node.runtime.MemberStartup;
 import io.althing.node.runtime.RunningMember;
@@ -134,6 +135,10 @@ public final class AlthingServer implements AutoCloseable {
                     runtime.environment().background(),
                     runtime.environment().monotonicClock(),
                     config.compaction());
+            HistoryRetention.start(
+                    member,
+                    runtime.environment().background(),
+                    runtime.environment().monotonicClock());
             DiskSpaceMonitor.start(member, runtime.environment().background(), volumes);
             serveWhenReady(member, protocols, clients);
             return new AlthingServer(runtime, member, protocols, clients, archiver);

@@ -314,7 +314,7 @@ final class Applier {
         unpublished = 0;
         unpublishedBytes = 0;
         unpublishedHeldBytes = 0;
-        if (store.isIndexMaintenanceDue(false)) {
+        if (store.isIndexMaintenanceDue(false) || store.isCompactionDue()) {
             startMaintenance();
         }
     }

@@ -8,6 +8,8 @@ import io.althing.node.Member;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
 import io.althing.node.Outcome;
+import io.althing.node.StorageQuota;
+import io.althing.node.WriteAdmission;
 import io.althing.node.environment.Environment;
 import io.althing.node.membership.FeatureGate;
 import io.althing.node.membership.MemberReplacements;
@@ -70,6 +72,11 @@ public final class RunningMember implements Member, AutoCloseable {
     }
 
     @Override
+    public StorageQuota quota() {
+        return options.storageQuota();
+    }
+
+    @Override
     public void write(Command command, Consumer<Outcome<CommandResult>> reply) {
         authorize(command, reply, () -> {
             submit(command, false, reply);
@@ -128,14 +135,20 @@ public final class RunningMember implements Member, AutoCloseable {
     /// Submits commands to the write queue. Commands that raise or clear the quota alarm go first
     /// in the same request, so that they are applied before the write.
     private void enqueue(List<Command> commands, boolean isDeferred, List<Consumer<Outcome<CommandResult>>> replies) {
+        var admission = new WriteAdmission(
+                options.storageQuota(), store(), options.self().value());
         List<Command> all = new ArrayList<>(commands.size());
         for (Command command : commands) {
-            all.addAll(options.storageQuota()
-                    .alarmCommands(command, store(), options.self().value()));
+            if (admission.exceedsLimitOfUser(command)) {
+                var refused = new CommandResult.Failed(store().revision(), CommandResult.Failure.STORED_BYTES_LIMIT);
+                replies.forEach(reply -> reply.accept(new Outcome.Answered<>(refused)));
+                return;
+            }
+            all.addAll(admission.alarmCommands(command));
         }
         List<Consumer<Outcome<CommandResult>>> allReplies = new ArrayList<>(all.size() + replies.size());
         all.forEach(_ -> allReplies.add(_ -> {}));
-        all.addAll(commands);
+        commands.forEach(command -> all.add(admission.limited(command)));
         allReplies.addAll(replies);
         core.writeQueue.submit(all, isDeferred, deadlineNanos(), options.commandMaxBytes(), allReplies);
     }

@@ -14,7 +14,7 @@ public final class StoredBytesLimit {
     /// consumer groups and dead letters. So that a user can finish its work, these commands may
     /// exceed the user's limit, up to twice the limit plus this reserve.
     @Limit(
-            of = "data of sessions, consumers and open transactions beyond twice a user's stored-bytes",
+            of = "old versions, sessions, consumers and open transactions beyond twice a user's stored-bytes",
             unit = Limit.Unit.BYTES)
     private static final long RESERVE_BYTES = 1 << 20;
 
@@ -28,6 +28,14 @@ public final class StoredBytesLimit {
     public StoredBytesLimit(PendingAccounts accounts, Supplier<Runnable> savepoints) {
         this.accounts = accounts;
         this.savepoints = savepoints;
+    }
+
+    /// Returns whether a user's current data and old versions together leave no space for more.
+    /// Old versions have the same limit as the data that a full store accepts.
+    ///
+    /// @param limit the user's limit, or [UserLimits#UNLIMITED]
+    public static boolean isExceededWithOldVersions(long limit, long storedBytes, long oldBytes) {
+        return limit != UserLimits.UNLIMITED && (storedBytes + oldBytes - RESERVE_BYTES) / 2 > limit;
     }
 
     /// Runs a change on behalf of a user. Returns its result, or null if the change was rolled back

@@ -10,7 +10,7 @@ public record MemberAlarm(long memberId, Kind kind) implements Comparable<Member
 
     /// The kind of problem. The ordinals are stored on disk, so add new constants only at the end.
     public enum Kind {
-        /// The storage quota is reached: new data is refused.
+        /// An operator has raised etcd's alarm NOSPACE: puts are refused until it is disarmed.
         NO_SPACE,
         /// The members' states differ: all writes are refused.
         CORRUPT,
@@ -18,7 +18,16 @@ public record MemberAlarm(long memberId, Kind kind) implements Comparable<Member
         /// other members continue.
         DIVERGED,
         /// The member's disk is nearly full. [FullDisks] says what follows from that.
-        DISK_FULL
+        DISK_FULL,
+        /// The keys of clients have reached their quota: puts are refused. The members clear this
+        /// alarm themselves when there is space again.
+        QUOTA_FULL;
+
+        /// Returns whether this alarm makes the cluster refuse puts of the keys of clients. Other
+        /// features are not affected.
+        public boolean refusesPuts() {
+            return this == NO_SPACE || this == QUOTA_FULL;
+        }
     }
 
     @Override

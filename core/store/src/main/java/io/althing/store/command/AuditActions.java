@@ -21,7 +21,7 @@ final class AuditActions {
         return switch (command) {
             case AuthChange auth -> of(auth);
             case MembershipChange member -> of(member);
-            case Command.Compact(var revision) -> new AuditAction("compact", "revision " + revision, "");
+            case Command.Compact(var revision, var _) -> new AuditAction("compact", "revision " + revision, "");
             case Command.RaiseAlarm(var memberAlarm) ->
                 new AuditAction("alarm.raise", member(memberAlarm.memberId()), name(memberAlarm));
             case Command.ClearAlarm(var memberAlarm) ->

@@ -6,6 +6,7 @@ import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.RequestOrigin;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.encoding.KeyspaceId;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
@@ -110,8 +111,24 @@ public sealed interface Command
         }
     }
 
-    /// Removes all versions that were superseded at or before `revision`.
-    record Compact(long revision) implements Command {}
+    /// Removes the versions in one keyspace that were superseded at or before `revision`.
+    ///
+    /// @param keyspace the number of the keyspace, or [#ALL_KEYSPACES]
+    record Compact(long revision, int keyspace) implements Command {
+        /// Compacts the keys of clients and, if that succeeds, the keyspaces of all modules.
+        public static final int ALL_KEYSPACES = -1;
+
+        /// Creates a command that compacts the keys of clients.
+        public Compact(long revision) {
+            this(revision, KeyspaceId.CLIENTS);
+        }
+
+        public Compact {
+            if (keyspace < ALL_KEYSPACES || keyspace > KeyspaceId.MAX) {
+                throw new IllegalArgumentException("there is no keyspace " + keyspace);
+            }
+        }
+    }
 
     /// Creates a lease.
     ///
@@ -158,12 +175,23 @@ public sealed interface Command
     /// @param module the number of the module
     /// @param names the names that the request affects. By default, the caller needs write
     ///     permission for the keys with these names
-    /// @param takesSpace whether the request is refused while a quota or disk alarm is raised
+    /// @param takesSpace whether the request may be refused for lack of space. If false, it is
+    ///     applied even if it adds data
     /// @param request the encoded request, which the store does not interpret. It refers to `names`
     ///     by position
-    record ModuleRequest(int module, List<Bytes> names, boolean takesSpace, Bytes request) implements Command {
+    /// @param growthLimit how much the request may add, as decided by the member that proposes it
+    record ModuleRequest(int module, List<Bytes> names, boolean takesSpace, Bytes request, GrowthLimit growthLimit)
+            implements Command {
+        public ModuleRequest(int module, List<Bytes> names, boolean takesSpace, Bytes request) {
+            this(module, names, takesSpace, request, GrowthLimit.NONE);
+        }
+
         public ModuleRequest {
             names = List.copyOf(names);
+        }
+
+        public ModuleRequest limitedBy(GrowthLimit limit) {
+            return limit == growthLimit ? this : new ModuleRequest(module, names, takesSpace, request, limit);
         }
     }
 

@@ -55,7 +55,8 @@ public final class CommandCodec {
             case Command.Put put -> writePut(out, put);
             case Command.DeleteRange delete -> writeDelete(out, delete);
             case Command.Transaction transaction -> writeTransaction(out, transaction);
-            case Command.Compact compact -> out.writeByte(COMPACT).writeVarint(compact.revision());
+            case Command.Compact compact ->
+                out.writeByte(COMPACT).writeVarint(compact.revision()).writeVarint(compact.keyspace() + 1L);
             case Command.GrantLease grant -> writeGrant(out, grant);
             case Command.RevokeLease revoke -> out.writeByte(REVOKE_LEASE).writeVarint(revoke.id());
             case Command.ExpireLeases expire -> {
@@ -148,7 +149,7 @@ public final class CommandCodec {
             case PUT -> readPut(in);
             case DELETE_RANGE -> readDelete(in);
             case TRANSACTION -> readTransaction(in, 1);
-            case COMPACT -> new Command.Compact(in.readVarint());
+            case COMPACT -> new Command.Compact(in.readVarint(), (int) in.readVarint() - 1);
             case GRANT_LEASE -> readGrant(in);
             case REVOKE_LEASE -> new Command.RevokeLease(in.readVarint());
             case EXPIRE_LEASES -> readExpire(in);
@@ -205,6 +206,7 @@ public final class CommandCodec {
     private static void writeModuleRequest(ByteWriter out, Command.ModuleRequest moduleRequest) {
         out.writeByte(MODULE_REQUEST).writeByte(moduleRequest.module());
         out.writeByte(Flags.of(moduleRequest.takesSpace()))
+                .writeByte(moduleRequest.growthLimit().ordinal())
                 .writeVarint(moduleRequest.names().size());
         moduleRequest.names().forEach(out::writeBytes);
         out.writeBytes(moduleRequest.request());
@@ -212,12 +214,13 @@ public final class CommandCodec {
 
     private static Command.ModuleRequest readModuleRequest(int module, ByteReader in) {
         int flags = Flags.read(in, 1);
+        GrowthLimit growthLimit = Flags.readEnum(GrowthLimit.values(), in);
         int count = in.readCount();
         var names = new ArrayList<Bytes>(count);
         for (int i = 0; i < count; i++) {
             names.add(in.readBytes());
         }
-        return new Command.ModuleRequest(module, names, Flags.has(flags, 0), in.readBytes());
+        return new Command.ModuleRequest(module, names, Flags.has(flags, 0), in.readBytes(), growthLimit);
     }
 
     /// Decodes a batch. A nested batch is rejected before it is decoded, so the recursion is

@@ -85,7 +85,12 @@ public sealed interface CommandResult {
         LEASE_EXISTS,
         COMPACTED,
         FUTURE_REVISION,
+        /// The keys of clients have reached their quota, or too many disks are full.
         NO_SPACE,
+        /// The feature has reached its quota, and the request would have added data.
+        FEATURE_FULL,
+        /// The request would have added a lease, and the heap for leases is full.
+        TOO_MANY_LEASES,
         /// The user would store more than its limit.
         STORED_BYTES_LIMIT,
         CORRUPT,

@@ -4,6 +4,7 @@ import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
+import io.althing.store.data.SupersededVersion;
 import io.althing.store.data.UnreadableDataException;
 import io.althing.store.watch.KeyChange;
 import java.util.Arrays;
@@ -15,12 +16,11 @@ import java.util.Arrays;
 /// A *milestone* is a version that lets a reader skip over many versions of a key when it searches
 /// for an old one.
 ///
-/// @param isDelete whether the key was deleted. Then only `subRevision` and `previousRevision` are
+/// @param isDelete whether the key was deleted. Then only `subRevision` and `previous` are
 ///     meaningful
 /// @param subRevision the position of this change among the changes of its revision, in the order
 ///     in which they were made
-/// @param previousRevision the revision of the key's version that this change superseded; 0 if
-///     there was none
+/// @param previous the version of the key that this change superseded
 /// @param milestone if this version is a milestone, the revision of the key's previous milestone;
 ///     otherwise, or if there is none, 0
 /// @param account the [io.althing.store.auth.User#account] that the pair is charged to; 0 for none
@@ -29,7 +29,7 @@ import java.util.Arrays;
 public record ChangeRecord(
         boolean isDelete,
         int subRevision,
-        long previousRevision,
+        SupersededVersion previous,
         long milestone,
         long account,
         long createRevision,
@@ -39,19 +39,20 @@ public record ChangeRecord(
         int stateBytes,
         int headBytes) {
     /// The maximum size of a head: one byte for the kind, an account, two varints of type `int`,
-    /// and six varints of type `long`.
-    public static final int MAX_HEAD_BYTES = 1 + Long.BYTES + 2 * 5 + 6 * 10;
+    /// and eight varints of type `long`.
+    public static final int MAX_HEAD_BYTES = 1 + Long.BYTES + 2 * 5 + 8 * 10;
 
     private static final int PUT = 0;
     private static final int DELETE = 1;
     private static final int CHARGED_PUT = 2;
 
-    public static byte[] deletion(int place, long previousRevision, ByteWriter scratch) {
-        return scratch.clear()
-                .writeByte(DELETE)
-                .writeVarint(place)
-                .writeVarint(previousRevision)
-                .toByteArray();
+    public long previousRevision() {
+        return previous.revision();
+    }
+
+    public static byte[] deletion(int place, SupersededVersion previous, ByteWriter scratch) {
+        previous.write(scratch.clear().writeByte(DELETE).writeVarint(place));
+        return scratch.toByteArray();
     }
 
     /// Encodes the row for a put, using the caller's scratch buffer.
@@ -62,9 +63,8 @@ public record ChangeRecord(
         } else {
             scratch.clear().writeByte(CHARGED_PUT).writeLong(change.account());
         }
-        return scratch.writeVarint(place)
-                .writeVarint(change.previousRevision())
-                .writeVarint(milestone)
+        change.previous().write(scratch.writeVarint(place));
+        return scratch.writeVarint(milestone)
                 .writeVarint(pair.createRevision())
                 .writeVarint(pair.version())
                 .writeVarint(pair.lease())
@@ -82,7 +82,7 @@ public record ChangeRecord(
         }
         long account = kind == CHARGED_PUT ? in.readLong() : 0;
         int place = (int) in.readVarint();
-        long previous = in.readVarint();
+        var previous = SupersededVersion.read(in);
         if (kind == DELETE) {
             return new ChangeRecord(true, place, previous, 0, 0, 0, 0, 0, 0, in.position(), in.position());
         }

@@ -26,7 +26,7 @@ public final class ChangeRows {
         byte[] key = pair.key().array();
         long previous = keyChange.previousRevision();
         byte[] record = keyChange.isDelete()
-                ? ChangeRecord.deletion(place, previous, scratch)
+                ? ChangeRecord.deletion(place, keyChange.previous(), scratch)
                 : ChangeRecord.put(keyChange, place, milestone, scratch);
         out.put(Column.CHANGES, ChangeKey.of(keyspace, key, pair.modRevision()), record);
         if (keyspace == KeyspaceId.CLIENTS

@@ -10,11 +10,12 @@ import io.althing.store.data.Flags;
 public final class MetaRows {
     /// Version of all encodings in this package, and of the keys and values of state machine
     /// modules.
-    public static final int FORMAT = 4;
+    public static final int FORMAT = 5;
 
     private static final byte STATE = 'A';
     private static final byte CONFIGURATION = 'C';
     private static final byte COMPACTION = 'S';
+    private static final byte COMPACTED_REVISION = 'K';
     private static final byte LEASE = 'L';
     private static final byte ALARM = 'W';
     private static final byte AUDIT = 'J';
@@ -84,8 +85,20 @@ public final class MetaRows {
         return new byte[] {CONFIGURATION};
     }
 
-    public static byte[] compactionKey() {
-        return new byte[] {COMPACTION};
+    /// Returns the key of the row that says up to which revision the compacted versions of a
+    /// keyspace are deleted.
+    public static byte[] compactionKey(int keyspace) {
+        return new byte[] {COMPACTION, (byte) keyspace};
+    }
+
+    /// Returns the key of the row with the compacted revision of a module's keyspace. That of the
+    /// keys of clients is part of the [State].
+    public static byte[] compactedRevisionKey(int module) {
+        return new byte[] {COMPACTED_REVISION, (byte) module};
+    }
+
+    public static byte[] revisionRow(long revision) {
+        return new ByteWriter(Long.BYTES).writeLong(revision).toByteArray();
     }
 
     public static byte[] leaseKey(long id) {

@@ -56,9 +56,8 @@ final class RocksDbEngine implements Engine {
         var descriptors = new ArrayList<ColumnFamilyDescriptor>();
         descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options.column));
         for (var column : Column.values()) {
-            descriptors.add(new ColumnFamilyDescriptor(
-                    column.name().getBytes(StandardCharsets.UTF_8),
-                    column == Column.INDEX ? options.index : options.column));
+            descriptors.add(
+                    new ColumnFamilyDescriptor(column.name().getBytes(StandardCharsets.UTF_8), options.of(column)));
         }
         this.families = new ArrayList<>();
         this.database = RocksDB.open(options.database, directory.toString(), descriptors, families);

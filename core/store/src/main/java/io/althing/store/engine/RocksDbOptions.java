@@ -33,6 +33,10 @@ final class RocksDbOptions implements AutoCloseable {
     /// block holds one page and is not compressed. That makes a read nearly three times as fast.
     final ColumnFamilyOptions index;
 
+    /// The options for the versions of keys. A file that consists mostly of deletions is merged at
+    /// once, so that a compaction frees the disk even if nothing is written afterwards.
+    final ColumnFamilyOptions changes;
+
     private final Cache blockCache;
     private final Filter filter = new BloomFilter(FILTER_BITS_PER_KEY);
 
@@ -57,11 +61,20 @@ final class RocksDbOptions implements AutoCloseable {
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setStatsDumpPeriodSec(0)
                 .setListeners(List.of(listener));
-        column = columnOptions(4 << 10, CompressionType.LZ4_COMPRESSION);
-        index = columnOptions(1 << 10, CompressionType.NO_COMPRESSION);
+        var onDeletions = new Properties();
+        onDeletions.setProperty(
+                "table_properties_collectors",
+                "{id=CompactOnDeletionCollector;window_size=0;deletion_trigger=0;deletion_ratio=0.6}");
+        changes = columnOptions(
+                ColumnFamilyOptions.getColumnFamilyOptionsFromProps(onDeletions),
+                4 << 10,
+                CompressionType.LZ4_COMPRESSION);
+        column = columnOptions(new ColumnFamilyOptions(), 4 << 10, CompressionType.LZ4_COMPRESSION);
+        index = columnOptions(new ColumnFamilyOptions(), 1 << 10, CompressionType.NO_COMPRESSION);
     }
 
-    private ColumnFamilyOptions columnOptions(int blockBytes, CompressionType compression) {
+    private ColumnFamilyOptions columnOptions(
+            ColumnFamilyOptions options, int blockBytes, CompressionType compression) {
         // Deletions make files overlap, and the filters keep a read from loading a block of each of them. Filters and
         // index blocks stay in memory with their open files, outside the cache: they are larger than a shard of the
         // small cache, and a read that must load one takes 250 us instead of 7 us.
@@ -70,8 +83,7 @@ final class RocksDbOptions implements AutoCloseable {
                 .setBlockSize(blockBytes)
                 .setFilterPolicy(filter)
                 .setFormatVersion(5);
-        return new ColumnFamilyOptions()
-                .setTableFormatConfig(table)
+        return options.setTableFormatConfig(table)
                 .setCompressionType(compression)
                 .setWriteBufferSize(MEMTABLES_BYTES)
                 .setOptimizeFiltersForHits(true)
@@ -80,10 +92,15 @@ final class RocksDbOptions implements AutoCloseable {
                 .setMaxWriteBufferNumber(3);
     }
 
+    ColumnFamilyOptions of(Column which) {
+        return which == Column.INDEX ? index : which == Column.CHANGES ? changes : column;
+    }
+
     @Override
     public void close() {
         column.close();
         index.close();
+        changes.close();
         database.close();
         blockCache.close();
         filter.close();

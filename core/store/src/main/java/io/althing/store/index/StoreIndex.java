@@ -1,10 +1,12 @@
 package io.althing.store.index;
 
+import io.althing.store.account.OldVersions;
 import io.althing.store.account.PendingAccounts;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.StoreInvariant;
 import io.althing.store.encoding.ChangeKey;
 import io.althing.store.encoding.ChangeRecord;
+import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.ReportingEngine;
@@ -34,6 +36,7 @@ public final class StoreIndex {
     private final Pager pager;
     private final UnusedPages unusedPages;
     private final PendingAccounts accounts = new PendingAccounts();
+    private final OldVersions oldVersions;
     private final TreeEditor<LeaseAttachment> attachments;
 
     /// The keyspaces, sorted by number.
@@ -46,6 +49,7 @@ public final class StoreIndex {
     public StoreIndex(ReportingEngine engine, StoreOptions options) {
         this.engine = engine;
         this.options = options;
+        this.oldVersions = new OldVersions(engine);
         this.checkpoint = IndexCheckpoint.load(engine);
         this.pager =
                 new Pager(new IndexPages(engine), checkpoint.nextPageId(), options.pageCacheBytes(), options.fanOut());
@@ -66,15 +70,21 @@ public final class StoreIndex {
     ///
     /// @param revision the revision of the state in the engine
     public void catchUp(long revision) {
-        try (var cursor = engine.scan(Column.CHANGES, ChangeKey.from(checkpoint.revision() + 1), null)) {
+        for (int number = KeyspaceId.CLIENTS; number <= KeyspaceId.MAX; number++) {
+            catchUp(number, revision);
+        }
+    }
+
+    private void catchUp(int number, long revision) {
+        byte[] from = ChangeKey.from(number, checkpoint.revision() + 1);
+        try (var cursor = engine.scan(Column.CHANGES, from, ChangeKey.end(number))) {
             while (cursor.next()) {
                 byte[] row = cursor.key();
                 long at = ChangeKey.revision(row);
                 StoreInvariant.check(at <= revision, "no version is newer than the state");
                 var change = ChangeRecord.decodeHead(cursor.valueHead(ChangeRecord.MAX_HEAD_BYTES));
                 var bare = change.withoutValue(Bytes.wrap(ChangeKey.userKey(row)), at);
-                keyspace(ChangeKey.keyspace(row))
-                        .replay(bare, change.isDelete(), change.valueBytes(), change.account());
+                keyspace(number).replay(bare, change.isDelete(), change.valueBytes(), change.account());
             }
         } catch (MissingPageException e) {
             throw e.asDamage();
@@ -98,6 +108,10 @@ public final class StoreIndex {
 
     public PendingAccounts accounts() {
         return accounts;
+    }
+
+    public OldVersions oldVersions() {
+        return oldVersions;
     }
 
     /// Returns the revision of the last checkpoint, or 0 if there is none.

@@ -1,6 +1,7 @@
 package io.althing.store.keyspace;
 
 import io.althing.store.data.Bytes;
+import io.althing.store.data.SupersededVersion;
 import io.althing.store.watch.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,11 +14,11 @@ public final class ChangeDeduplicator {
     /// Keeps only the last change of each key, because a key has only one version in a revision.
     /// The kept change refers to the version that the key had before its first change.
     public static List<KeyChange> lastOfEachKey(List<KeyChange> all) {
-        var firstPrevious = new TreeMap<Bytes, Long>();
+        var firstPrevious = new TreeMap<Bytes, SupersededVersion>();
         var lastPosition = new TreeMap<Bytes, Integer>();
         for (int i = 0; i < all.size(); i++) {
             var keyChange = all.get(i);
-            firstPrevious.putIfAbsent(keyChange.pair().key(), keyChange.previousRevision());
+            firstPrevious.putIfAbsent(keyChange.pair().key(), keyChange.previous());
             lastPosition.put(keyChange.pair().key(), i);
         }
         var kept = new ArrayList<KeyChange>();
@@ -28,7 +29,7 @@ public final class ChangeDeduplicator {
                 kept.add(new KeyChange(
                         keyChange.isDelete(),
                         keyChange.pair(),
-                        firstPrevious.getOrDefault(key, 0L),
+                        firstPrevious.getOrDefault(key, SupersededVersion.NONE),
                         keyChange.account()));
             }
         }

@@ -5,6 +5,7 @@ import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
+import io.althing.store.data.SupersededVersion;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.tree.TreeEntry;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +83,13 @@ public final class KeyEntry extends TreeEntry {
         // A version from the same revision is no milestone: if a transaction changes a key twice, only the last
         // version is stored.
         return isMilestone(old.version) && old.modRevision < revision ? old.modRevision : old.milestone;
+    }
+
+    /// Describes the entry that a change replaces or deletes, which is null for a new key.
+    static SupersededVersion superseded(@Nullable KeyEntry old) {
+        return old == null
+                ? SupersededVersion.NONE
+                : new SupersededVersion(old.modRevision, old.sizeBytes(), old.account);
     }
 
     public static boolean isMilestone(long version) {

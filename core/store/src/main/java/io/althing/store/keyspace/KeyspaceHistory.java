@@ -40,8 +40,8 @@ public record KeyspaceHistory(
         long revision = 0;
         long next = toRevision;
         long bytes = 0;
-        byte[] from = ChangeKey.from(Math.max(0, fromRevision));
-        try (var cursor = engine.scan(Column.CHANGES, from, ChangeKey.from(toRevision))) {
+        byte[] from = ChangeKey.from(keyspace, Math.max(0, fromRevision));
+        try (var cursor = engine.scan(Column.CHANGES, from, ChangeKey.from(keyspace, toRevision))) {
             while (cursor.next()) {
                 byte[] row = cursor.key();
                 if (ChangeKey.revision(row) != revision) {
@@ -51,9 +51,6 @@ public record KeyspaceHistory(
                         next = revision;
                         break;
                     }
-                }
-                if (ChangeKey.keyspace(row) != keyspace) {
-                    continue;
                 }
                 var key = Bytes.wrap(ChangeKey.userKey(row));
                 if (matches.test(key)) {
@@ -79,8 +76,8 @@ public record KeyspaceHistory(
 
     private static KeyChange change(ChangeRecord head, Bytes key, long revision, byte[] record) {
         return head.isDelete()
-                ? KeyChange.delete(key, revision, head.previousRevision())
-                : new KeyChange(false, head.pair(key, revision, record), head.previousRevision());
+                ? KeyChange.delete(key, revision, head.previous())
+                : new KeyChange(false, head.pair(key, revision, record), head.previous(), head.account());
     }
 
     @Override

@@ -56,7 +56,7 @@ public final class KeyspaceImporter {
         var key = pair.key();
         var old = index.keys().get(key.array());
         var before = keyChanges.remove(key);
-        long previous = before != null ? before.previousRevision() : old == null ? 0 : old.modRevision;
+        var previous = before != null ? before.previous() : KeyEntry.superseded(old);
         var keyChange = isDelete ? KeyChange.delete(key, at, previous) : new KeyChange(false, pair, previous, account);
         keyChanges.put(key, keyChange);
         index.replay(pair, isDelete, pair.value().length(), account);

@@ -92,11 +92,11 @@ public final class PastIndexCache {
             Tree<KeyEntry> present, long presentRevision, long revision, MemoryBudget memoryBudget) {
         var keys = new TreeEditor<>(present);
         var seen = new LinkedHashSet<Bytes>();
-        byte[] to = ChangeKey.from(presentRevision + 1);
-        try (var cursor = engine.scan(Column.CHANGES, ChangeKey.from(revision + 1), to)) {
+        byte[] to = ChangeKey.from(KeyspaceId.CLIENTS, presentRevision + 1);
+        try (var cursor = engine.scan(Column.CHANGES, ChangeKey.from(KeyspaceId.CLIENTS, revision + 1), to)) {
             while (cursor.next()) {
                 byte[] row = cursor.key();
-                if (ChangeKey.keyspace(row) != KeyspaceId.CLIENTS || !seen.add(Bytes.wrap(ChangeKey.userKey(row)))) {
+                if (!seen.add(Bytes.wrap(ChangeKey.userKey(row)))) {
                     continue;
                 }
                 if (seen.size() > UNDONE_CHANGES_MAX || keys.dirtyBytes() > CHANGED_BYTES_MAX) {

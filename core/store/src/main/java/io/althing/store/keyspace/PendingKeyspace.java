@@ -1,5 +1,6 @@
 package io.althing.store.keyspace;
 
+import io.althing.store.account.OldVersions;
 import io.althing.store.account.PendingAccounts;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
@@ -34,6 +35,7 @@ public final class PendingKeyspace {
     private final VersionReader versionReader;
     private final PendingLeases leases;
     private final PendingAccounts accounts;
+    private final OldVersions oldVersions;
     private final PendingPairs pendingPairs = new PendingPairs();
     private final WorkBudget budget;
     private final KeyspaceIndex index;
@@ -58,6 +60,7 @@ public final class PendingKeyspace {
             VersionReader versionReader,
             PendingLeases leases,
             PendingAccounts accounts,
+            OldVersions oldVersions,
             WorkBudget budget,
             long revision) {
         this.index = index;
@@ -66,6 +69,7 @@ public final class PendingKeyspace {
         this.versionReader = versionReader;
         this.leases = leases;
         this.accounts = accounts;
+        this.oldVersions = oldVersions;
         this.budget = budget;
         this.publishedRevision = revision;
     }
@@ -108,7 +112,7 @@ public final class PendingKeyspace {
         index.put(old, new KeyEntry(pair, value.length(), KeyEntry.milestoneAfter(old, at), account));
         isPublished = false;
         hasRepeats |= old == null ? hasDeletes : old.modRevision == at;
-        current.add(new KeyChange(false, pair, old == null ? 0 : old.modRevision, account));
+        current.add(new KeyChange(false, pair, KeyEntry.superseded(old), account));
     }
 
     /// Refuses a put that would attach too many keys or bytes to a lease. Ending a lease happens in
@@ -151,7 +155,7 @@ public final class PendingKeyspace {
         isPublished = false;
         hasRepeats |= old.modRevision == at;
         hasDeletes = true;
-        current.add(KeyChange.delete(key, at, old.modRevision));
+        current.add(KeyChange.delete(key, at, KeyEntry.superseded(old)));
     }
 
     /// Returns at most `limit` pairs of a range, in key order.
@@ -248,6 +252,7 @@ public final class PendingKeyspace {
         for (KeyChange keyChange : keyChanges) {
             ChangeRows.write(out, number, keyChange, place++, milestoneBefore(keyChange), scratch);
             hash.add(keyChange);
+            oldVersions.add(number, keyChange.previous());
             if (number != KeyspaceId.CLIENTS) {
                 versionReader.written(keyChange.pair());
             }

@@ -46,6 +46,10 @@ public final class PendingLeases {
         this.attachments = attachments;
     }
 
+    public int count() {
+        return leases.current().size();
+    }
+
     public @Nullable LeaseEntry get(long id) {
         return leases.get(LeaseEntry.keyOf(id));
     }

@@ -103,7 +103,8 @@ final class ValueBatchReader {
     private boolean walk(long[] some, long first, long last) {
         int next = 0;
         int stepsLeft = SCAN_STEPS_PER_PAIR * some.length;
-        try (var cursor = engine.scan(Column.CHANGES, ChangeKey.from(first), ChangeKey.from(last + 1))) {
+        try (var cursor =
+                engine.scan(Column.CHANGES, ChangeKey.from(keyspace, first), ChangeKey.from(keyspace, last + 1))) {
             while (next < some.length && cursor.next()) {
                 if (--stepsLeft < 0) {
                     return false;

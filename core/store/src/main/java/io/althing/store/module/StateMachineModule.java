@@ -23,11 +23,10 @@ public interface StateMachineModule {
     /// without spaces.
     String name();
 
-    /// Returns the limit for the size of the module's current keys and values, or 0 for no limit. A
-    /// request that would grow them beyond it is refused. The limit must be the same on all
-    /// members, so change it only together with a new feature level.
-    default long quotaBytes() {
-        return 0;
+    /// Returns how long the old versions in the module's keyspace are kept. The default is enough
+    /// for watchers that reconnect.
+    default HistoryPolicy history() {
+        return HistoryPolicy.DEFAULT;
     }
 
     /// Returns the lowest feature level at which every member understands this request. The request

@@ -10,7 +10,7 @@ import java.util.List;
 /// A state machine module for tests. A request is a list of steps, separated by semicolons: `put
 /// KEY VALUE`, `attach KEY VALUE LEASE`, `delete KEY`, `timer KEY MILLIS`, `end LEASE`, `refuse`,
 /// `save`, and `undo` of everything since.
-public record ScriptModule(int number, String name, long quotaBytes) implements StateMachineModule {
+public record ScriptModule(int number, String name) implements StateMachineModule {
     /// @param isRefusal may follow changes here, unlike in other modules: batches and quotas undo
     ///     them
     public record Response(boolean isRefusal, long revision) implements ModuleResponse {}

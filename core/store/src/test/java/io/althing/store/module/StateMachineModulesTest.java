@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class StateMachineModulesTest {
     private static ScriptModule module(int number, String name) {
-        return new ScriptModule(number, name, 0);
+        return new ScriptModule(number, name);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
+import io.althing.store.data.SupersededVersion;
 import io.althing.store.watch.StoreWatcher.PollResult;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,6 +100,6 @@ class GroupWatcherTest {
 
     private static RevisionChanges put(long revision) {
         var pair = new KeyValue(KEY, revision, revision, 1, Bytes.EMPTY, 0);
-        return new RevisionChanges(revision, List.of(new KeyChange(false, pair, 0)));
+        return new RevisionChanges(revision, List.of(new KeyChange(false, pair, SupersededVersion.NONE, 0)));
     }
 }

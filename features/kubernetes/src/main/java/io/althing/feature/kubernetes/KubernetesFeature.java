@@ -15,7 +15,6 @@ import io.althing.feature.kubernetes.webhook.HttpsTransport;
 import io.althing.feature.kubernetes.webhook.IgnoredFailures;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerSpec;
-import io.althing.platform.controller.HistoryLimit;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
@@ -30,17 +29,6 @@ import java.util.List;
 /// Adds the Kubernetes objects to a member: their state machine, the service that reads and writes
 /// them, and the controllers. The HTTP endpoints are in the Kubernetes protocol module.
 public final class KubernetesFeature implements Feature {
-    private static final ProtocolSetting<Integer> HISTORY_MEGABYTES = ProtocolSetting.number(
-            "kubernetes-history-megabytes",
-            2048,
-            0,
-            Integer.MAX_VALUE,
-            "MiB of Kubernetes writes after which the older half of all history is compacted; 0 for never");
-
-    /// The number of bytes of objects that are written between two compactions of the history; 0
-    /// disables compaction.
-    public record HistorySize(long bytes) {}
-
     @Override
     public String name() {
         return "kubernetes";
@@ -59,12 +47,7 @@ public final class KubernetesFeature implements Feature {
                         "kubernetes-event-expiry",
                         ObjectState.MACHINE,
                         ObjectTables.EXPIRIES,
-                        new ObjectOperation.Expire()),
-                HistoryLimit.of(
-                        "kubernetes-history",
-                        ObjectState.MACHINE,
-                        ObjectTables.OBJECTS.all().range(),
-                        context -> context.provided(HistorySize.class).bytes()));
+                        new ObjectOperation.Expire()));
     }
 
     @Override
@@ -75,7 +58,6 @@ public final class KubernetesFeature implements Feature {
     @Override
     public List<ProtocolSetting<?>> settings() {
         var all = new ArrayList<ProtocolSetting<?>>(ControllerSettings.SETTINGS);
-        all.add(HISTORY_MEGABYTES);
         all.add(HttpsTransport.NETWORKS);
         return all;
     }
@@ -91,7 +73,6 @@ public final class KubernetesFeature implements Feature {
                         new HttpsTransport(context.outboundThreads(), settings.get(HttpsTransport.NETWORKS)),
                         ignored));
         context.provide(ObjectApis.class, service);
-        context.provide(HistorySize.class, new HistorySize((long) settings.get(HISTORY_MEGABYTES) << 20));
         var reconcilers = new ReconcilerMetrics();
         context.provide(ReconcilerMetrics.class, reconcilers);
         context.provide(ControllerSettings.class, ControllerSettings.of(settings));

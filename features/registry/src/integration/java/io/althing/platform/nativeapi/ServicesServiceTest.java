@@ -152,7 +152,10 @@ class ServicesServiceTest {
         long known = register("orders", "a").getRevision();
         register("orders", "b");
         var compacted = new CompletableFuture<Object>();
-        fixture.member().write(new Command.Compact(register("orders", "c").getRevision()), compacted::complete);
+        fixture.member()
+                .write(
+                        new Command.Compact(register("orders", "c").getRevision(), Command.Compact.ALL_KEYSPACES),
+                        compacted::complete);
         compacted.join();
         var threads = new CopyOnWriteArrayList<String>();
         try (var context = new ProtocolContext(fixture.member(), ProtocolOptions.DEFAULT);

@@ -242,7 +242,9 @@ public final class ServerConfigParser {
     private StorageQuota quota(Path directory) {
         long bytes = number(Setting.QUOTA_BACKEND_BYTES, Long.MIN_VALUE, Long.MAX_VALUE);
         return new StorageQuota(
-                bytes == 0 ? StorageQuota.defaultBytes(directory) : bytes, isTrue(Setting.QUOTA_AUTO_CLEAR));
+                bytes == 0 ? StorageQuota.defaultBytes(directory) : bytes,
+                FeatureQuotas.parse(list(Setting.FEATURE_QUOTA_BYTES), configErrors),
+                Long.MAX_VALUE);
     }
 
     private void checkMonitored(ServerTlsOptions tls) {

@@ -45,8 +45,11 @@ public enum Setting {
     QUOTA_BACKEND_BYTES(
             "quota-backend-bytes",
             "0",
-            "most bytes of current keys and values; 0 for a quarter of the disk, negative for no quota"),
-    QUOTA_AUTO_CLEAR("quota-auto-clear", "false", "accept writes again once a tenth of the quota is free"),
+            "most bytes of etcd's keys with their old versions; 0 for a quarter of the disk, negative for no quota"),
+    FEATURE_QUOTA_BYTES(
+            "feature-quota-bytes",
+            "",
+            "most bytes of other features, such as redis=1000000,messaging=-1; by default half of etcd's quota each"),
     MAX_REQUEST_BYTES("max-request-bytes", "1572864", "most bytes of a request"),
     MAX_RANGE_BYTES("max-range-bytes", "0", "most memory for one response; 0 for half of --max-ranges-bytes"),
     MAX_RANGES_BYTES("max-ranges-bytes", "0", "most memory for all responses in flight; 0 for a quarter of the heap"),

@@ -185,7 +185,7 @@ final class HttpPages {
 
     private static String name(MemberAlarm memberAlarm) {
         return switch (memberAlarm.kind()) {
-            case NO_SPACE, DISK_FULL -> "NOSPACE";
+            case NO_SPACE, QUOTA_FULL, DISK_FULL -> "NOSPACE";
             case CORRUPT -> "CORRUPT";
             case DIVERGED -> "DIVERGED";
         };

@@ -51,6 +51,16 @@ class ServerConfigTest {
     }
 
     @Test
+    void featureQuotasAreGivenByName() throws UsageException {
+        assertThat(of(Map.of(), "--feature-quota-bytes=redis=1000,messaging=-1")
+                        .storageQuota()
+                        .featureBytes())
+                .isEqualTo(Map.of("redis", 1_000L, "messaging", -1L));
+        assertThatThrownBy(() -> of(Map.of(), "--feature-quota-bytes=etcd=5,redis=1G"))
+                .hasMessageContainingAll("'etcd', which is not a feature", "zookeeper", "'redis=1G': write NAME=BYTES");
+    }
+
+    @Test
     void clientsAreSentToAUnixSocketOnlyIfThereIsNothingElse() throws UsageException {
         assertThat(of(Map.of(), "--listen-client-urls=unix://a:0,http://127.0.0.1:1")
                         .advertiseClientUrls())

@@ -7,6 +7,7 @@ import io.althing.testkit.MemberPages;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -58,7 +59,7 @@ class EtcdctlAccessTest {
     }
 
     @Test
-    void afterAFullQuotaDeletingAndDisarmingAllowsWrites() throws IOException {
+    void afterAFullQuotaDeletingAndCompactingAllowsWrites() throws IOException {
         try (TestCluster cluster = TestCluster.start(3, "--quota-backend-bytes=40000")) {
             Etcdctl etcdctl = new Etcdctl(cluster);
             String big = "x".repeat(15_000);
@@ -72,8 +73,13 @@ class EtcdctlAccessTest {
             assertThat(etcdctl.run("get", "a", "--print-value-only")).isEqualTo(big + "\n");
             assertThat(etcdctl.run("del", "a")).isEqualTo("1\n");
             assertThat(etcdctl.run("put", "c", "small")).endsWith(FULL);
-            assertThat(etcdctl.run("alarm", "disarm")).matches("memberID:\\d+ alarm:NOSPACE *\n");
-            assertThat(etcdctl.run("put", "c", big)).isEqualTo("OK\n");
+            assertThat(etcdctl.run("lease", "grant", "60")).contains("database space exceeded");
+            assertThat(etcdctl.run("compact", "4")).isEqualTo("compacted revision 4\n");
+            Polling.await(
+                    "the alarm is cleared",
+                    () -> output(etcdctl, "alarm", "list").isEmpty());
+            Polling.await(
+                    "a put is accepted", () -> output(etcdctl, "put", "c", big).equals("OK\n"));
             assertThat(etcdctl.run("alarm", "list")).isEmpty();
         }
     }
@@ -100,6 +106,14 @@ class EtcdctlAccessTest {
             assertThat(etcdctl.run("move-leader", follower[1])).contains("Leadership transferred");
             assertThat(etcdctl.run("put", "a", "1")).isEqualTo("OK\n");
             assertThat(etcdctl.run("endpoint", "status")).matches("(?s).*" + follower[1] + ", [^\n]*, true, false, .*");
+        }
+    }
+
+    private static String output(Etcdctl etcdctl, String... arguments) {
+        try {
+            return etcdctl.run(arguments);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

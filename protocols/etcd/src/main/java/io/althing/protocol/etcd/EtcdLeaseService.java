@@ -15,6 +15,7 @@ import io.althing.protocol.etcd.message.NewerFields;
 import io.althing.protocol.etcd.message.NewerMethods;
 import io.althing.store.Store;
 import io.althing.store.auth.Caller;
+import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
@@ -54,8 +55,17 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
     }
 
     private void grant(Command.GrantLease grant, StreamObserver<LeaseGrantResponse> call) {
+        Command command = grant.onBehalfOf(AuthenticationInterceptor.currentCaller());
+        // As in etcd, NOSPACE also refuses leases. The store does not, because the sessions of other features need
+        // them.
+        boolean isFull = member.store().alarms().stream()
+                        .anyMatch(alarm -> alarm.kind().refusesPuts())
+                && member.store().alarms().stream().noneMatch(alarm -> alarm.kind() == MemberAlarm.Kind.CORRUPT);
+        if (isFull && member.store().authorizer().check(command) == null) {
+            throw RequestErrors.of(CommandResult.Failure.NO_SPACE);
+        }
         member.write(
-                grant.onBehalfOf(AuthenticationInterceptor.currentCaller()),
+                command,
                 UnaryResponses.respondWith(
                         call,
                         CommandResult.LeaseGranted.class,

@@ -40,7 +40,6 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
-import java.util.SortedSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -308,11 +307,14 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         boolean isSpace = request.getAlarmValue() == AlarmType.NOSPACE_VALUE;
         MemberAlarm etcdAlarm =
                 new MemberAlarm(request.getMemberID(), isSpace ? MemberAlarm.Kind.NO_SPACE : MemberAlarm.Kind.CORRUPT);
-        MemberAlarm ownAlarm = new MemberAlarm(
-                request.getMemberID(), isSpace ? MemberAlarm.Kind.DISK_FULL : MemberAlarm.Kind.DIVERGED);
-        SortedSet<MemberAlarm> active = member.store().alarms();
-        boolean isCleared = request.getAction() == AlarmRequest.AlarmAction.DEACTIVATE;
-        return isCleared && active.contains(ownAlarm) && !active.contains(etcdAlarm) ? ownAlarm : etcdAlarm;
+        if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE
+                || member.store().alarms().contains(etcdAlarm)) {
+            return etcdAlarm;
+        }
+        return member.store().alarms().stream()
+                .filter(alarm -> alarm.memberId() == request.getMemberID() && type(alarm) == request.getAlarmValue())
+                .findFirst()
+                .orElse(etcdAlarm);
     }
 
     private AlarmResponse alarms(long revision, List<MemberAlarm> alarms) {
@@ -326,14 +328,14 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
     private static int type(MemberAlarm alarm) {
         return switch (alarm.kind()) {
-            case NO_SPACE, DISK_FULL -> AlarmType.NOSPACE_VALUE;
+            case NO_SPACE, QUOTA_FULL, DISK_FULL -> AlarmType.NOSPACE_VALUE;
             case CORRUPT, DIVERGED -> NewerFields.CORRUPT;
         };
     }
 
     private static String name(MemberAlarm alarm) {
         return switch (alarm.kind()) {
-            case NO_SPACE, DISK_FULL -> "NOSPACE";
+            case NO_SPACE, QUOTA_FULL, DISK_FULL -> "NOSPACE";
             case CORRUPT, DIVERGED -> "CORRUPT";
         };
     }

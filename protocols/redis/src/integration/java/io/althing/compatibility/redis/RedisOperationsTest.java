@@ -29,14 +29,21 @@ class RedisOperationsTest {
 
     @Test
     void oldVersionsAreCompactedWithoutARequest() throws IOException {
-        try (var cluster = TestCluster.inJvm(1, "--redis-history-mib=1")
+        try (var cluster = TestCluster.inJvm(1, "--feature-quota-bytes=redis=1000000")
                         .withProtocols("redis")
                         .startAll();
                 var client = new RespClient(cluster.protocolPort(0, "redis"))) {
             for (int i = 0; i < 30; i++) {
                 client.call("SET", "k", i + "x".repeat(100_000));
             }
-            Polling.await("a compaction", LIMIT, () -> cluster.member(0).store().compactedRevision() > 0);
+            Polling.await(
+                    "a compaction",
+                    LIMIT,
+                    () -> cluster.member(0).store().usage().all().stream()
+                            .allMatch(usage -> usage.oldBytes() < 1_000_000));
+            assertThat(cluster.member(0).store().compactedRevision())
+                    .as("the history of etcd's keys")
+                    .isEqualTo(-1);
             assertThat(client.run("GET k")).startsWith("$29x");
         }
     }

@@ -140,7 +140,10 @@ final class StatusErrors {
                         ? new AuthenticationException(text, cause)
                         : new InvalidRequestException(text, cause);
             case RESOURCE_EXHAUSTED ->
-                text.contains("space exceeded") || "TOPIC_FULL".equals(reason) || "STORED_BYTES_LIMIT".equals(reason)
+                text.contains("space exceeded")
+                                || "TOPIC_FULL".equals(reason)
+                                || "FEATURE_FULL".equals(reason)
+                                || "STORED_BYTES_LIMIT".equals(reason)
                         ? new QuotaExceededException(text, cause)
                         : new OverloadedException(text, cause);
             default ->

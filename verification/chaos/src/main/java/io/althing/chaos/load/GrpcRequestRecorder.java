@@ -150,7 +150,7 @@ final class GrpcRequestRecorder implements AutoCloseable {
                 stub.txn(
                         EtcdConverter.transaction(transaction),
                         new Answer<>(recordedCall, then, EtcdConverter::result));
-            case Command.Compact(var revision) ->
+            case Command.Compact(var revision, var _) ->
                 stub.compact(
                         CompactionRequest.newBuilder().setRevision(revision).build(),
                         new Answer<CompactionResponse>(

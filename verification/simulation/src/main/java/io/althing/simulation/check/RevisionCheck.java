@@ -54,7 +54,7 @@ public final class RevisionCheck {
         });
         for (RecordedCall recordedCall : recordedCalls) {
             checkTime(recordedCall);
-            if (recordedCall.command instanceof Command.Compact(var revision)) {
+            if (recordedCall.command instanceof Command.Compact(var revision, var _)) {
                 compactedMax = Math.max(compactedMax, revision);
             }
         }

@@ -72,7 +72,9 @@ public final class RequestGenerator {
                         ifSeen(other, KeyCondition.Target.MOD, List.of(put(other, values)), List.of(get(other)));
                 yield ifSeen(key, KeyCondition.Target.VERSION, List.of(inner, get(key)), List.of(put(key, values)));
             }
-            default -> new Command.Compact(Math.max(1, observedRevision.getAsLong() - random.nextInt(40)));
+            default ->
+                new Command.Compact(
+                        Math.max(1, observedRevision.getAsLong() - random.nextInt(40)), Command.Compact.ALL_KEYSPACES);
         };
     }
 

@@ -28,7 +28,7 @@ final class RequestText {
             case Command.Put put -> operation(put);
             case Command.DeleteRange delete -> operation(delete);
             case Command.Transaction transaction -> operation(transaction);
-            case Command.Compact(var revision) -> "compact up to revision " + revision;
+            case Command.Compact(var revision, var _) -> "compact up to revision " + revision;
             case Command.GrantLease(var id, var ttl) -> "grant lease " + id + " for " + ttl.toMillis() + " ms";
             case Command.RevokeLease(var id) -> "revoke lease " + id;
             case Command.ExpireLeases expire -> "expire leases " + expire.ids();

@@ -32,8 +32,8 @@ public final class KeysLimits {
     public static final Duration PREWRITE_LOCK = Duration.ofSeconds(3);
 
     /// The percentage of the storage quota above which prewrites (the first phase of a commit
-    /// across clusters) are refused. The storage alarm `NOSPACE` is raised earlier, but still
-    /// allows prewrites of deletions. Their locks can stay forever, so they must leave space for
+    /// across clusters) are refused. Other prewrites are refused at the quota, but not
+    /// prewrites of deletions. Their locks can stay forever, so they must leave space for
     /// the rollbacks that remove them.
     @Limit(of = "percentage of the storage quota in use, for a prewrite of deletions", beyond = "it is refused")
     public static final int PREWRITE_QUOTA_PERCENT_MAX = 125;

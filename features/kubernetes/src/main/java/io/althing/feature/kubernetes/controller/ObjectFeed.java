@@ -112,7 +112,7 @@ final class ObjectFeed implements ChangeFeed.Listener {
         return platform.read(ObjectState.MACHINE, keys -> {
                     try {
                         var past =
-                                new PastObjects(keys, platform.member().store().compactedRevision());
+                                new PastObjects(keys, platform.member().store().compactedRevision(ObjectState.NUMBER));
                         long revision = event.pair().modRevision();
                         return Optional.ofNullable(
                                 row == null

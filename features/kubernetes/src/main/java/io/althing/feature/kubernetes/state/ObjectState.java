@@ -18,9 +18,11 @@ import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.cluster.AuditAction;
 import io.althing.store.data.Limit;
+import io.althing.store.module.HistoryPolicy;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.WorkClass;
 import io.althing.store.module.Workspace;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,14 @@ import org.jspecify.annotations.Nullable;
 /// state from which the write was computed is still current.
 public final class ObjectState extends TypedStateMachine<ObjectOperation> {
     public static final int NUMBER = 9;
+
+    /// Watches need only minutes of history. People who ask what has changed need more.
+    @Limit(of = "age of old versions of objects", beyond = "they are compacted")
+    private static final Duration HISTORY_RETENTION = Duration.ofDays(7);
+
+    @Limit(of = "size of old versions of objects", unit = Limit.Unit.BYTES, beyond = "the oldest are compacted")
+    private static final long HISTORY_BYTES_MAX = 1 << 30;
+
     public static final ObjectState MACHINE = new ObjectState();
 
     @Limit(
@@ -157,6 +167,11 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
     @Override
     protected List<RangePermission> permissionsOf(ObjectOperation operation, KeyspaceView keys) {
         return operation instanceof Expire ? ONLY_CONTROLLERS : List.of();
+    }
+
+    @Override
+    public HistoryPolicy history() {
+        return new HistoryPolicy(HISTORY_RETENTION, HISTORY_BYTES_MAX);
     }
 
     @Override

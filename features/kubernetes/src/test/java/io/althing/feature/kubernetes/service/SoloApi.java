@@ -87,7 +87,7 @@ public final class SoloApi implements AutoCloseable {
 
     void compact(long revision) {
         var done = new CompletableFuture<Object>();
-        member.write(new Command.Compact(revision), done::complete);
+        member.write(new Command.Compact(revision, Command.Compact.ALL_KEYSPACES), done::complete);
         done.join();
     }
 

@@ -37,9 +37,6 @@ import org.jspecify.annotations.Nullable;
 /// The returned futures fail with a [RequestException], which protocols without gRPC must
 /// translate. [RequestException#reason] returns the machine-readable reason.
 public final class MessagingAccess implements AutoCloseable {
-    /// The share of the cluster's storage quota up to which new messages are accepted. The rest is
-    /// reserved for other data.
-    private static final int QUOTA_PERCENT = 80;
 
     /// The number of random low bits in a delivery id. The high bits are the time, so that waiting
     /// consumers are served in order of arrival.
@@ -97,31 +94,9 @@ public final class MessagingAccess implements AutoCloseable {
                 .thenApply(MessagingResponse::results);
     }
 
-    /// Throws if a request has messages that are delayed too far, or adds messages while the
-    /// cluster's storage is nearly full. Messages must not exhaust the storage quota, because its
-    /// alarm would also refuse keys, leases and consumers. [#send] calls this method. It reads the
-    /// store only while the storage is nearly full.
+    /// Throws if a request has messages that are delayed too far. [#send] calls this method.
     public void admit(MessagingRequest request) {
         request.checkDelays(Math.max(clock.millis(), member.majorityClock().millis()));
-        long quotaBytes = context.options().quotaBytes();
-        long usedBytes = member.store().liveBytes();
-        if (quotaBytes > 0
-                && usedBytes > quotaBytes / 100 * QUOTA_PERCENT
-                && request.operations().stream().anyMatch(this::addsMessages)) {
-            throw MessagingRefusal.TOPIC_FULL.because("the cluster accepts messages up to " + QUOTA_PERCENT
-                    + " % of its quota of " + quotaBytes + " bytes, and already stores " + usedBytes
-                    + " bytes: free space with ctl topic retention, or raise --quota-backend-bytes");
-        }
-    }
-
-    /// Returns whether an operation would store new messages. A repeated publish does not, and must
-    /// not be refused: its sender would conclude that the messages are not stored.
-    private boolean addsMessages(MessagingOperation operation) {
-        return switch (operation) {
-            case MessagingOperation.Publish publish -> !readNow(reader -> reader.isRepeated(publish));
-            case MessagingOperation.Prepare _ -> true;
-            default -> false;
-        };
     }
 
     /// Executes a single operation, like [#send], and returns its result.

@@ -6,7 +6,6 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.CHECKS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.GROUPS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.PREPARED;
-import static io.althing.feature.messaging.state.entry.MessagingTables.PRODUCERS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.QUEUES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.RETRIES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.SCHEDULED;
@@ -24,7 +23,6 @@ import io.althing.feature.messaging.state.entry.MessagingTables.QueueKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.SubscriptionKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.TopicEntry;
 import io.althing.feature.messaging.state.entry.PreparedEntry;
-import io.althing.feature.messaging.state.entry.ProducerWindow;
 import io.althing.feature.messaging.state.entry.QueueEnd;
 import io.althing.feature.messaging.state.entry.StoredDelivery;
 import io.althing.feature.messaging.state.entry.StoredSubscription;
@@ -147,7 +145,8 @@ public final class MessagingReader {
         return new QueueState(queue, firstOffset, end.nextOffset(), end.sizeBytes());
     }
 
-    /// Returns the batches of a queue from an offset on. The first one can have earlier messages, too.
+    /// Returns the batches of a queue from an offset on. The first one can have earlier messages,
+    /// too.
     static Slice<BatchKey, Batch> batchesFrom(String topic, int queue, long offset) {
         return BATCHES.where(topic, queue).from(topic, queue, offset);
     }
@@ -362,13 +361,6 @@ public final class MessagingReader {
     /// could not process.
     public int deadLetters(String group) {
         return BATCHES.where(ConsumerGroup.deadLetters(group)).count(keys);
-    }
-
-    /// Returns whether this request of a producer was already applied or is too old to be accepted,
-    /// so that it would add no messages.
-    public boolean isRepeated(MessagingOperation.Publish publish) {
-        return PRODUCERS.get(keys, publish.producer()) instanceof ProducerWindow window
-                && window.contains(publish.sequence());
     }
 
     /// Returns the prepared messages whose senders are due to be asked, earliest first. One call

@@ -231,40 +231,4 @@ class MessagingAccessTest {
         assertThat(machine.workClass(machine.command(MessagingRequest.of(take))))
                 .isEqualTo(WorkClass.ORDINARY);
     }
-
-    @Test
-    void messagesLeaveAPartOfTheQuotaToOtherData() throws Exception {
-        publish("x".repeat(9_000), 0);
-        try (var small = new ProtocolContext(member, TestOptions.withQuota(10_000))) {
-            var message = new Message("", "", "", List.of(), Collections.emptySortedMap(), Bytes.utf8("b"), 0);
-            var publish = new MessagingOperation.Publish("orders", List.of(message), "", 0, 0);
-            var take = new Take("orders", "mail", "", 10, 1 << 20, LONG_MILLIS, false, 0, false);
-
-            assertThat(MessagingAccess.of(small).send(Caller.ANONYMOUS, publish))
-                    .failsWithin(Duration.ofSeconds(60))
-                    .withThrowableThat()
-                    .withMessageContaining("accepts messages up to 80 % of its quota of 10000 bytes");
-            assertThat(get(MessagingAccess.of(small).take(Caller.ANONYMOUS, take, LONG_MILLIS, abandoned))
-                            .messages())
-                    .hasSize(1);
-        }
-    }
-
-    @Test
-    void aRepeatedRequestIsNotRefusedForTheQuotaThatItHasFilled() throws Exception {
-        var body = Bytes.utf8("x".repeat(9_000));
-        var messages = List.of(new Message("", "", "", List.of(), Collections.emptySortedMap(), body, 0));
-        var first = new MessagingOperation.Publish("orders", messages, "shop", 0, 0);
-        var second = new MessagingOperation.Publish("orders", messages, "shop", 1, 0);
-        send(first);
-
-        try (var small = new ProtocolContext(member, TestOptions.withQuota(10_000))) {
-            assertThat(get(MessagingAccess.of(small).send(Caller.ANONYMOUS, first)))
-                    .containsExactly(new Published(List.of(), 0, true));
-            assertThat(MessagingAccess.of(small).send(Caller.ANONYMOUS, first, second))
-                    .failsWithin(Duration.ofSeconds(60))
-                    .withThrowableThat()
-                    .withMessageContaining("80 % of its quota");
-        }
-    }
 }

@@ -1,6 +1,5 @@
 package io.althing.feature.redis.simulation;
 
-import io.althing.feature.redis.RedisFeature;
 import io.althing.feature.redis.simulation.RedisAction.Kind;
 import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.RedisOperation;
@@ -14,7 +13,6 @@ import io.althing.simulation.workload.RequestRecorder;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /// Simulates clients that compete for two locks, increment a counter, and update a key under
 /// `WATCH`.
@@ -44,11 +42,6 @@ final class RedisWorkload implements Workload {
                 client++) {
             next(client, context.scheduler().randomness().of("redis", client));
         }
-    }
-
-    @Override
-    public <T> @Nullable T provide(Class<T> type, SimMember member) {
-        return type == RedisFeature.History.class ? type.cast(new RedisFeature.History(0)) : null;
     }
 
     @Override

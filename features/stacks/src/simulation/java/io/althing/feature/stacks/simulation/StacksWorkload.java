@@ -1,11 +1,8 @@
 package io.althing.feature.stacks.simulation;
 
-import io.althing.feature.stacks.StacksFeature;
 import io.althing.feature.stacks.state.StackModule;
 import io.althing.simulation.Workload;
 import io.althing.simulation.WorkloadContext;
-import io.althing.simulation.cluster.SimMember;
-import org.jspecify.annotations.Nullable;
 
 /// Simulates clients that compete to apply one stack.
 final class StacksWorkload implements Workload {
@@ -30,11 +27,6 @@ final class StacksWorkload implements Workload {
                             check)
                     .begin();
         }
-    }
-
-    @Override
-    public <T> @Nullable T provide(Class<T> type, SimMember member) {
-        return type == StacksFeature.Revisions.class ? type.cast(new StacksFeature.Revisions(0)) : null;
     }
 
     @Override

@@ -63,6 +63,7 @@ final class ApiErrors {
         return switch (failure) {
             case UNAUTHENTICATED, PERMISSION_DENIED -> ApiException.permissionDenied();
             case STORED_BYTES_LIMIT -> new ApiException(429, RequestErrors.STORED_BYTES_LIMIT);
+            case FEATURE_FULL -> new ApiException(500, RequestErrors.FEATURE_FULL);
             case NO_SPACE -> new ApiException(500, "the database is full: delete data, or raise its quota");
             case INTERNAL_ERROR -> new ApiException(500, RequestErrors.APPLY_FAILED);
             case STEP_LIMIT, READ_LIMIT, WRITE_LIMIT, LEASE_FULL -> new ApiException(413, failure.budgetText());

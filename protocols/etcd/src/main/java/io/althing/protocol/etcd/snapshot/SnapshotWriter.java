@@ -115,7 +115,7 @@ public final class SnapshotWriter {
         SortedMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
         for (MemberAlarm memberAlarm : storeSnapshot.alarms()) {
             int type = switch (memberAlarm.kind()) {
-                case NO_SPACE -> AlarmType.NOSPACE_VALUE;
+                case NO_SPACE, QUOTA_FULL -> AlarmType.NOSPACE_VALUE;
                 case CORRUPT -> CORRUPT;
                 case DIVERGED, DISK_FULL -> AlarmType.NONE_VALUE;
             };

@@ -56,7 +56,7 @@ public final class StatusResponses {
             case UNAUTHENTICATED -> unauthorized(text + "; `ctl kubeconfig --user NAME` prints a file with a token");
             case PERMISSION_DENIED -> new ApiStatusException(403, "Forbidden", text);
             case RESOURCE_EXHAUSTED ->
-                text.contains("stored-bytes") || text.contains("database space exceeded")
+                RequestErrors.isOutOfSpace(error)
                         ? new ApiStatusException(403, "Forbidden", "exceeded quota: " + text)
                         : tooManyRequests(text);
             case UNAVAILABLE, DEADLINE_EXCEEDED -> unavailable(error, text);

@@ -5,7 +5,6 @@ import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
-import io.althing.store.command.CommandResult;
 import java.util.List;
 
 /// Translates failures of the platform into Redis error replies.
@@ -34,9 +33,7 @@ final class RedisFailures {
                             ? "TRYAGAIN " + text
                             : "ERR the command may or may not take effect: " + text);
         }
-        boolean isFull = error.reason().equals(CommandResult.Failure.STORED_BYTES_LIMIT.name())
-                || error.getMessage()
-                        .equals(RequestErrors.of(CommandResult.Failure.NO_SPACE).getMessage());
+        boolean isFull = RequestErrors.isOutOfSpace(error);
         return RedisReplies.failure(
                 switch (error.kind()) {
                     case PERMISSION_DENIED -> "NOPERM the permissions of this user have just changed: try again";

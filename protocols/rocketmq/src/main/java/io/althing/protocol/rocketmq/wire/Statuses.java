@@ -6,7 +6,6 @@ import io.althing.feature.messaging.state.MessagingRefusal;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
-import io.althing.store.command.CommandResult.Failure;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 
@@ -41,7 +40,7 @@ public final class Statuses {
 
     private static Code code(RequestException error) {
         String reason = error.reason();
-        if (reason.equals(Failure.STORED_BYTES_LIMIT.name())) {
+        if (RequestErrors.isOutOfSpace(error)) {
             return Code.TOO_MANY_REQUESTS;
         }
         if (!reason.isEmpty() && error.kind() != ErrorKind.INTERNAL) {

@@ -96,7 +96,8 @@ final class WriteGroup {
     private static ZooKeeperError errorOf(CommandResult.Failure failure) {
         return switch (failure) {
             case INTERNAL_ERROR -> ZooKeeperError.SYSTEM_ERROR;
-            case NO_SPACE, STORED_BYTES_LIMIT, LEASE_FULL -> ZooKeeperError.QUOTA_EXCEEDED;
+            case NO_SPACE, FEATURE_FULL, TOO_MANY_LEASES, STORED_BYTES_LIMIT, LEASE_FULL ->
+                ZooKeeperError.QUOTA_EXCEEDED;
             case STEP_LIMIT, READ_LIMIT, WRITE_LIMIT -> ZooKeeperError.BAD_ARGUMENTS;
             case ENTRY_FULL -> ZooKeeperError.THROTTLED;
             default -> ZooKeeperError.NO_AUTH;

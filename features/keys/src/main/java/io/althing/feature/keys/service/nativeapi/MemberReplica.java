@@ -34,6 +34,7 @@ import io.althing.store.command.MemoryBudget;
 import io.althing.store.command.RangePageQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -134,12 +135,13 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
 
     @Override
     public void requireQuota(int quotaPercentMax) {
-        long quotaBytes = context.options().quotaBytes();
-        if (quotaBytes > 0 && member.store().liveBytes() > (double) quotaBytes * quotaPercentMax / 100) {
+        KeyspaceUsage usage = member.store().usage().of(KeysModule.MACHINE.number());
+        long quotaBytes = member.quota().bytesMax(usage);
+        if (quotaBytes > 0 && usage.liveBytes() > (double) quotaBytes * quotaPercentMax / 100) {
             throw new RequestException(
                     ErrorKind.RESOURCE_EXHAUSTED,
-                    "the data is far above the storage quota, and the request had no effect: delete keys,"
-                            + " run 'ctl shards clean-up', or raise --quota-backend-bytes");
+                    "the sharded keys are far above their quota, and the request had no effect: delete keys,"
+                            + " run 'ctl shards clean-up', or raise --feature-quota-bytes");
         }
     }
 

@@ -182,7 +182,7 @@ final class RangeWatch implements ObjectWatch {
     }
 
     private ApiStatusException tooOld() {
-        long oldest = Math.max(revision + 1, reader.objects().member().store().compactedRevision());
+        long oldest = Math.max(revision + 1, reader.objects().member().store().compactedRevision(ObjectState.NUMBER));
         return ApiStatusException.expired("too old resource version: " + revision + " (" + oldest + ")");
     }
 

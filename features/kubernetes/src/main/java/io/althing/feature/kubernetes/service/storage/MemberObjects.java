@@ -95,7 +95,7 @@ public final class MemberObjects implements LocalObjects {
 
     public <T> T readPast(Function<PastObjects, T> read) {
         return read(keys -> read.apply(new PastObjects(
-                keys.charging(WorkBudget.forRead()), member.store().compactedRevision())));
+                keys.charging(WorkBudget.forRead()), member.store().compactedRevision(ObjectState.NUMBER))));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.althing.feature.kubernetes.simulation.member;
 
-import io.althing.feature.kubernetes.KubernetesFeature;
 import io.althing.feature.kubernetes.StandardRules;
 import io.althing.feature.kubernetes.api.ObjectApi;
 import io.althing.feature.kubernetes.api.ObjectApis;
@@ -49,8 +48,6 @@ public final class SimulatedServices implements SimMember.Provider {
     public <T> @Nullable T provide(Class<T> type, SimMember member) {
         if (type == ObjectApis.class) {
             return type.cast(of(member));
-        } else if (type == KubernetesFeature.HistorySize.class) {
-            return type.cast(new KubernetesFeature.HistorySize(0));
         }
         return type == ReconcilerMetrics.class ? type.cast(new ReconcilerMetrics()) : null;
     }

@@ -1,0 +1,143 @@
+package io.althing.node;
+
+import io.althing.store.StoreView;
+import io.althing.store.account.StoredBytesLimit;
+import io.althing.store.auth.UserLimit;
+import io.althing.store.auth.UserPermissions;
+import io.althing.store.cluster.MemberAlarm;
+import io.althing.store.command.Command;
+import io.althing.store.command.GrowthLimit;
+import io.althing.store.command.KeyOperation;
+import io.althing.store.command.RangeQuery;
+import io.althing.store.data.KeyspaceUsage;
+import io.althing.store.data.Limit;
+import java.util.List;
+
+/// Checks writes against the quotas before a member proposes them. Each member checks the writes of
+/// its own clients against its own state, so concurrent writes may slightly exceed a quota.
+///
+/// As in etcd, the first put that does not fit raises an alarm, which makes all members refuse
+/// puts. A request to any other feature gets a [GrowthLimit] instead, so nothing has to be cleared
+/// when the feature has space again.
+public record WriteAdmission(StorageQuota quota, StoreView store, long memberId) {
+    /// The overhead in bytes that etcd assumes for a key-value pair.
+    private static final long PAIR_BYTES = 256;
+
+    /// The alarm is cleared when the usage has fallen to this fraction of the quota.
+    private static final double CLEARED_BELOW = 0.9;
+
+    @Limit(of = "percentage of a feature's quota up to which existing items may grow a little")
+    private static final int OVERFULL_PERCENT = 125;
+
+    /// Returns the commands that must precede a write: one that raises the alarm if its puts would
+    /// exceed the quota, or those that clear the alarm if there is space again. Usually the list is
+    /// empty.
+    public List<Command> alarmCommands(Command command) {
+        long putBytes = putBytes(command.unwrap());
+        return putBytes == 0 ? List.of() : alarmCommands(putBytes);
+    }
+
+    /// Returns the commands that clear the alarm, if it is raised and there is space again.
+    public List<Command> clearingCommands() {
+        return shareInUse(0) > CLEARED_BELOW ? List.of() : alarmCommands(0);
+    }
+
+    private List<Command> alarmCommands(long putBytes) {
+        double share = shareInUse(putBytes);
+        if (share > 1) {
+            var own = new MemberAlarm(memberId, MemberAlarm.Kind.QUOTA_FULL);
+            return store.alarms().contains(own) ? List.of() : List.of(new Command.RaiseAlarm(own));
+        }
+        if (share > CLEARED_BELOW || store.alarms().isEmpty()) {
+            return List.of();
+        }
+        return store.alarms().stream()
+                .filter(alarm -> alarm.kind() == MemberAlarm.Kind.QUOTA_FULL)
+                .<Command>map(Command.ClearAlarm::new)
+                .toList();
+    }
+
+    private double shareInUse(long putBytes) {
+        long usedBytes = StorageQuota.countedBytes(store.usage().ofClients());
+        return quota.bytesMax() <= 0 ? 0 : (double) (usedBytes + putBytes) / quota.bytesMax();
+    }
+
+    /// Returns whether a write must be refused, because it puts keys for a user who has too many
+    /// old versions. Even an overwrite is refused, because its old version stays until a
+    /// compaction.
+    public boolean exceedsLimitOfUser(Command command) {
+        Command asked = command instanceof Command.Audited audited ? audited.command() : command;
+        return asked instanceof Command.Authenticated(var user, var _, var plain)
+                && isFull(user)
+                && putBytes(plain) > 0;
+    }
+
+    /// Returns the command with the growth limit that each of its requests to a module needs.
+    public Command limited(Command command) {
+        return limited(command, "");
+    }
+
+    private Command limited(Command command, String user) {
+        return switch (command) {
+            case Command.ModuleRequest request when request.takesSpace() -> request.limitedBy(limitOf(request, user));
+            case Command.Batch(var commands) ->
+                new Command.Batch(
+                        commands.stream().map(each -> limited(each, user)).toList());
+            case Command.Authenticated(var name, var others, var plain)
+            when !(plain instanceof KeyOperation) -> new Command.Authenticated(name, others, limited(plain, name));
+            case Command.Audited(var origin, var action, var asked) ->
+                new Command.Audited(origin, action, limited(asked, user));
+            default -> command;
+        };
+    }
+
+    private GrowthLimit limitOf(Command.ModuleRequest request, String user) {
+        KeyspaceUsage usage = store.usage().of(request.module());
+        long bytesMax = quota.bytesMax(usage);
+        long usedBytes = StorageQuota.countedBytes(usage);
+        if (bytesMax > 0 && usedBytes >= bytesMax) {
+            boolean isOverfull = 100.0 * usedBytes / bytesMax > OVERFULL_PERCENT;
+            return isOverfull ? GrowthLimit.FEATURE_OVERFULL : GrowthLimit.FEATURE_FULL;
+        }
+        if (isFull(user)) {
+            return GrowthLimit.USER_FULL;
+        }
+        return store.memoryBytes() > quota.memoryBytesMax() ? GrowthLimit.LEASES_FULL : GrowthLimit.NONE;
+    }
+
+    private boolean isFull(String user) {
+        if (user.isEmpty() || !store.auth().isEnabled()) {
+            return false;
+        }
+        UserPermissions permissions = store.auth().permissions(user);
+        long oldBytes = store.usage().oldBytesOfAccount(permissions.account());
+        return oldBytes > 0
+                && StoredBytesLimit.isExceededWithOldVersions(
+                        permissions.limits().get(UserLimit.STORED_BYTES),
+                        store.account(permissions.account()).storedBytes,
+                        oldBytes);
+    }
+
+    /// Estimates how many bytes an unwrapped command adds to the keys of clients.
+    private static long putBytes(Command command) {
+        return switch (command) {
+            case KeyOperation operation -> putBytes(List.of(operation));
+            case Command.Batch(var commands) ->
+                commands.stream().mapToLong(WriteAdmission::putBytes).sum();
+            default -> 0;
+        };
+    }
+
+    private static long putBytes(List<KeyOperation> operations) {
+        long sum = 0;
+        for (KeyOperation operation : operations) {
+            sum += switch (operation) {
+                case Command.Put put ->
+                    PAIR_BYTES + put.key().length() + put.value().length();
+                case Command.Transaction nested -> Math.max(putBytes(nested.success()), putBytes(nested.failure()));
+                case Command.DeleteRange _, RangeQuery _ -> 0;
+            };
+        }
+        return sum;
+    }
+}

@@ -1,0 +1,69 @@
+package io.althing.node.maintenance;
+
+import io.althing.store.data.KeyspaceUsage;
+import io.althing.store.module.HistoryPolicy;
+import java.util.ArrayDeque;
+
+/// Remembers how the history of one keyspace has grown, and finds the revision up to which it must
+/// be compacted to meet its policy. Not thread-safe.
+final class HistorySamples {
+    /// The history is compacted in about this many parts.
+    private static final int PARTS = 8;
+
+    /// A full feature keeps this fraction of its quota as history, so that its watchers keep
+    /// working.
+    private static final int QUOTA_DIVISOR_MIN = 16;
+
+    /// @param supersededBytes see [KeyspaceUsage#everSupersededBytes]
+    private record Sample(long nanos, long revision, long supersededBytes) {}
+
+    private final HistoryPolicy policy;
+    private final ArrayDeque<Sample> samples = new ArrayDeque<>();
+
+    HistorySamples(HistoryPolicy policy) {
+        this.policy = policy;
+    }
+
+    /// Drops the samples that a compaction has made useless.
+    void forgetUpTo(long compactedRevision) {
+        samples.removeIf(sample -> sample.revision <= compactedRevision);
+    }
+
+    /// Returns the revision up to which the keyspace should be compacted, or 0 if it has nothing
+    /// that is old enough. The changes since the previous call are always kept.
+    ///
+    /// @param revision the revision of the last change in the keyspace
+    /// @param quotaBytes the quota of the keyspace, or 0 for none
+    long update(long nowNanos, long revision, KeyspaceUsage usage, long quotaBytes) {
+        long bytesMax = bytesMax(usage, quotaBytes);
+        long retentionNanos = policy.retention().toNanos();
+        long supersededBytes = usage.everSupersededBytes();
+        long removedBytes = supersededBytes - usage.oldBytes();
+        samples.removeIf(sample -> sample.supersededBytes <= removedBytes);
+        Sample due = null;
+        long keptBytes = usage.oldBytes();
+        for (Sample sample : samples) {
+            if (keptBytes > bytesMax || nowNanos - sample.nanos >= retentionNanos) {
+                due = sample;
+                keptBytes = supersededBytes - sample.supersededBytes;
+            }
+        }
+        // Drop the samples before the due one, so that they cannot pile up while no compaction succeeds.
+        while (due != null && !samples.element().equals(due)) {
+            samples.remove();
+        }
+        Sample last = samples.peekLast();
+        long newBytes = supersededBytes - (last == null ? removedBytes : last.supersededBytes);
+        if (newBytes > 0
+                && (last == null || newBytes >= bytesMax / PARTS || nowNanos - last.nanos >= retentionNanos / PARTS)) {
+            samples.add(new Sample(nowNanos, revision, supersededBytes));
+        }
+        return due == null ? 0 : due.revision;
+    }
+
+    /// Returns how many bytes of old versions may stay. They give way to the current data.
+    private long bytesMax(KeyspaceUsage usage, long quotaBytes) {
+        long freeBytes = Math.max(quotaBytes - usage.liveBytes(), quotaBytes / QUOTA_DIVISOR_MIN);
+        return quotaBytes == 0 ? policy.bytesMax() : Math.min(policy.bytesMax(), freeBytes);
+    }
+}

@@ -1,0 +1,176 @@
+package io.althing.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.store.Store;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.UserLimit;
+import io.althing.store.auth.UserLimits;
+import io.althing.store.cluster.MemberAlarm;
+import io.althing.store.command.AuthChange;
+import io.althing.store.command.Command;
+import io.althing.store.command.GrowthLimit;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.module.ScriptModule;
+import io.althing.store.module.StateMachineModules;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class WriteAdmissionTest {
+    private static final long SELF = 7;
+    private static final MemberAlarm OWN = new MemberAlarm(SELF, MemberAlarm.Kind.QUOTA_FULL);
+    private static final MemberAlarm OTHERS = new MemberAlarm(8, MemberAlarm.Kind.QUOTA_FULL);
+
+    private static final ScriptModule FIRST = new ScriptModule(7, "first");
+    private static final ScriptModule SECOND = new ScriptModule(9, "second");
+
+    private final Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(FIRST, SECOND));
+    private long index;
+
+    private void apply(Command command) {
+        store.apply(1, ++index, List.of(command));
+        store.publish();
+    }
+
+    private static Command.Put put(String key, int bytes) {
+        return new Command.Put(Bytes.utf8(key), Bytes.wrap(new byte[bytes]), 0, false, false, false);
+    }
+
+    private List<Command> alarmsFor(StorageQuota quota, Command command) {
+        return new WriteAdmission(quota, store, SELF).alarmCommands(command);
+    }
+
+    @Test
+    void aWriteThatFitsNeedsNoAlarm() {
+        StorageQuota quota = new StorageQuota(10_000);
+        assertThat(alarmsFor(quota, put("a", 9_000))).isEmpty();
+        assertThat(alarmsFor(StorageQuota.NONE, put("a", 1 << 20))).isEmpty();
+        assertThat(alarmsFor(new StorageQuota(-1), put("a", 1 << 20))).isEmpty();
+    }
+
+    @Test
+    void aWriteThatDoesNotFitRaisesTheAlarmOnce() {
+        StorageQuota quota = new StorageQuota(10_000);
+        apply(put("a", 9_000));
+        assertThat(alarmsFor(quota, put("b", 1_000))).containsExactly(new Command.RaiseAlarm(OWN));
+        assertThat(alarmsFor(quota, new Command.Authenticated("ann", put("b", 1_000))))
+                .containsExactly(new Command.RaiseAlarm(OWN));
+        apply(new Command.RaiseAlarm(OWN));
+        assertThat(alarmsFor(quota, put("b", 1_000))).isEmpty();
+    }
+
+    @Test
+    void aTransactionCountsWithItsLargerBranch() {
+        StorageQuota quota = new StorageQuota(2_000);
+        var nested = new Command.Transaction(List.of(), List.of(put("a", 800), put("b", 800)), List.of());
+        assertThat(alarmsFor(quota, new Command.Transaction(List.of(), List.of(nested), List.of(put("a", 1)))))
+                .hasSize(1);
+        assertThat(alarmsFor(quota, new Command.Transaction(List.of(), List.of(put("a", 800)), List.of(put("b", 800)))))
+                .isEmpty();
+    }
+
+    @Test
+    void commandsThatUseNoSpaceAreAlwaysAllowed() {
+        StorageQuota quota = new StorageQuota(10_000);
+        apply(put("a", 10_000));
+        assertThat(alarmsFor(quota, new Command.DeleteRange(KeyRange.single(Bytes.utf8("a")), false)))
+                .isEmpty();
+        assertThat(alarmsFor(quota, new Command.Compact(1))).isEmpty();
+        assertThat(alarmsFor(quota, new Command.RevokeLease(1))).isEmpty();
+        assertThat(alarmsFor(quota, Command.GrantLease.ofSeconds(1, 60))).isEmpty();
+    }
+
+    @Test
+    void theAlarmIsClearedOnceATenthIsFreeUnlessAnOperatorHasRaisedIt() {
+        apply(put("a", 8_000));
+        apply(new Command.RaiseAlarm(OWN));
+        apply(new Command.RaiseAlarm(OTHERS));
+        apply(new Command.RaiseAlarm(new MemberAlarm(SELF, MemberAlarm.Kind.NO_SPACE)));
+        StorageQuota quota = new StorageQuota(10_000);
+        assertThat(alarmsFor(quota, put("b", 1_200)))
+                .as("it fits, but less than a tenth stays free")
+                .isEmpty();
+        assertThat(alarmsFor(quota, put("b", 100)))
+                .containsExactly(new Command.ClearAlarm(OWN), new Command.ClearAlarm(OTHERS))
+                .isEqualTo(new WriteAdmission(quota, store, SELF).clearingCommands());
+    }
+
+    @Test
+    void oldVersionsOfKeysCountUntilTheyAreCompacted() {
+        StorageQuota quota = new StorageQuota(10_000);
+        apply(put("a", 4_000));
+        apply(put("a", 4_000));
+        assertThat(alarmsFor(quota, put("a", 4_000))).hasSize(1);
+        compact();
+        assertThat(alarmsFor(quota, put("a", 4_000))).isEmpty();
+    }
+
+    private void compact() {
+        apply(new Command.Compact(store.revision()));
+        assertThat(store.compactStep()).isFalse();
+    }
+
+    private GrowthLimit limitFor(StorageQuota quota, Command command) {
+        Command limited =
+                new WriteAdmission(quota, store, SELF).limited(command).unwrap();
+        return ((Command.ModuleRequest) (limited instanceof Command.Batch(var all) ? all.getLast() : limited))
+                .growthLimit();
+    }
+
+    @Test
+    void aFullFeatureLimitsOnlyItsOwnRequests() {
+        apply(FIRST.request("put a " + "x".repeat(5_000)));
+        Command.ModuleRequest more = FIRST.request("put b 1");
+        StorageQuota quota = new StorageQuota(10_000);
+
+        assertThat(limitFor(quota, more)).isEqualTo(GrowthLimit.FEATURE_FULL);
+        assertThat(limitFor(quota, new Command.Authenticated("ann", new Command.Batch(List.of(put("a", 1), more)))))
+                .isEqualTo(GrowthLimit.FEATURE_FULL);
+        assertThat(limitFor(new StorageQuota(7_000), more)).isEqualTo(GrowthLimit.FEATURE_OVERFULL);
+        assertThat(limitFor(new StorageQuota(10_000, Map.of("first", -1L), Long.MAX_VALUE), more))
+                .isEqualTo(GrowthLimit.NONE);
+        assertThat(limitFor(quota, SECOND.request("put b 1"))).isEqualTo(GrowthLimit.NONE);
+        assertThat(alarmsFor(quota, put("a", 9_000))).isEmpty();
+    }
+
+    @Test
+    void leasesThatFillTheHeapLimitOnlyNewLeases() {
+        StorageQuota quota = new StorageQuota(-1, Map.of(), 400);
+        apply(Command.GrantLease.ofSeconds(1, 60));
+        assertThat(limitFor(quota, FIRST.request("timer t 1"))).isEqualTo(GrowthLimit.NONE);
+        apply(Command.GrantLease.ofSeconds(2, 60));
+        assertThat(limitFor(quota, FIRST.request("timer t 1"))).isEqualTo(GrowthLimit.LEASES_FULL);
+        assertThat(alarmsFor(quota, put("b", 1))).isEmpty();
+    }
+
+    @Test
+    void theOldVersionsOfAUserCountForItsLimit() {
+        for (String user : List.of("root", "ann", "bob")) {
+            apply(new AuthChange.AddUser(user, "hash"));
+        }
+        apply(new AuthChange.GrantRole("root", "root"));
+        apply(new AuthChange.AddRole("team"));
+        var all = new KeyRange(Bytes.EMPTY, null);
+        apply(new AuthChange.GrantPermission("team", new RangePermission(RangePermission.Access.READ_WRITE, all)));
+        apply(new AuthChange.GrantRole("ann", "team"));
+        apply(new AuthChange.LimitRole("team", UserLimits.of(UserLimit.STORED_BYTES, 200_000)));
+        apply(new AuthChange.Enable(Bytes.utf8("key")));
+        var admission = new WriteAdmission(StorageQuota.NONE, store, SELF);
+        var overwrite = new Command.Authenticated("ann", put("a", 100_000));
+        int accepted = 0;
+        for (; !admission.exceedsLimitOfUser(overwrite) && accepted < 100; accepted++) {
+            apply(overwrite);
+        }
+
+        assertThat(accepted).as("twice the limit, and 1 MiB").isEqualTo(15);
+        assertThat(limitFor(StorageQuota.NONE, new Command.Authenticated("ann", FIRST.request("put b 1"))))
+                .isEqualTo(GrowthLimit.USER_FULL);
+        assertThat(admission.exceedsLimitOfUser(new Command.Authenticated("bob", put("a", 1))))
+                .isFalse();
+        compact();
+        assertThat(admission.exceedsLimitOfUser(overwrite)).isFalse();
+    }
+}

@@ -1,0 +1,71 @@
+package io.althing.store;
+
+import io.althing.store.account.OldVersions;
+import io.althing.store.data.KeyspaceUsage;
+import io.althing.store.encoding.KeyspaceId;
+import io.althing.store.keyspace.KeyspaceState;
+import io.althing.store.module.StateMachineModule;
+import io.althing.store.module.StateMachineModules;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Tells how much space the keyspaces and the users of a store use. All calls are cheap.
+public final class StoreUsage {
+    private final PublishedState state;
+    private final OldVersions oldVersions;
+    private final StateMachineModules modules;
+
+    StoreUsage(PublishedState state, OldVersions oldVersions, StateMachineModules modules) {
+        this.state = state;
+        this.oldVersions = oldVersions;
+        this.modules = modules;
+    }
+
+    /// Returns the usage of the keys of clients.
+    public KeyspaceUsage ofClients() {
+        return of(state.clients(), KeyspaceUsage.ETCD);
+    }
+
+    /// Returns the usage of a keyspace.
+    ///
+    /// @throws IllegalArgumentException if this member has no such keyspace
+    public KeyspaceUsage of(int keyspace) {
+        if (keyspace == KeyspaceId.CLIENTS) {
+            return ofClients();
+        }
+        for (int i = 0; i < modules().size(); i++) {
+            if (modules().get(i).number() == keyspace) {
+                return of(state.modules().get(i), modules().get(i).name());
+            }
+        }
+        throw new IllegalArgumentException("this member does not have state machine module " + keyspace);
+    }
+
+    /// Returns the usage of all keyspaces, sorted by their numbers.
+    public List<KeyspaceUsage> all() {
+        var all = new ArrayList<>(List.of(ofClients()));
+        modules().forEach(module -> all.add(of(module.number())));
+        return all;
+    }
+
+    public List<StateMachineModule> modules() {
+        return modules.all();
+    }
+
+    /// Returns the size of the old versions, in all keyspaces, that are charged to the user with
+    /// this [io.althing.store.auth.User#account].
+    public long oldBytesOfAccount(long account) {
+        return oldVersions.bytesOfAccount(account);
+    }
+
+    private KeyspaceUsage of(KeyspaceState keyspace, String name) {
+        int number = keyspace.number();
+        return new KeyspaceUsage(
+                number,
+                name,
+                keyspace.keys().size(),
+                keyspace.liveBytes(),
+                oldVersions.bytesOfKeyspace(number),
+                oldVersions.bytesEverSuperseded(number));
+    }
+}

@@ -1,0 +1,109 @@
+package io.althing.store.account;
+
+import io.althing.store.data.ByteReader;
+import io.althing.store.data.ByteWriter;
+import io.althing.store.data.SupersededVersion;
+import io.althing.store.encoding.KeyspaceId;
+import io.althing.store.engine.Column;
+import io.althing.store.engine.Engine;
+import java.util.BitSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLongArray;
+
+/// Counts the bytes of the old versions that are still on this member's disk, by keyspace and by
+/// user. Only the apply thread changes the counts, and any thread may read them.
+///
+/// Members delete compacted versions at different times, so the counts differ between them. They
+/// may decide what a member proposes, but never the result of a command.
+public final class OldVersions {
+    /// The bytes that a version needs besides its key and value.
+    private static final int OVERHEAD_BYTES = 32;
+
+    private static final byte KEYSPACE_ROW = 'O';
+    private static final byte ACCOUNT_ROW = 'U';
+
+    private final AtomicLongArray addedBytes = new AtomicLongArray(KeyspaceId.MAX + 1);
+    private final AtomicLongArray removedBytes = new AtomicLongArray(KeyspaceId.MAX + 1);
+    private final ConcurrentSkipListMap<Long, Long> bytesByAccount = new ConcurrentSkipListMap<>();
+    private final BitSet changedKeyspaces = new BitSet();
+    private final TreeSet<Long> changedAccounts = new TreeSet<>();
+
+    /// Loads the counts that [#writeTo] has stored.
+    public OldVersions(Engine engine) {
+        try (var rows = engine.scan(Column.META, new byte[] {KEYSPACE_ROW}, new byte[] {KEYSPACE_ROW + 1})) {
+            while (rows.next()) {
+                var in = new ByteReader(rows.value());
+                addedBytes.set(rows.key()[1] & 0xFF, in.readVarint());
+                removedBytes.set(rows.key()[1] & 0xFF, in.readVarint());
+            }
+        }
+        try (var rows = engine.scan(Column.META, new byte[] {ACCOUNT_ROW}, new byte[] {ACCOUNT_ROW + 1})) {
+            while (rows.next()) {
+                long account = new ByteReader(rows.key(), 1, 1 + Long.BYTES).readLong();
+                bytesByAccount.put(account, new ByteReader(rows.value()).readVarint());
+            }
+        }
+    }
+
+    /// Counts a version that a change has superseded.
+    public void add(int keyspace, SupersededVersion version) {
+        count(addedBytes, keyspace, version, 1);
+    }
+
+    /// Stops counting a version that is being deleted from the disk.
+    public void remove(int keyspace, SupersededVersion version) {
+        count(removedBytes, keyspace, version, -1);
+    }
+
+    private void count(AtomicLongArray totals, int keyspace, SupersededVersion version, int sign) {
+        if (version.revision() == 0) {
+            return;
+        }
+        long bytes = version.sizeBytes() + OVERHEAD_BYTES;
+        totals.addAndGet(keyspace, bytes);
+        changedKeyspaces.set(keyspace);
+        if (version.account() != 0) {
+            bytesByAccount.merge(version.account(), sign * bytes, (was, by) -> was + by == 0 ? null : was + by);
+            changedAccounts.add(version.account());
+        }
+    }
+
+    /// Adds the changed counts to the batch that also adds or deletes the versions.
+    public void writeTo(Engine.Batch batch) {
+        for (int number = changedKeyspaces.nextSetBit(0);
+                number >= 0;
+                number = changedKeyspaces.nextSetBit(number + 1)) {
+            var row = new ByteWriter(20).writeVarint(addedBytes.get(number)).writeVarint(removedBytes.get(number));
+            batch.put(Column.META, new byte[] {KEYSPACE_ROW, (byte) number}, row.toByteArray());
+        }
+        for (long account : changedAccounts) {
+            byte[] key =
+                    new ByteWriter(9).writeByte(ACCOUNT_ROW).writeLong(account).toByteArray();
+            long bytes = bytesOfAccount(account);
+            if (bytes == 0) {
+                batch.delete(Column.META, key);
+            } else {
+                batch.put(
+                        Column.META, key, new ByteWriter(10).writeVarint(bytes).toByteArray());
+            }
+        }
+        changedKeyspaces.clear();
+        changedAccounts.clear();
+    }
+
+    public long bytesOfKeyspace(int keyspace) {
+        // Read the smaller total first, so that a concurrent change cannot make the difference negative.
+        long removed = removedBytes.get(keyspace);
+        return addedBytes.get(keyspace) - removed;
+    }
+
+    /// Returns the bytes of all versions that were ever superseded in a keyspace.
+    public long bytesEverSuperseded(int keyspace) {
+        return addedBytes.get(keyspace);
+    }
+
+    public long bytesOfAccount(long account) {
+        return bytesByAccount.getOrDefault(account, 0L);
+    }
+}

@@ -1,0 +1,21 @@
+package io.althing.store.module;
+
+import io.althing.store.data.Limit;
+import java.time.Duration;
+
+/// Says how long the old versions in the keyspace of a module are kept. The leader compacts them
+/// when they exceed either limit. A watcher that is further behind must read the current state.
+///
+/// @param bytesMax the size of all old versions. Less is kept when the module is near its quota
+public record HistoryPolicy(Duration retention, long bytesMax) {
+    @Limit(of = "age of a feature's old versions, except those of etcd and Kubernetes", beyond = "they are compacted")
+    private static final Duration DEFAULT_RETENTION = Duration.ofMinutes(5);
+
+    @Limit(
+            of = "size of a feature's old versions, except those of etcd and Kubernetes",
+            unit = Limit.Unit.BYTES,
+            beyond = "the oldest are compacted")
+    private static final long DEFAULT_BYTES_MAX = 64 << 20;
+
+    public static final HistoryPolicy DEFAULT = new HistoryPolicy(DEFAULT_RETENTION, DEFAULT_BYTES_MAX);
+}
