@@ -378,9 +378,9 @@ final class PendingState {
     /// published state.
     PublishedState publish() {
         var state = new MetaRows.State(term, index, revision, compactedRevision(), hash.value(), timeMillis);
+        oldVersions.writeTo(batch());
         var out = batch();
         out.put(Column.META, MetaRows.stateKey(), state.encode(scratch));
-        oldVersions.writeTo(out);
         engine.write(out);
         batch = null;
         if (hasUnpublishedModules) {
