@@ -17,6 +17,7 @@ import io.althing.client.watch.WatchReader;
 import io.althing.client.watch.Watcher;
 import io.althing.testkit.AlthingTest;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -160,6 +161,27 @@ class WatchTest {
                 .isInstanceOfSatisfying(
                         CompactedException.class,
                         failure -> assertThat(failure.compactRevision()).isEqualTo(compacted));
+    }
+
+    @Test
+    void aQuietWatchSurvivesACompactionAndTheLossOfItsMember(TestCluster cluster) {
+        try (WatchReader reader = althing.watches().read(Watch.key("quiet"))) {
+            reader.started();
+            int watched = Clients.preferred(althing);
+            althing.kv().put("busy", "1").await();
+            long compacted = althing.kv().put("busy", "2").await().revision();
+            althing.kv().compact(compacted).await();
+            Polling.await(
+                    "the watch has passed the compaction",
+                    Duration.ofSeconds(WAIT_SECONDS),
+                    () -> reader.deliveredRevision() >= compacted);
+
+            cluster.stop(watched);
+            cluster.leader();
+            long put = althing.kv().put("quiet", "at last").await().revision();
+
+            assertThat(reader.next()).extracting(WatchEvent::revision).containsExactly(put);
+        }
     }
 
     @Test

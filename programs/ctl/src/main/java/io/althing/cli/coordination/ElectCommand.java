@@ -14,11 +14,14 @@ import io.althing.client.coordination.Leadership;
 import io.althing.client.coordination.LockState;
 import io.althing.client.coordination.Observation;
 import io.althing.client.coordination.SessionOptions;
+import io.althing.client.error.AlthingException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// The command `elect`. It campaigns in an election and leads it, or with `--listen` shows its
 /// leaders.
@@ -79,19 +82,27 @@ public final class ElectCommand implements Callable<Integer>, HasArguments {
     }
 
     private int follow() throws InterruptedException {
-        CountDownLatch isEnough = new CountDownLatch((int) Math.min(count, Integer.MAX_VALUE));
+        AtomicLong remaining = new AtomicLong(count);
+        BlockingQueue<Optional<AlthingException>> end = new LinkedBlockingQueue<>();
         try (Althing althing = commonOptions.connect()) {
             Election election = althing.locks().election(words.getFirst());
-            // Read the leader once, so that a rejected request fails the command. The subscription below would only
-            // log the rejection.
+            // Read the leader once, so that the command fails if no member responds. The observation would retry.
             election.leader().await();
-            try (Observation _ = election.observe(leader -> {
-                if (isEnough.getCount() > 0) {
-                    show(leader);
-                    isEnough.countDown();
+            try (Observation _ = election.observe(
+                    leader -> {
+                        long before = remaining.getAndDecrement();
+                        if (before > 0) {
+                            show(leader);
+                        }
+                        if (before == 1) {
+                            end.add(Optional.empty());
+                        }
+                    },
+                    failure -> end.add(Optional.of(failure)))) {
+                Optional<AlthingException> failure = end.take();
+                if (failure.isPresent()) {
+                    throw failure.get();
                 }
-            })) {
-                isEnough.await();
             }
         }
         return 0;

@@ -40,6 +40,21 @@ final class HotPrefixes implements AutoCloseable {
         Althing althing = commonOptions.connect();
         HotPrefixes hot = new HotPrefixes(althing);
         Watcher watcher = althing.watches().watch(Watch.of(Keys.all()), new WatchListener() {
+            private boolean hasStarted;
+
+            @Override
+            public void onStarted(long revision) {
+                hasStarted = true;
+            }
+
+            // Logs only a later failure, because a failed start is thrown to the caller.
+            @Override
+            public void onEnd(AlthingException failure) {
+                if (hasStarted) {
+                    WatchListener.super.onEnd(failure);
+                }
+            }
+
             @Override
             public void onEvents(List<WatchEvent> events) {
                 events.forEach(each -> hot.count(each.key()));

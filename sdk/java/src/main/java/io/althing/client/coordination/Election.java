@@ -1,6 +1,7 @@
 package io.althing.client.coordination;
 
 import io.althing.api.v1.ResourceKind;
+import io.althing.client.error.AlthingException;
 import io.althing.client.kv.Bytes;
 import io.althing.client.rpc.Answer;
 import java.util.Optional;
@@ -43,11 +44,24 @@ public final class Election {
     }
 
     /// Calls a listener with the current leader, and again after each change; with an empty value
-    /// while there is no leader. Changes in quick succession may be reported as one.
+    /// while there is no leader. Changes in quick succession may be reported as one. If the cluster
+    /// rejects the observation, it ends and logs an error.
     public Observation observe(Consumer<Optional<LockState.Holder>> listener) {
+        return observe(
+                listener,
+                failure -> System.getLogger(Observation.class.getName())
+                        .log(System.Logger.Level.ERROR, "the cluster refused to observe " + name, failure));
+    }
+
+    /// Observes the leader like [#observe(Consumer)], with a handler for the end.
+    ///
+    /// @param onEnd is called if the cluster rejects the observation, for example because the user
+    ///     has lost the permission. It is not called when the observation or the client is closed
+    public Observation observe(Consumer<Optional<LockState.Holder>> listener, Consumer<AlthingException> onEnd) {
         return locks.observe(
                 ResourceKind.ELECTION,
                 name,
-                lockState -> listener.accept(lockState.holders().stream().findFirst()));
+                lockState -> listener.accept(lockState.holders().stream().findFirst()),
+                onEnd);
     }
 }

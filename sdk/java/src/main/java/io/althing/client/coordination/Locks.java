@@ -4,6 +4,7 @@ import io.althing.api.v1.LocksGrpc;
 import io.althing.api.v1.LookRequest;
 import io.althing.api.v1.Resource;
 import io.althing.api.v1.ResourceKind;
+import io.althing.client.error.AlthingException;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
@@ -106,8 +107,9 @@ public final class Locks {
         return rpc.call(LocksGrpc.getLookMethod(), request(kind, name), RetryMode.READ, LockState::of);
     }
 
-    Observation observe(ResourceKind kind, String name, Consumer<LockState> listener) {
-        Observation observation = new Observation(rpc, request(kind, name), listener);
+    Observation observe(
+            ResourceKind kind, String name, Consumer<LockState> listener, Consumer<AlthingException> onEnd) {
+        Observation observation = new Observation(rpc, request(kind, name), listener, onEnd);
         observation.start();
         return observation;
     }

@@ -14,26 +14,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A subscription to the state of a lock or an election, which lasts until it is closed. If its
-/// member fails, the subscription continues at another member.
+/// A subscription to the state of a lock or an election, which lasts until it is closed or the
+/// cluster rejects it. If its member fails, the subscription continues at another member. Each
+/// message contains the whole state, so a compaction does not affect the subscription.
 public final class Observation implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(Observation.class.getName());
     private static final long PAUSE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int DOUBLINGS_MAX = 6;
 
     private final Rpc rpc;
     private final LookRequest request;
     private final Consumer<LockState> listener;
+    private final Consumer<AlthingException> onEnd;
     private final SequentialExecutor sequentialExecutor;
     private volatile @Nullable OpenStream<LookRequest> stream;
     private volatile boolean isClosed;
     private volatile long revision;
     private int failuresInRow;
 
-    Observation(Rpc rpc, LookRequest request, Consumer<LockState> listener) {
+    Observation(Rpc rpc, LookRequest request, Consumer<LockState> listener, Consumer<AlthingException> onEnd) {
         this.rpc = rpc;
         this.request = request;
         this.listener = listener;
+        this.onEnd = onEnd;
         this.sequentialExecutor = new SequentialExecutor(rpc.callbacks());
     }
 
@@ -91,8 +93,7 @@ public final class Observation implements AutoCloseable {
                 return;
             }
             if (refusal != null) {
-                isClosed = true;
-                LOG.log(System.Logger.Level.ERROR, "the cluster refused to observe " + request.getName(), refusal);
+                sequentialExecutor.execute(() -> onEnd.accept(refusal));
                 return;
             }
             long pause = PAUSE_MIN_NANOS << Math.min(failuresInRow++, DOUBLINGS_MAX);

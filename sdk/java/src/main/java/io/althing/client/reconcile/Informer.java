@@ -68,8 +68,16 @@ public final class Informer<T> implements AutoCloseable {
         /// at that time or its value could not be decoded.
         void onChange(Bytes key, Optional<T> previous, Optional<T> current);
 
-        /// Called when the informer has been closed or the cluster has rejected it.
-        default void onEnd(AlthingException cause) {}
+        /// Called when the informer has been closed or the cluster has rejected it. The default
+        /// method logs a rejection as an error.
+        default void onEnd(AlthingException cause) {
+            if (!(cause instanceof ClientClosedException)) {
+                LOG.log(
+                        System.Logger.Level.ERROR,
+                        "an informer has ended and reports no more changes; remove the cause and start a new one",
+                        cause);
+            }
+        }
     }
 
     private final Rpc rpc;

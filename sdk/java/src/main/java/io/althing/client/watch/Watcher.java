@@ -32,17 +32,27 @@ import org.jspecify.annotations.Nullable;
 /// there. That revision advances when a message arrives, before the listener is called. A server
 /// never splits a revision across messages, so no revision is received in part.
 ///
+/// While no events arrive, the watcher requests a progress report every 4 s, and advances its
+/// revision to the reported one. Otherwise a watch on a quiet key would fall behind the next
+/// compaction, and could not continue after a reconnect. The server's own reports are too rare for
+/// this: by default it sends one every 10 minutes.
+///
 /// Only one stream exists at a time, so only one thread at a time updates the fields.
 public final class Watcher implements AutoCloseable {
     private static final long PAUSE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int DOUBLINGS_MAX = 6;
     private static final long CREATE_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private final Rpc rpc;
     private final Watch watch;
     private final WatchListener listener;
     private final SequentialExecutor sequentialExecutor;
     private final CompletableFuture<Long> started = new CompletableFuture<>();
+
+    /// Held while a request is sent, because the timer and the application can both send one.
+    private final Object sending = new Object();
+
     private volatile long nextRevision;
 
     /// The listener has received all events up to this revision.
@@ -64,9 +74,11 @@ public final class Watcher implements AutoCloseable {
     }
 
     private void opened(OpenStream<WatchRequest> opened) {
-        stream = opened;
-        opened.request(1);
-        opened.send(watch.toWire(nextRevision));
+        synchronized (sending) {
+            stream = opened;
+            opened.request(1);
+            opened.send(watch.toWire(nextRevision));
+        }
         if (isClosed) {
             opened.end("closed");
         }
@@ -88,17 +100,19 @@ public final class Watcher implements AutoCloseable {
         return deliveredRevision;
     }
 
-    /// Requests a call of [WatchListener#onProgress]. A member that has events to send first may not
-    /// answer. One thread at a time may call this, after the watch has started.
+    /// Requests a call of [WatchListener#onProgress]. A member that has events to send first may
+    /// not answer. Any thread may call this. It has no effect before the watch has started.
     public void requestProgress() {
         OpenStream<WatchRequest> open = stream;
         if (open == null || isClosed || !started.isDone()) {
             return;
         }
         try {
-            open.send(WatchRequest.newBuilder()
-                    .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-                    .build());
+            synchronized (sending) {
+                open.send(WatchRequest.newBuilder()
+                        .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+                        .build());
+            }
         } catch (IllegalStateException e) {
             // The stream has ended meanwhile: the watch has failed, or continues on another one.
         }
@@ -128,6 +142,27 @@ public final class Watcher implements AutoCloseable {
         /// Set if the member refused the token, which it reports in a message.
         private @Nullable Status tokenRefusal;
 
+        /// The revision of the next events that this stream may deliver. Unlike `nextRevision`, it
+        /// ignores progress reports, because older versions of etcd can send a report before the
+        /// events that it covers.
+        private long nextEventRevision;
+
+        private volatile boolean hasRecentEvents;
+        private volatile boolean isOver;
+
+        /// Requests a progress report if the last period had no events, and schedules the next
+        /// period.
+        private void keepCurrent() {
+            if (isOver || isClosed || rpc.isClosed()) {
+                return;
+            }
+            if (!hasRecentEvents) {
+                requestProgress();
+            }
+            hasRecentEvents = false;
+            rpc.after(PROGRESS_NANOS, this::keepCurrent);
+        }
+
         private void giveUp() {
             OpenStream<WatchRequest> open = stream;
             if (open != null) {
@@ -154,24 +189,35 @@ public final class Watcher implements AutoCloseable {
                 // may still follow it.
                 boolean isProgress = !message.getCreated() && message.getEventsCount() == 0;
                 if (isProgress) {
-                    long next = Math.max(nextRevision, message.getHeader().getRevision() + 1);
-                    nextRevision = next;
-                    sequentialExecutor.execute(() -> {
-                        deliveredRevision = next - 1;
-                        listener.onProgress(next - 1);
-                    });
+                    progressed(message.getHeader().getRevision(), open);
+                } else {
+                    open.request(1);
                 }
-                open.request(1);
                 return;
             }
             long next = events.get(events.size() - 1).revision() + 1;
             nextRevision = next;
+            nextEventRevision = next;
+            hasRecentEvents = true;
             sequentialExecutor.execute(() -> {
                 try {
                     if (!isClosed) {
                         listener.onEvents(events);
                         deliveredRevision = next - 1;
                     }
+                } finally {
+                    open.request(1);
+                }
+            });
+        }
+
+        private void progressed(long revision, OpenStream<WatchRequest> open) {
+            long next = Math.max(nextRevision, revision + 1);
+            nextRevision = next;
+            sequentialExecutor.execute(() -> {
+                try {
+                    deliveredRevision = next - 1;
+                    listener.onProgress(next - 1);
                 } finally {
                     open.request(1);
                 }
@@ -186,6 +232,8 @@ public final class Watcher implements AutoCloseable {
                 nextRevision = message.getHeader().getRevision() + 1;
             }
             long first = nextRevision;
+            nextEventRevision = first;
+            rpc.after(PROGRESS_NANOS, this::keepCurrent);
             if (started.complete(first)) {
                 sequentialExecutor.execute(() -> {
                     deliveredRevision = first - 1;
@@ -197,7 +245,7 @@ public final class Watcher implements AutoCloseable {
         private List<WatchEvent> fresh(WatchResponse message) {
             List<WatchEvent> events = new ArrayList<>(message.getEventsCount());
             for (Event each : message.getEventsList()) {
-                if (each.getKv().getModRevision() >= nextRevision) {
+                if (each.getKv().getModRevision() >= nextEventRevision) {
                     events.add(WatchEvent.of(each));
                 }
             }
@@ -215,7 +263,8 @@ public final class Watcher implements AutoCloseable {
             }
             if (message.getCompactRevision() > 0) {
                 end(new CompactedException(
-                        "the events from revision " + nextRevision + " on have been compacted; the oldest one left is "
+                        "the events of " + watch.keys() + " from revision " + nextRevision
+                                + " on have been compacted; the oldest one left is "
                                 + message.getCompactRevision() + ": read the keys again and watch from there",
                         message.getCompactRevision(),
                         null));
@@ -231,6 +280,7 @@ public final class Watcher implements AutoCloseable {
 
         @Override
         public void onClose(Status closed, Metadata trailers) {
+            isOver = true;
             createTimeout.cancel();
             if (isClosed) {
                 return;
