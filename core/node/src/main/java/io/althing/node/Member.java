@@ -33,6 +33,10 @@ public interface Member {
     /// or none is. Use this for a client that pipelines requests whose order must survive any
     /// failure. Commands that are written separately can lose their order when the leader changes.
     ///
+    /// There is one exception. If the commands take many steps, the later ones continue in later
+    /// entries. Those that do not get their turn in time have the result `ENTRY_FULL`. No command
+    /// is applied after such a command.
+    ///
     /// @param commands at least one command, and at most 1 MiB in total
     /// @param reply receives one result for each command
     void write(List<Command> commands, Consumer<Outcome<List<CommandResult>>> reply);

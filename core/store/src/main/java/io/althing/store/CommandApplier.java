@@ -39,6 +39,7 @@ final class CommandApplier {
     private final FailureContainment containment;
     private final StoredBytesLimit storedBytes;
     private EntryResultBudget answers = new EntryResultBudget();
+    private long[] sharedSteps = {};
 
     CommandApplier(PendingState pendingState, StateMachineModules modules) {
         this.pendingState = pendingState;
@@ -55,7 +56,12 @@ final class CommandApplier {
     List<CommandResult> applyEntry(List<Command> commands, ApplySupervisor supervisor) {
         answers = new EntryResultBudget();
         budget.beginEntry();
-        return containment.applyAll(commands, supervisor, this::apply);
+        sharedSteps = new long[commands.size()];
+        return containment.applyAll(commands, supervisor, this::apply, sharedSteps);
+    }
+
+    long[] sharedSteps() {
+        return sharedSteps;
     }
 
     /// Returns how many bytes of memory the results and the changes of the current log entry

@@ -31,13 +31,30 @@ final class FailureContainment {
         this.modules = modules;
     }
 
+    /// Applies the commands of an entry, except for those that must wait for a later entry.
+    ///
+    /// @param sharedSteps receives the steps that each command has taken from the entry's budget
     List<CommandResult> applyAll(
-            List<Command> commands, ApplySupervisor ofEntry, BiFunction<Command, Runnable, CommandResult> applier) {
+            List<Command> commands,
+            ApplySupervisor ofEntry,
+            BiFunction<Command, Runnable, CommandResult> applier,
+            long[] sharedSteps) {
         supervisor = ofEntry;
         var results = new ArrayList<CommandResult>(commands.size());
-        for (Command command : commands) {
-            supervisor.commandBegins(results.size());
-            results.add(apply(command, applier));
+        long pipelineSteps = 0;
+        for (int i = 0; i < commands.size(); i++) {
+            supervisor.commandBegins(i);
+            if (i == 0 || !supervisor.followsPrevious(i)) {
+                pipelineSteps = 0;
+            } else if (pipelineSteps >= WorkBudget.PIPELINE_STEPS_MAX
+                    || results.getLast().isPostponed()) {
+                results.add(new CommandResult.Failed(pendingState.revision(), CommandResult.Failure.ENTRY_FULL));
+                continue;
+            }
+            long before = pendingState.budget().sharedSteps();
+            results.add(apply(commands.get(i), applier));
+            sharedSteps[i] = pendingState.budget().sharedSteps() - before;
+            pipelineSteps += sharedSteps[i];
         }
         return results;
     }

@@ -161,6 +161,12 @@ public final class Store implements StoreView, AutoCloseable {
         return commandApplier.heldBytes();
     }
 
+    /// Returns, for each command of the last applied entry, the steps that it has taken from the
+    /// budget that the commands of an entry share. That is 0 for a small command.
+    public long[] lastSharedSteps() {
+        return commandApplier.sharedSteps();
+    }
+
     /// Initializes an empty store with the initial members, at a fixed log position. Each initial
     /// member of a new cluster does this independently.
     public void bootstrap(long term, long index, Collection<MemberRecord> founders) {

@@ -69,6 +69,11 @@ public final class LogReplay implements AutoCloseable {
         }
 
         @Override
+        public boolean followsPrevious(int next) {
+            return batch.followers().get(next);
+        }
+
+        @Override
         public void leaseEnds(StateMachineModule module, long lease, Runnable handler) {
             if (!SkipMarks.has(batch.commands().get(position), module.number(), lease)) {
                 handler.run();

@@ -3,6 +3,7 @@ package io.althing.node.request;
 import io.althing.store.module.EntryTime;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 
 /// The commands of one member that share a log entry.
@@ -10,7 +11,8 @@ import java.util.List;
 /// The layout, with sizes in bytes, is: version (1); time, origin, incarnation and batch id (8
 /// each); the number of commands (4); and for each command its length (4) and its bytes. Version 4
 /// is used if the entry announces a pending jump of the cluster time (see [EntryTime]). The time
-/// and the size of that jump then follow at the end (8 each).
+/// and the size of that jump then follow at the end (8 each). The highest bit of a command's length
+/// is set if the command is one of the `followers`.
 ///
 /// @param time the cluster time at which the leader appended the batch (see [ClusterClock]); 0
 ///     until then
@@ -18,14 +20,22 @@ import java.util.List;
 /// @param incarnation a random number that is new at each start of that member, so that it does not
 ///     mistake batches from before a restart for current ones
 /// @param batchId a number that the origin has chosen to identify the batch
-public record CommandBatch(EntryTime time, long origin, long incarnation, long batchId, List<ByteBuffer> commands) {
+/// @param followers the positions of the commands that must not be applied before the previous
+///     command; see [io.althing.store.module.ApplySupervisor#followsPrevious]
+public record CommandBatch(
+        EntryTime time, long origin, long incarnation, long batchId, List<ByteBuffer> commands, BitSet followers) {
     private static final byte VERSION = 3;
     private static final byte VERSION_WITH_STEP = 4;
     private static final int STEP_BYTES = 2 * Long.BYTES;
     private static final int HEAD_BYTES = 1 + 4 * Long.BYTES + Integer.BYTES;
     private static final int COMMAND_HEAD_BYTES = Integer.BYTES;
+    private static final int FOLLOWS = 1 << 31;
 
     static byte[] encode(long origin, long incarnation, long batchId, List<byte[]> commands) {
+        return encode(origin, incarnation, batchId, commands, new BitSet());
+    }
+
+    static byte[] encode(long origin, long incarnation, long batchId, List<byte[]> commands, BitSet followers) {
         int sizeBytes = HEAD_BYTES;
         for (byte[] command : commands) {
             sizeBytes += COMMAND_HEAD_BYTES + command.length;
@@ -37,8 +47,9 @@ public record CommandBatch(EntryTime time, long origin, long incarnation, long b
                 .putLong(incarnation)
                 .putLong(batchId)
                 .putInt(commands.size());
-        for (byte[] command : commands) {
-            out.putInt(command.length).put(command);
+        for (int i = 0; i < commands.size(); i++) {
+            out.putInt(commands.get(i).length | (followers.get(i) ? FOLLOWS : 0))
+                    .put(commands.get(i));
         }
         return out.array();
     }
@@ -47,11 +58,16 @@ public record CommandBatch(EntryTime time, long origin, long incarnation, long b
     public byte[] encodeWith(int position, ByteBuffer command) {
         List<byte[]> all = new ArrayList<>();
         for (int i = 0; i < commands.size(); i++) {
-            ByteBuffer each = i == position ? command : commands.get(i);
-            all.add(new byte[each.limit()]);
-            each.get(0, all.getLast());
+            all.add(bytesOf(i == position ? command : commands.get(i)));
         }
-        return withTime(encode(origin, incarnation, batchId, all), time);
+        return withTime(encode(origin, incarnation, batchId, all, followers), time);
+    }
+
+    /// Returns a copy of a whole command, whatever the position of its buffer is.
+    static byte[] bytesOf(ByteBuffer command) {
+        byte[] bytes = new byte[command.limit()];
+        command.get(0, bytes);
+        return bytes;
     }
 
     /// Returns a checksum that distinguishes this batch from other batches at the same log index,
@@ -112,14 +128,18 @@ public record CommandBatch(EntryTime time, long origin, long incarnation, long b
             throw new IllegalArgumentException("invalid number of commands in a batch: " + count);
         }
         List<ByteBuffer> commands = new ArrayList<>(count);
+        var followers = new BitSet(0);
         for (int i = 0; i < count; i++) {
+            if (in.remaining() >= COMMAND_HEAD_BYTES && (in.getInt(in.position()) & FOLLOWS) != 0) {
+                followers.set(i);
+            }
             commands.add(slice(in));
         }
         EntryTime time = version == VERSION ? EntryTime.of(timeMillis) : withStep(timeMillis, in);
         if (in.hasRemaining()) {
             throw new IllegalArgumentException("batch has " + in.remaining() + " bytes too many");
         }
-        return new CommandBatch(time, origin, incarnation, batchId, commands);
+        return new CommandBatch(time, origin, incarnation, batchId, commands, followers);
     }
 
     private static EntryTime withStep(long timeMillis, ByteBuffer in) {
@@ -131,7 +151,7 @@ public record CommandBatch(EntryTime time, long origin, long incarnation, long b
     }
 
     private static ByteBuffer slice(ByteBuffer in) {
-        int length = in.remaining() < COMMAND_HEAD_BYTES ? -1 : in.getInt();
+        int length = in.remaining() < COMMAND_HEAD_BYTES ? -1 : in.getInt() & ~FOLLOWS;
         if (length < 0 || length > in.remaining()) {
             throw new IllegalArgumentException("command of length " + length + " in a batch");
         }

@@ -31,6 +31,11 @@ public final class PendingBatch {
     /// The term of the leader to which the batch was sent; 0 while it waits to be sent.
     public long addressedTerm;
 
+    /// Set by the apply thread while it removes the batch from the open batches, if the core thread
+    /// has more to do for it than to release its place.
+    @Nullable
+    BatchLeftovers leftovers;
+
     /// When it was last sent to a leader.
     public long addressedNanos;
 
@@ -62,9 +67,16 @@ public final class PendingBatch {
         return replies.size();
     }
 
+    Consumer<Outcome<CommandResult>> reply(int position) {
+        return replies.get(position);
+    }
+
+    /// Answers the commands, except for the postponed ones, which the [WriteQueue] has taken back.
     public void answer(List<CommandResult> commandResults) {
         for (int i = 0; i < replies.size(); i++) {
-            replies.get(i).accept(new Outcome.Answered<>(commandResults.get(i)));
+            if (!commandResults.get(i).isPostponed()) {
+                replies.get(i).accept(new Outcome.Answered<>(commandResults.get(i)));
+            }
         }
     }
 

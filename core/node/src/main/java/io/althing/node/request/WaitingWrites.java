@@ -1,14 +1,17 @@
 package io.althing.node.request;
 
+import io.althing.node.Outcome;
 import io.althing.store.data.Limit;
 import io.althing.store.module.WorkClass;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// Bulk writes go into separate batches, one user per batch, which the leader may hold back (see
 /// [BulkAdmission]). To keep their order, all requests of a sender therefore count as bulk while
 /// one of its bulk batches is *open*, that is, created but not yet applied.
+///
+/// The steps that a request will take at apply are not known in advance. They are estimated from
+/// the previous request of its sender, and many steps count like a large value.
 final class WaitingWrites {
     /// The maximum number of batches that are created but not yet applied, not counting batches of
     /// messages and large values. Further commands wait, so the slower the log is, the larger the
@@ -62,7 +68,15 @@ final class WaitingWrites {
             beyond = "they have the priority of messages")
     private static final int USER_LIVENESS_COMMANDS_MAX = 256;
 
-    private record Taken(Flow flow, WorkClass workClass, int commands) {}
+    @Limit(
+            of = "steps of a write after which the next write of its connection counts as expensive",
+            beyond = "that write has the priority of messages, and each step counts as a byte")
+    static final long CHEAP_STEPS_MAX = 250_000;
+
+    /// A request in a batch.
+    ///
+    /// @param number counts the requests of the flow that were taken into batches
+    private record Taken(Flow flow, WorkClass workClass, int commands, long deadlineNanos, long number) {}
 
     /// The requests that were selected for one batch. They count as in flight until [#closed] is
     /// called.
@@ -72,6 +86,7 @@ final class WaitingWrites {
         private final WorkClass slot;
         private int commands;
         private int sizeBytes;
+        private long stepsCost;
 
         /// Creates an empty selection of requests.
         ///
@@ -92,8 +107,13 @@ final class WaitingWrites {
             return isBulk() ? taken.getFirst().flow.sender.user() : null;
         }
 
+        /// Returns whether the batch has a request that was expected to take many steps.
+        boolean wasExpensive() {
+            return stepsCost > 0;
+        }
+
         private long cost() {
-            return WriteRequest.costOf(commands, sizeBytes);
+            return WriteRequest.costOf(commands, sizeBytes) + stepsCost;
         }
     }
 
@@ -132,9 +152,25 @@ final class WaitingWrites {
         int inFlight;
         int bulkInFlight;
 
+        /// The number of the last request that was taken into a batch.
+        long lastTaken;
+
+        /// The steps of the last applied request as a cost; 0 if that request was cheap.
+        long stepsCost;
+
         Flow(WriteRequest.Sender sender, User user) {
             this.sender = sender;
             this.user = user;
+        }
+
+        /// Returns what the first request is expected to cost in addition to its size. Requests
+        /// that keep sessions alive never lose their priority because of other requests.
+        long nextStepsCost() {
+            return requests.element().workClass() == WorkClass.LIVENESS ? 0 : stepsCost;
+        }
+
+        long nextCost() {
+            return requests.element().cost() + nextStepsCost();
         }
     }
 
@@ -214,8 +250,8 @@ final class WaitingWrites {
         boolean isFlood = isShared
                 && !flow.sender.user().isEmpty()
                 && flow.user.outstanding.getOrDefault(first.workClass(), 0) > commandsMax;
-        if (first.workClass() == WorkClass.BULK || isFlood || flow.bulkInFlight > 0) {
-            flow.user.bulk.add(flow, first.cost(), flow);
+        if (first.workClass() == WorkClass.BULK || isFlood || flow.bulkInFlight > 0 || flow.nextStepsCost() > 0) {
+            flow.user.bulk.add(flow, flow.nextCost(), flow);
             rotate(flow.user);
         } else {
             (first.workClass() == WorkClass.LIVENESS ? liveness : ordinary)
@@ -288,20 +324,57 @@ final class WaitingWrites {
     private static boolean fits(FairQueue<Flow> queue, Selection selection, long costMax) {
         return !queue.isEmpty()
                 && (selection.requests.isEmpty()
-                        || selection.cost() + queue.next().requests.element().cost() <= costMax);
+                        || selection.cost() + queue.next().nextCost() <= costMax);
     }
 
     private void take(Flow flow, Selection selection) {
+        selection.stepsCost += flow.nextStepsCost();
         WriteRequest request = flow.requests.remove();
         charge(flow, -request.memoryBytes());
         flow.inFlight++;
         flow.bulkInFlight += selection.isBulk() ? 1 : 0;
-        selection.taken.add(
-                new Taken(flow, request.workClass(), request.commands().size()));
+        selection.taken.add(new Taken(
+                flow, request.workClass(), request.commands().size(), request.deadlineNanos(), ++flow.lastTaken));
         selection.requests.add(request);
         selection.commands += request.commands().size();
         selection.sizeBytes += request.sizeBytes();
         schedule(flow);
+    }
+
+    /// Learns the cost of the requests of an applied batch, and puts its postponed commands back at
+    /// the head of their senders' queues. Call it before [#closed], and for later batches first.
+    ///
+    /// A command that cannot go back without being overtaken by a later request of its sender is
+    /// answered instead, so that its client can decide whether to retry.
+    ///
+    /// @return the requests that wait again
+    List<WriteRequest> applied(Selection selection, BatchLeftovers leftovers) {
+        List<WriteRequest> again = new ArrayList<>(0);
+        int end = selection.commands;
+        Set<Flow> learned = new HashSet<>();
+        for (Taken each : selection.taken.reversed()) {
+            Flow flow = each.flow;
+            int start = end - each.commands;
+            WriteRequest rest = leftovers.postponed(start, end, each.workClass, flow.sender, each.deadlineNanos);
+            long steps = rest == null ? leftovers.sharedSteps(start, end) : Long.MAX_VALUE;
+            long cost = steps <= CHEAP_STEPS_MAX ? 0 : Math.min(steps, USER_BULK_COST_MAX);
+            flow.stepsCost = learned.add(flow) ? cost : Math.max(cost, flow.stepsCost);
+            if (rest != null && each.number == flow.lastTaken) {
+                // If nothing of this request was applied, the request before it can go back too.
+                flow.lastTaken -= rest.commands().size() == each.commands ? 1 : 0;
+                flow.requests.addFirst(rest);
+                charge(flow, rest.memoryBytes());
+                flow.user.count(rest.workClass(), rest.commands().size());
+                again.add(rest);
+                if (flow.requests.size() == 1) {
+                    schedule(flow);
+                }
+            } else if (rest != null) {
+                rest.refuse(Outcome.Reason.OVERLOADED);
+            }
+            end = start;
+        }
+        return again;
     }
 
     /// Releases the limits that a batch has occupied, after it was applied or has failed.

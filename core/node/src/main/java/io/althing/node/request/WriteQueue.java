@@ -11,6 +11,7 @@ import io.althing.store.data.Limit;
 import io.althing.store.module.StateMachineModules;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -61,6 +62,9 @@ public final class WriteQueue {
 
     /// The number of requests in `arrived` that must be sent without delay.
     private final AtomicInteger urgent = new AtomicInteger();
+
+    /// The number of applied batches whose [BatchLeftovers] the core thread has yet to handle.
+    private final AtomicInteger withLeftovers = new AtomicInteger();
 
     private final AtomicLong waitingBytes = new AtomicLong();
     private final long waitingBytesMax =
@@ -114,8 +118,8 @@ public final class WriteQueue {
         submit(List.of(command), isDeferred, deadlineNanos, commandMaxBytes, List.of(reply));
     }
 
-    /// Adds commands that share a batch, and so a log entry: all of them are applied, in this order,
-    /// or none.
+    /// Adds pipelined commands. They share a batch, and no command is applied before or without the
+    /// earlier ones.
     ///
     /// @param replies one for each command
     public void submit(
@@ -167,9 +171,32 @@ public final class WriteQueue {
     /// Removes and returns the open batch that an applied log entry contains, so that the caller
     /// can answer its clients. Returns null if the batch belongs to another member or was already
     /// answered. Called on the apply thread.
+    ///
+    /// @param sharedSteps the result of [io.althing.store.Store#lastSharedSteps]
     @Nullable
-    public PendingBatch claim(CommandBatch batch) {
-        return batch.origin() == self && batch.incarnation() == incarnation ? open.remove(batch.batchId()) : null;
+    public PendingBatch claim(CommandBatch batch, List<CommandResult> results, long[] sharedSteps) {
+        PendingBatch own =
+                batch.origin() == self && batch.incarnation() == incarnation ? open.get(batch.batchId()) : null;
+        if (own == null) {
+            return null;
+        }
+        long steps = 0;
+        boolean hasPostponed = false;
+        for (int i = 0; i < results.size(); i++) {
+            steps += sharedSteps[i];
+            hasPostponed |= results.get(i).isPostponed();
+        }
+        if (!hasPostponed && steps <= WaitingWrites.CHEAP_STEPS_MAX && !own.selection.wasExpensive()) {
+            return open.remove(own.id);
+        }
+        // One atomic step, because the core thread may give the batch up or close it at any moment.
+        var leftovers = new BatchLeftovers(own, batch, results, sharedSteps);
+        open.computeIfPresent(own.id, (_, _) -> {
+            own.leftovers = leftovers;
+            withLeftovers.incrementAndGet();
+            return null;
+        });
+        return own.leftovers == null ? null : own;
     }
 
     /// Notes the users of an applied batch of any member, on the apply thread.
@@ -224,6 +251,7 @@ public final class WriteQueue {
             return null;
         }
         List<byte[]> commands = new ArrayList<>();
+        var followers = new BitSet(0);
         List<Consumer<Outcome<CommandResult>>> replies = new ArrayList<>();
         List<WriteLatencyMetrics.Listener> latencyListeners = new ArrayList<>(0);
         long deadlineNanos = selection.requests.getFirst().deadlineNanos();
@@ -235,6 +263,8 @@ public final class WriteQueue {
             if (deadlineNanos - request.deadlineNanos() > 0) {
                 deadlineNanos = request.deadlineNanos();
             }
+            followers.set(
+                    commands.size() + 1, commands.size() + request.commands().size());
             commands.addAll(request.commands());
             replies.addAll(request.replies());
             if (request.latencyListener() != null) {
@@ -248,7 +278,7 @@ public final class WriteQueue {
         long id = ++lastBatchId;
         PendingBatch batch = new PendingBatch(
                 id,
-                CommandBatch.encode(self, incarnation, id, commands),
+                CommandBatch.encode(self, incarnation, id, commands, followers),
                 arrivedNanos,
                 deadlineNanos,
                 selection,
@@ -282,14 +312,22 @@ public final class WriteQueue {
     }
 
     private void removeClosed() {
+        List<PendingBatch> closed = new ArrayList<>();
         for (int left = inOrder.size(); left > 0; left--) {
             PendingBatch batch = inOrder.remove();
             if (open.containsKey(batch.id)) {
                 inOrder.add(batch);
             } else {
-                queued.closed(batch.selection);
+                closed.add(batch);
             }
         }
+        for (PendingBatch batch : closed.reversed()) {
+            if (batch.leftovers instanceof BatchLeftovers leftovers) {
+                queued.applied(batch.selection, leftovers).forEach(request -> count(request, 1));
+                withLeftovers.decrementAndGet();
+            }
+        }
+        closed.forEach(batch -> queued.closed(batch.selection));
     }
 
     /// Handles the report that the leader of `term` did not append the batch and never will. The
@@ -400,10 +438,11 @@ public final class WriteQueue {
         for (PendingBatch batch : inOrder) {
             abandon(batch, Reason.STOPPED);
         }
-        inOrder.clear();
+        removeClosed();
+        queued.removeWhile(_ -> true).forEach(request -> refuse(request, Reason.STOPPED));
     }
 
     public int pendingCount() {
-        return waiting.get() + open.size();
+        return waiting.get() + open.size() + withLeftovers.get();
     }
 }

@@ -207,7 +207,7 @@ final class Applier {
             notifications.add(() -> notifyOfLease(lease, logEntry.index()));
         }
         writeQueue.applied(commands);
-        PendingBatch own = writeQueue.claim(batch);
+        PendingBatch own = writeQueue.claim(batch, commandResults, store.lastSharedSteps());
         if (own != null) {
             replies.add(new Reply(own, logEntry.index(), committedNanos, commandResults));
         }
@@ -232,7 +232,8 @@ final class Applier {
         }
         monitor.workEnded();
         for (int i = 0; i < results.size(); i++) {
-            if (SkipMarks.isCommandSkipped(batch.commands().get(i))) {
+            if (SkipMarks.isCommandSkipped(batch.commands().get(i))
+                    && !results.get(i).isPostponed()) {
                 monitor.commandSkipped(i);
                 results.set(
                         i, new CommandResult.Failed(results.get(i).revision(), CommandResult.Failure.INTERNAL_ERROR));

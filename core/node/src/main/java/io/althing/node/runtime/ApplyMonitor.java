@@ -12,6 +12,7 @@ import io.althing.store.module.StateMachineModule;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
@@ -41,6 +42,7 @@ final class ApplyMonitor implements ApplySupervisor {
     private volatile @Nullable ApplyStep endOfLease;
     private ApplyStep command = new ApplyStep(0, 0, 0, 0, 0);
     private List<ByteBuffer> encoded = List.of();
+    private BitSet followers = new BitSet();
     private @Nullable Throwable thrown;
     private ApplyStep thrownIn = command;
 
@@ -64,6 +66,12 @@ final class ApplyMonitor implements ApplySupervisor {
     void entryBegins(long index, CommandBatch batch) {
         command = new ApplyStep(index, 0, batch.check(), 0, 0);
         encoded = batch.commands();
+        followers = batch.followers();
+    }
+
+    @Override
+    public boolean followsPrevious(int position) {
+        return followers.get(position);
     }
 
     @Override

@@ -73,7 +73,7 @@ class WorkClassesTest {
 
     /// Applies the oldest batch, and returns the commands of the last one that is sent after that.
     private List<Command> advance() {
-        queue.claim(CommandBatch.decode(sent.removeFirst().payload));
+        queue.claim(CommandBatch.decode(sent.removeFirst().payload), List.of(), new long[0]);
         queue.finished(1);
         queue.dispatch(4, nowNanos);
         return lastSent();

@@ -12,6 +12,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.module.StateMachineModules;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class WriteQueueTest {
@@ -37,9 +38,13 @@ class WriteQueueTest {
                 .toList();
     }
 
+    private @Nullable PendingBatch claim(CommandBatch batch) {
+        return writeQueue.claim(batch, List.of(), new long[0]);
+    }
+
     private void apply(PendingBatch batch) {
         CommandBatch decoded = CommandBatch.decode(batch.payload);
-        PendingBatch own = writeQueue.claim(decoded);
+        PendingBatch own = claim(decoded);
         assertThat(own).isNotNull();
         List<CommandResult> commandResults = new ArrayList<>();
         decoded.commands().forEach(command -> commandResults.add(new CommandResult.Put(5, null)));
@@ -165,8 +170,7 @@ class WriteQueueTest {
                 .containsExactly(
                         new Outcome.Unavailable<>(Reason.TIMED_OUT, true),
                         new Outcome.Unavailable<>(Reason.TIMED_OUT, false));
-        assertThat(writeQueue.claim(CommandBatch.decode(sent.getFirst().payload)))
-                .isNull();
+        assertThat(claim(CommandBatch.decode(sent.getFirst().payload))).isNull();
     }
 
     @Test
@@ -183,8 +187,8 @@ class WriteQueueTest {
         writeQueue.dispatch(4, 0);
         CommandBatch earlier = CommandBatch.decode(CommandBatch.encode(1, 98, sent.getFirst().id, List.of()));
         CommandBatch fromOther = CommandBatch.decode(CommandBatch.encode(2, 99, sent.getFirst().id, List.of()));
-        assertThat(writeQueue.claim(earlier)).isNull();
-        assertThat(writeQueue.claim(fromOther)).isNull();
+        assertThat(claim(earlier)).isNull();
+        assertThat(claim(fromOther)).isNull();
     }
 
     @Test
@@ -204,5 +208,24 @@ class WriteQueueTest {
                 .containsExactlyInAnyOrder(
                         new Outcome.Unavailable<>(Reason.STOPPED, true),
                         new Outcome.Unavailable<>(Reason.STOPPED, false));
+    }
+
+    @Test
+    void theRestOfAPipelineThatIsGivenUpDoesNotHideWhatWasApplied() {
+        Command put = new Command.Put(Bytes.utf8("a"), Bytes.EMPTY, 0, false, false, false);
+        List<Outcome<List<CommandResult>>> together = new ArrayList<>();
+        writeQueue.submit(List.of(put, put), false, 10, COMMAND_MAX, CollectedResults.replies(2, together::add));
+        writeQueue.dispatch(4, 0);
+        List<CommandResult> results =
+                List.of(new CommandResult.Put(5, null), new CommandResult.Failed(5, CommandResult.Failure.ENTRY_FULL));
+
+        writeQueue.claim(CommandBatch.decode(sent.getFirst().payload), results, new long[2]);
+        assertThat(writeQueue.pendingCount()).isOne();
+        writeQueue.stop();
+        assertThat(together).isEmpty();
+        sent.getFirst().answer(results);
+
+        assertThat(together).containsExactly(new Outcome.Answered<>(results));
+        assertThat(writeQueue.pendingCount()).isZero();
     }
 }

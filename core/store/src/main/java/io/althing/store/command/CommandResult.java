@@ -11,6 +11,11 @@ import org.jspecify.annotations.Nullable;
 public sealed interface CommandResult {
     long revision();
 
+    /// Returns whether the command has changed nothing only because its log entry was full.
+    default boolean isPostponed() {
+        return this instanceof Failed failed && failed.failure() == Failure.ENTRY_FULL;
+    }
+
     record Put(long revision, @Nullable KeyValue previous) implements CommandResult {}
 
     /// The result of deleting a range.
@@ -132,7 +137,8 @@ public sealed interface CommandResult {
         /// The lease has reached its limit of attached keys or bytes.
         LEASE_FULL,
         /// Other large requests in the same log entry have used up the entry's work budget. The
-        /// client can retry.
+        /// member proposes the command again. The client gets this failure, and can retry, only if
+        /// the time is over, or if a later write of its connection is already on its way.
         ENTRY_FULL,
         /// The command was applied, but its result is too large to return. This is the only failure
         /// after which the state has changed.

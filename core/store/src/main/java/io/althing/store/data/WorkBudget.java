@@ -33,6 +33,11 @@ public final class WorkBudget {
     @Limit(of = "data of one feature attached to one lease or session", unit = BYTES)
     public static final long LEASE_BYTES_MAX = 64L << 20;
 
+    @Limit(
+            of = "steps of the pipelined requests of one connection in one log entry",
+            beyond = "the further ones wait for a later entry")
+    public static final long PIPELINE_STEPS_MAX = 1_000_000;
+
     private static final int LOOKUP_STEPS = 4;
     private static final int LOAD_STEPS = 20;
     private static final int PUT_STEPS = 20;
@@ -271,6 +276,12 @@ public final class WorkBudget {
         }
         // Steps count as bytes too, because a step can allocate a few bytes, such as the record of a deletion.
         entryBytes += used[STEPS] + used[READ] + used[WRITTEN];
+    }
+
+    /// Returns the steps that the commands of the current log entry have taken from its shared
+    /// budget. Only the store calls this.
+    public long sharedSteps() {
+        return takenFromEntry[STEPS];
     }
 
     /// Estimates how many bytes of memory the current log entry occupies until it is published.

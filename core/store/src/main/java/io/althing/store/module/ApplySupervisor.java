@@ -13,6 +13,13 @@ public interface ApplySupervisor {
     /// @param position the position of the command in its log entry, counted from 0
     default void commandBegins(int position) {}
 
+    /// Returns whether a command must not be applied before the previous command of its entry,
+    /// because one client has pipelined both. Such commands form a *pipeline*. Once a command of a
+    /// pipeline has to wait for a later entry, so do all commands after it.
+    default boolean followsPrevious(int position) {
+        return false;
+    }
+
     /// Called for each module when a lease ends. The implementation runs `handler`, or skips it.
     /// These calls can be nested.
     ///

@@ -64,6 +64,14 @@ class RedisProtocolTest {
     }
 
     @Test
+    void aPipelineOfLongScriptsSpansSeveralEntriesAndKeepsItsOrder() throws IOException {
+        other.send("EVAL \"for i = 1, 550000 do end return redis.call('incr', 'n')\" 0\r\nINCR n\r\n".repeat(3));
+        for (int i = 1; i <= 6; i++) {
+            assertThat(other.read()).isEqualTo(":" + i);
+        }
+    }
+
+    @Test
     void aCommandMayArriveByteByByteOrAsALineWithQuotes() throws IOException {
         for (char each : RespClient.encode(List.of("SET", "k", "a\r\nb")).toCharArray()) {
             one.send(String.valueOf(each));

@@ -26,7 +26,8 @@ class CommandBatchFuzzTest {
         }
         List<byte[]> commands =
                 batch.commands().stream().map(CommandBatchFuzzTest::bytes).toList();
-        byte[] written = CommandBatch.encode(batch.origin(), batch.incarnation(), batch.batchId(), commands);
+        byte[] written =
+                CommandBatch.encode(batch.origin(), batch.incarnation(), batch.batchId(), commands, batch.followers());
         assertThat(CommandBatch.withTime(written, batch.time())).isEqualTo(input);
     }
 

@@ -15,6 +15,9 @@ public sealed interface CoordinationRequest extends Validated {
     /// The largest number of resources in one request.
     int PARTS_MAX = 256;
 
+    @Limit(
+            of = "value of a lock or an election, counted once for each resource of the request",
+            unit = Limit.Unit.BYTES)
     int VALUE_BYTES_MAX = 64 << 10;
 
     /// The maximum hold time and the maximum lock delay: ten years.
@@ -74,6 +77,12 @@ public sealed interface CoordinationRequest extends Validated {
         public void validate() {
             validateResources(resources);
             validateValue(value);
+            // A grant is never refused, so it must not store much more than the waiting request did.
+            require(
+                    (long) value.length() * resources.size() <= VALUE_BYTES_MAX,
+                    "the value of " + value.length() + " bytes is stored with each of the " + resources.size()
+                            + " resources, and at most " + VALUE_BYTES_MAX
+                            + " bytes are allowed together: use a shorter value");
         }
     }
 

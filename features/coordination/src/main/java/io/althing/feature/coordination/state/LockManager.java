@@ -198,8 +198,11 @@ final class LockManager {
         for (ResourceId resource = changed.poll(); resource != null; resource = changed.poll()) {
             var next = firstOwner(resource) instanceof OwnerId who ? WAITS.get(keys, who) : null;
             if (next != null && canGrant(next.ask(), true)) {
-                dequeue(next);
-                grant(next.ask());
+                // The holds count against the limit of the user who waited, whoever has made room for them.
+                keys.runOnAccount(keys.accountOf(WAITS.bytesOf(next.ask().ownerId())), () -> {
+                    dequeue(next);
+                    grant(next.ask());
+                });
             }
             if (keys.budget().isSpent()) {
                 LaterGrants.schedule(changed, keys);

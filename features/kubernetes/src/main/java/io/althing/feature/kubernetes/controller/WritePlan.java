@@ -2,6 +2,7 @@ package io.althing.feature.kubernetes.controller;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.ObjectMemory;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,14 +25,28 @@ public final class WritePlan {
     public record Report(boolean isWarning, String reason, String message) implements Step {}
 
     private final List<Step> steps = new ArrayList<>();
+    private final long bytesMax;
+    private long bytes;
     private long dueMillis = Long.MAX_VALUE;
 
+    /// Creates a plan without a limit, for a few writes.
+    public WritePlan() {
+        this.bytesMax = Long.MAX_VALUE;
+    }
+
+    /// Creates a plan whose objects may take [ObjectLookup#gatherBytesMax]. Use it if users choose
+    /// both the number and the size of the objects. A step that exceeds the limit throws
+    /// [ObjectLookup.TooManyObjectsException], so add each object as soon as it is built.
+    public WritePlan(ObjectLookup objects) {
+        this.bytesMax = objects.gatherBytesMax();
+    }
+
     public WritePlan create(ApiResource type, ObjectNode object) {
-        return add(new Create(type, object));
+        return add(new Create(type, counted(object)));
     }
 
     public WritePlan update(ApiResource type, ObjectNode object) {
-        return add(new Update(type, object, ""));
+        return add(new Update(type, counted(object), ""));
     }
 
     /// Adds a step that writes a status, unless the object already has that status.
@@ -58,6 +73,16 @@ public final class WritePlan {
     public WritePlan againAt(long millis) {
         dueMillis = Math.min(dueMillis, millis);
         return this;
+    }
+
+    private ObjectNode counted(ObjectNode object) {
+        bytes += ObjectMemory.of(object);
+        if (bytes > bytesMax) {
+            throw new ObjectLookup.TooManyObjectsException("the object is not reconciled, because the "
+                    + object.path("kind").asText() + "s to write take more than " + (bytesMax >> 20)
+                    + " MiB of memory: make them fewer or smaller, or give the members more heap");
+        }
+        return object;
     }
 
     private WritePlan add(Step step) {

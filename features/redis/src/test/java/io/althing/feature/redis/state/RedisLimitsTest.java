@@ -6,6 +6,7 @@ import io.althing.feature.redis.state.command.RedisGlob;
 import io.althing.feature.redis.state.command.RedisNumbers;
 import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.data.RedisRights;
+import io.althing.feature.redis.state.lua.LuaScript;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.store.Store;
 import io.althing.store.command.CommandResult;
@@ -100,5 +101,36 @@ class RedisLimitsTest {
         }
         assertThat(List.of("", "-", "-0", "+1", "01", "1 ", "a", "1:", "9223372036854775808", "18446744073709551617"))
                 .allMatch(text -> RedisNumbers.integerOf(Bytes.utf8(text)) == null);
+    }
+
+    @Test
+    void scriptsThatNeverEndShareTheStepsOfTheirEntry() {
+        var words = new RedisWords(
+                Stream.of("eval", "while true do end", "0").map(Bytes::utf8).toList());
+        var command = RedisModule.MACHINE.command(new RedisOperation.Execute(0, List.of(words), List.of(), rights));
+
+        var results = store.apply(1, ++index, 1_000, Collections.nCopies(8, command));
+
+        assertThat(results.getLast()).isEqualTo(new CommandResult.Failed(1, CommandResult.Failure.ENTRY_FULL));
+        // The store counts only the steps that it has allowed, so look at what a script runs before it asks.
+        var largestCharge = new AtomicLong();
+        var host = new LuaScript.Host() {
+            @Override
+            public RedisReply call(List<Bytes> ignored) {
+                throw new AssertionError("the script has no command");
+            }
+
+            @Override
+            public void step(long count) {
+                largestCharge.accumulateAndGet(count, Math::max);
+            }
+
+            @Override
+            public long randomSeed() {
+                return 0;
+            }
+        };
+        LuaScript.compile(Bytes.utf8("for i = 1, 100000 do end")).run(List.of(), List.of(), host);
+        assertThat(largestCharge.get()).isLessThan(2_000);
     }
 }

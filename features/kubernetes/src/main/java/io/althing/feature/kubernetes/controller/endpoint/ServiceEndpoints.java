@@ -13,9 +13,10 @@ import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.LabelSelector;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +52,7 @@ final class ServiceEndpoints {
     }
 
     static WritePlan plan(ObjectNode service, ObjectLookup objects) {
-        var plan = new WritePlan();
+        var plan = new WritePlan(objects);
         var found = new EndpointGroups();
         ObjectNode endpoints = objects.get(ENDPOINTS.keyOf(service));
         if (hasSelector(service)) {
@@ -72,25 +73,25 @@ final class ServiceEndpoints {
                 && Owners.controllerOf(endpoints).isMissingNode()) {
             endpoints.path("subsets").forEach(found::addSubset);
         }
-        Map<String, ObjectNode> slices = new LinkedHashMap<>();
+        Set<String> slices = new HashSet<>();
+        Consumer<ObjectNode> wanted = slice -> {
+            if (slices.add(Metadata.name(slice))) {
+                write(plan, ENDPOINT_SLICES, objects.get(ENDPOINT_SLICES.keyOf(slice)), slice, "endpoints", "ports");
+            }
+        };
         found.groups.forEach((shared, members) -> {
             for (int from = 0; from < members.size(); from += SLICE_SIZE) {
-                ObjectNode slice = slice(
-                        service, shared, from, members.subList(from, Math.min(members.size(), from + SLICE_SIZE)));
-                slices.put(Metadata.name(slice), slice);
+                wanted.accept(slice(
+                        service, shared, from, members.subList(from, Math.min(members.size(), from + SLICE_SIZE))));
             }
         });
         if (slices.isEmpty() && hasSelector(service)) {
             // Write an empty slice, so that readers can distinguish "no endpoints" from "not known yet".
-            ObjectNode slice = slice(service, new EndpointGroups.Shared("IPv4", ObjectJson.array()), 0, List.of());
-            slices.put(Metadata.name(slice), slice);
+            wanted.accept(slice(service, new EndpointGroups.Shared("IPv4", ObjectJson.array()), 0, List.of()));
         }
-        slices.values()
-                .forEach(slice -> write(
-                        plan, ENDPOINT_SLICES, objects.get(ENDPOINT_SLICES.keyOf(slice)), slice, "endpoints", "ports"));
         objects.controlledBy(service, ENDPOINT_SLICES)
                 .filter(slice -> MANAGER.equals(Metadata.labels(slice).get(MANAGED_BY))
-                        && !slices.containsKey(Metadata.name(slice))
+                        && !slices.contains(Metadata.name(slice))
                         && !Metadata.isDeleting(slice))
                 .limit(DELETIONS_MAX)
                 .forEach(slice -> plan.delete(ENDPOINT_SLICES, slice));

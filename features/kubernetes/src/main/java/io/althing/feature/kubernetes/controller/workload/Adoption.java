@@ -23,7 +23,7 @@ final class Adoption {
     /// Returns the writes that adopt the matching objects without a controller, and that release
     /// the owned objects which no longer match.
     static WritePlan plan(ObjectLookup objects, ObjectNode owner, ApiResource type) {
-        var plan = new WritePlan();
+        var plan = new WritePlan(objects);
         if (Metadata.isDeleting(owner)) {
             return plan;
         }

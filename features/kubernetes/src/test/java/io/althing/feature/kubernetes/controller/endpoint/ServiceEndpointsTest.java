@@ -5,15 +5,18 @@ import static io.althing.feature.kubernetes.object.ApiResource.ENDPOINT_SLICES;
 import static io.althing.feature.kubernetes.object.ApiResource.PODS;
 import static io.althing.feature.kubernetes.object.ApiResource.SERVICES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.controller.ExampleObjects;
 import io.althing.feature.kubernetes.controller.ExampleStore;
+import io.althing.feature.kubernetes.controller.ObjectLookup;
 import io.althing.feature.kubernetes.object.AssignedPorts;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -94,5 +97,21 @@ class ServiceEndpointsTest {
                         "web",
                         "'subsets':[{'addresses':[{'ip':'10.0.0.7'}],'ports':[{'port':5432}]}]"));
         assertThat(reconcile()).containsExactly(":5432[ready]");
+    }
+
+    @Test
+    void slicesThatWouldNotFitIntoMemoryAreNotPlanned() {
+        store.gatherBytesMax = 8 << 20;
+        service.withObjectProperty("spec").remove("selector");
+        IntStream.range(0, 500)
+                .forEach(i -> Metadata.of(service).withObjectProperty("labels").put("label-" + i, ""));
+        String subsets = IntStream.range(1, 300)
+                .mapToObj(port -> "{'addresses':[{'ip':'10.0.0.7'}],'ports':[{'port':" + port + "}]}")
+                .collect(Collectors.joining(",", "'subsets':[", "]"));
+        store.put(ServiceEndpoints.ENDPOINTS.keyOf(service), object(ServiceEndpoints.ENDPOINTS, "web", subsets));
+
+        assertThatThrownBy(() -> ServiceEndpoints.plan(service, store))
+                .isInstanceOf(ObjectLookup.TooManyObjectsException.class)
+                .hasMessageContainingAll("EndpointSlices", "8 MiB");
     }
 }

@@ -33,6 +33,10 @@ final class ScriptRun {
     private static final int LEVELS_OF_LIBRARIES = 3;
     private static final int BYTES_PER_STEP = 32;
 
+    /// How many steps a script may run before it reports them to its host. The host can end the
+    /// script only at a report.
+    private static final int UNSETTLED_STEPS_MAX = 1_000;
+
     final LuaScript.Host host;
     final LuaTable keys;
     final LuaTable arguments;
@@ -66,6 +70,9 @@ final class ScriptRun {
                     "ERR the script was ended after " + STEPS_MAX + " steps, in line " + line
                             + ": all other writes wait while a script runs, so split its work into several calls",
                     true);
+        }
+        if (steps - settledSteps >= UNSETTLED_STEPS_MAX) {
+            settle();
         }
     }
 
