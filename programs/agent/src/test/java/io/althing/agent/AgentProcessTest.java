@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonPrimitive;
-import io.althing.server.listener.FreePorts;
+import io.althing.server.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -71,7 +71,7 @@ class AgentProcessTest {
     }
 
     static int port() throws IOException {
-        return FreePorts.take(1).getFirst();
+        return TestPorts.take();
     }
 
     private static String statusLine(int port, String headers) throws IOException {

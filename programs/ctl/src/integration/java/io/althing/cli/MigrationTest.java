@@ -10,7 +10,7 @@ import io.althing.client.admin.Permission;
 import io.althing.client.kv.Keys;
 import io.althing.client.kv.Put;
 import io.althing.client.rpc.Answer;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.ForeignServer;
 import java.io.IOException;

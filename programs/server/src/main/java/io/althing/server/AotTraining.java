@@ -6,11 +6,11 @@ import io.althing.server.config.ServerConfig;
 import io.althing.server.config.ServerConfigParser;
 import io.althing.server.config.Settings;
 import io.althing.server.config.UsageException;
-import io.althing.server.listener.FreePorts;
 import io.althing.server.telemetry.LogSetup;
 import io.althing.store.engine.NativeLibrary;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -72,7 +72,7 @@ final class AotTraining {
 
     private static List<ServerConfig> configs(Path directory) throws IOException, UsageException {
         List<String> peers = new ArrayList<>();
-        for (int port : FreePorts.take(MEMBERS)) {
+        for (int port : freePorts()) {
             peers.add("http://127.0.0.1:" + port);
         }
         List<String> cluster = new ArrayList<>();
@@ -92,6 +92,22 @@ final class AotTraining {
                     Map.of())));
         }
         return configs;
+    }
+
+    @SuppressWarnings("AddressSelection") // The host is a literal loopback address.
+    private static List<Integer> freePorts() throws IOException {
+        List<ServerSocket> sockets = new ArrayList<>();
+        List<Integer> ports = new ArrayList<>();
+        for (int i = 0; i < MEMBERS; i++) {
+            ServerSocket socket = new ServerSocket();
+            sockets.add(socket);
+            socket.bind(new InetSocketAddress("127.0.0.1", 0));
+            ports.add(socket.getLocalPort());
+        }
+        for (ServerSocket socket : sockets) {
+            socket.close();
+        }
+        return ports;
     }
 
     /// Writes a key through the JSON API, as a user of curl would.

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.ServerConfigParser;
 import io.althing.server.config.Settings;
-import io.althing.server.listener.FreePorts;
 import io.althing.server.tls.TestAuthority;
 import java.io.IOException;
 import java.io.InputStream;
@@ -120,7 +119,7 @@ class ProductConfigurationsTest {
                 .replace("{logs}", root.toString());
         Map<String, String> ports = new TreeMap<>();
         for (Matcher port = PORT.matcher(placed); port.find(); ) {
-            ports.putIfAbsent(port.group(1), FreePorts.take(1).getFirst().toString());
+            ports.putIfAbsent(port.group(1), Integer.toString(TestPorts.take()));
         }
         return PORT.matcher(placed).replaceAll(port -> ports.getOrDefault(port.group(1), "0"));
     }

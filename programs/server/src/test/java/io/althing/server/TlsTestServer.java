@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.althing.node.MemberStartException;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.UsageException;
-import io.althing.server.listener.FreePorts;
 import io.althing.server.tls.CommandTls;
 import io.althing.server.tls.TestAuthority;
 import io.etcd.jetcd.api.KVGrpc;
@@ -49,7 +48,7 @@ public final class TlsTestServer implements AutoCloseable {
         List<String> all = new ArrayList<>(List.of(
                 "--data-dir=" + directory.resolve("data"),
                 "--listen-client-urls=" + scheme + "://127.0.0.1:0",
-                "--listen-peer-urls=http://127.0.0.1:" + FreePorts.take(1).getFirst(),
+                "--listen-peer-urls=http://127.0.0.1:" + TestPorts.take(),
                 "--initial-advertise-peer-urls=http://127.0.0.1:1"));
         all.addAll(flags);
         return AlthingServer.start(ServerConfig.of(all), (reason, cause) -> {

@@ -1,6 +1,6 @@
 package io.althing.acceptance;
 
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.MemberPages;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;

@@ -176,11 +176,6 @@ class ArchitectureRulesTest {
             }
             Set<String> allowed = Set.of(uses.getOrDefault(module, "").split(" "));
             for (Dependency dependency : each.getDirectDependenciesFromSelf()) {
-                // Everything that starts a server needs ports for it.
-                if (allowed.contains("testkit")
-                        && dependency.getTargetClass().getSimpleName().equals("FreePorts")) {
-                    continue;
-                }
                 String used = modules.computeIfAbsent(
                         dependency.getTargetClass().getPackageName(), name -> moduleOf(name, uses.keySet()));
                 if (!module.isEmpty() && !used.isEmpty() && !used.equals(module) && !allowed.contains(used)) {

@@ -1,6 +1,5 @@
 package io.althing.testkit;
 
-import io.althing.server.listener.FreePorts;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;

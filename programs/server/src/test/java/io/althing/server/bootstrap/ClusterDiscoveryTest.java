@@ -7,9 +7,9 @@ import io.althing.client.Althing;
 import io.althing.node.Member;
 import io.althing.node.MemberStartException;
 import io.althing.server.AlthingServer;
+import io.althing.server.TestPorts;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.UsageException;
-import io.althing.server.listener.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ class ClusterDiscoveryTest {
                 "--name=" + name,
                 "--data-dir=" + root.resolve(name),
                 "--listen-client-urls=http://127.0.0.1:0",
-                "--listen-peer-urls=http://127.0.0.1:" + FreePorts.take(1).getFirst()));
+                "--listen-peer-urls=http://127.0.0.1:" + TestPorts.take()));
         flags.addAll(List.of(more));
         return AlthingServer.start(ServerConfig.of(flags), (reason, cause) -> {
             throw new AssertionError(reason, cause);

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.MemberStartException;
 import io.althing.server.AlthingServer;
+import io.althing.server.TestPorts;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.UsageException;
-import io.althing.server.listener.FreePorts;
 import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import java.io.IOException;
@@ -98,8 +98,8 @@ class SlowPeerTest {
 
     @Test
     void anEmptyDirectoryIsRefusedByASlowMember() throws Exception {
-        int busyPort = FreePorts.take(1).getFirst();
-        int lostPort = FreePorts.take(1).getFirst();
+        int busyPort = TestPorts.take();
+        int lostPort = TestPorts.take();
         try (SlowProxy proxy = SlowProxy.to(busyPort)) {
             String busyUrl = "http://127.0.0.1:" + proxy.outside.getLocalPort();
             String lostUrl = "http://127.0.0.1:" + lostPort;
@@ -124,7 +124,7 @@ class SlowPeerTest {
     @Test
     @Timeout(50)
     void aSilentMemberDoesNotDelayTheResponseOfAnother() throws Exception {
-        int port = FreePorts.take(1).getFirst();
+        int port = TestPorts.take();
         String url = "http://127.0.0.1:" + port;
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 AlthingServer _ = start("busy", port, url, "busy=" + url)) {

@@ -17,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,8 +44,8 @@ import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
 /// The same requests go to a real Consul and to a member. Statuses must be equal, and so must each
-/// value that Consul returns, except for generated ones. A member may return the further fields of later
-/// versions.
+/// value that Consul returns, except for generated ones. A member may return the further fields of
+/// later versions.
 class ConsulDifferentialTest {
     private static final int EFFORT = Integer.getInteger("althing.effort", 1);
     private static final Set<String> GENERATED = Set.of(
@@ -133,6 +134,10 @@ class ConsulDifferentialTest {
                     .filter(name -> !GENERATED.contains(name))
                     .forEach(name -> compare(place + "." + name, fields.get(name), own.get(name)));
         } else if (expected instanceof JsonArray list && actual instanceof JsonArray own && list.size() == own.size()) {
+            if (place.startsWith("GET catalog/services")) {
+                // Consul collects the tags of a service in a Go map, so their order is random.
+                Stream.of(list, own).forEach(tags -> tags.asList().sort(Comparator.comparing(JsonElement::toString)));
+            }
             IntStream.range(0, list.size()).forEach(i -> compare(place + "[" + i + "]", list.get(i), own.get(i)));
         } else if (!expected.equals(actual) && !(isEmpty(expected) && isEmpty(actual))) {
             differences.add(place + ": " + actual + ", not " + expected);

@@ -2,7 +2,7 @@ package io.althing.compatibility.consul;
 
 import com.ecwid.consul.v1.ConsulClient;
 import com.ecwid.consul.v1.agent.model.NewService;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;

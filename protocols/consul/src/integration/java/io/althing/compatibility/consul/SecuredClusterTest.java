@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import io.althing.agent.AgentProcess;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.process.ForeignServer;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;

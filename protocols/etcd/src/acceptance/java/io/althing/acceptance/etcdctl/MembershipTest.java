@@ -3,7 +3,7 @@ package io.althing.acceptance.etcdctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.acceptance.Etcdctl;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.Polling;

@@ -2,7 +2,7 @@ package io.althing.compatibility.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.RestartLoad;
 import io.althing.testkit.RestartingCluster;
 import io.althing.testkit.process.LoadBalancer;

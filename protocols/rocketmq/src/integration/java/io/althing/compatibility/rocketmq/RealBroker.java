@@ -2,7 +2,7 @@ package io.althing.compatibility.rocketmq;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.RunningProgram;
 import java.io.IOException;

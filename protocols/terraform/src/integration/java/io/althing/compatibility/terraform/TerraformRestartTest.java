@@ -1,6 +1,6 @@
 package io.althing.compatibility.terraform;
 
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.RestartLoad;
 import io.althing.testkit.RestartingCluster;
 import io.althing.testkit.TestCluster;

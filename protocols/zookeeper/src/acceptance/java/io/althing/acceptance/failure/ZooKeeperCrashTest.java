@@ -2,7 +2,7 @@ package io.althing.acceptance.failure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
 import java.net.InetSocketAddress;

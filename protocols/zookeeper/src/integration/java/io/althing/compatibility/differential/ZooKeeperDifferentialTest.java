@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.compatibility.Ensemble;
 import io.althing.compatibility.OriginalServer;
 import io.althing.compatibility.differential.ComparedRun.Difference;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.althing.client.messaging.NewMessage;
 import io.althing.client.messaging.ReceivedMessage;
 import io.althing.client.messaging.TopicSettings;
 import io.althing.kafka.KafkaBridge;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.althing.compatibility.programs;
 
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.althing.compatibility.programs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.compatibility.Ensemble;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;

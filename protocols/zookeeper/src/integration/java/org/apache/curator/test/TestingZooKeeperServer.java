@@ -2,7 +2,7 @@ package org.apache.curator.test;
 
 import io.althing.compatibility.Ensemble;
 import io.althing.compatibility.SharedEnsembles;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 package org.apache.zookeeper.test;
 
 import io.althing.compatibility.Ensemble;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.util.Arrays;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.acceptance.deployment.Deployment.Output;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.server.config.ServerConfig;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;

@@ -10,7 +10,7 @@ import io.althing.bench.tasks.ActorTurn;
 import io.althing.bench.turn.BlockingClient;
 import io.althing.bench.turn.LoadMeter;
 import io.althing.bench.turn.TurnFigures;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

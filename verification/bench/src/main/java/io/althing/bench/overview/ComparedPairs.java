@@ -21,7 +21,7 @@ import io.althing.bench.turn.BlockingClient;
 import io.althing.bench.turn.LeanHttpClient;
 import io.althing.bench.turn.LoadMeter;
 import io.althing.bench.turn.TurnFigures;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

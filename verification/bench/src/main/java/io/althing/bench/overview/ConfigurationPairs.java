@@ -9,7 +9,7 @@ import io.althing.bench.turn.BlockingClient;
 import io.althing.bench.turn.LeanHttpClient;
 import io.althing.bench.turn.LoadMeter;
 import io.althing.bench.turn.TurnFigures;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;

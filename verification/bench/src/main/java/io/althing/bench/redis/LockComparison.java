@@ -6,7 +6,7 @@ import io.althing.bench.system.EtcdSystem;
 import io.althing.bench.system.InstalledServers;
 import io.althing.bench.system.SystemApi;
 import io.althing.bench.system.ZooKeeperSystem;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.database.DatabaseKind;
 import io.althing.testkit.database.DatabaseServer;
 import io.althing.testkit.redis.ValkeyProcess;

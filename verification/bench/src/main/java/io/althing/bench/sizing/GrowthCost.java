@@ -7,7 +7,7 @@ import io.althing.bench.client.Timing;
 import io.althing.bench.system.AlthingSystem;
 import io.althing.bench.system.BenchCluster;
 import io.althing.bench.system.SystemApi;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.process.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;

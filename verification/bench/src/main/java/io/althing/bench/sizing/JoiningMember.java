@@ -4,7 +4,7 @@ import io.althing.bench.client.BackgroundWriter;
 import io.althing.bench.client.EtcdClient;
 import io.althing.bench.client.TimedWait;
 import io.althing.bench.client.Timing;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.process.ChildProgram;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.MemberAddRequest;

@@ -12,7 +12,7 @@ import io.althing.bench.system.ComparedSystem;
 import io.althing.bench.system.EtcdSystem;
 import io.althing.bench.system.SystemApi;
 import io.althing.bench.system.ZooKeeperSystem;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;

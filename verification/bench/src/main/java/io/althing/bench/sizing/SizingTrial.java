@@ -7,7 +7,7 @@ import io.althing.bench.system.SystemApi;
 import io.althing.bench.trial.Measurement;
 import io.althing.bench.trial.Scale;
 import io.althing.bench.trial.Trial;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.etcd.jetcd.api.DefragmentRequest;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import java.io.IOException;

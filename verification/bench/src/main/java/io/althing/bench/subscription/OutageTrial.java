@@ -10,7 +10,7 @@ import io.althing.bench.trial.Trial;
 import io.althing.client.discovery.InstanceOptions;
 import io.althing.client.discovery.ServiceView;
 import io.althing.client.error.AlthingException;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package io.althing.bench.system;
 
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.althing.bench.system;
 
 import io.althing.bench.load.BenchOperation;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
 import java.net.Socket;

@@ -1,6 +1,6 @@
 package io.althing.chaos.cluster;
 
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.process.ClusterStart;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;

@@ -1,6 +1,6 @@
 package io.althing.testkit.database;
 
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.Polling;

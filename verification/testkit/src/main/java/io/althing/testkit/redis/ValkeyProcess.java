@@ -1,6 +1,6 @@
 package io.althing.testkit.redis;
 
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.RunningProgram;
 import java.io.IOException;

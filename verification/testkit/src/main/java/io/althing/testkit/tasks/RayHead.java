@@ -1,6 +1,6 @@
 package io.althing.testkit.tasks;
 
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.RunningProgram;
 import java.io.File;

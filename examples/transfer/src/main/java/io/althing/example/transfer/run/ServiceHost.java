@@ -5,7 +5,7 @@ import io.althing.example.transfer.process.EffectLog;
 import io.althing.example.transfer.process.EffectLog.Effects;
 import io.althing.example.transfer.process.EffectLog.Part;
 import io.althing.example.transfer.process.ServiceProcess;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.database.DatabaseKind;
 import io.althing.testkit.database.DatabaseServer;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import io.althing.client.Althing;
 import io.althing.client.kv.Get;
 import io.althing.client.kv.KeyValue;
 import io.althing.client.tasks.TaskState;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;

@@ -7,7 +7,7 @@ import io.althing.client.transaction.Call;
 import io.althing.client.transaction.Call.Direction;
 import io.althing.client.transaction.Reply;
 import io.althing.client.transaction.TransactionKind;
-import io.althing.server.listener.FreePorts;
+import io.althing.testkit.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

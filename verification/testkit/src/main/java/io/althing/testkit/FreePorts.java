@@ -1,4 +1,4 @@
-package io.althing.server.listener;
+package io.althing.testkit;
 
 import java.io.IOException;
 import java.net.InetAddress;
