@@ -53,6 +53,9 @@ record CoordinationScenario(Recording log) {
 
         write(new ChangeCounter(utf8("orders"), 10, CounterChange.ADD, 5, 0));
         write(new TakePermits(utf8("requests"), new Rate(10, Recording.LONG.toMillis(), 10), 3));
+        for (int user = 0; user < 5; user++) {
+            write(new TakePermits(utf8("user-" + user), new Rate(10, Recording.LONG.toMillis(), 10), 1));
+        }
         write(new AcquireWorkerNumber(ada, utf8("ids"), 16));
         write(new RenewWorkerNumber(ada, utf8("ids"), 0, log.laterMillis(), false));
     }

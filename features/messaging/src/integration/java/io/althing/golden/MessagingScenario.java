@@ -61,6 +61,8 @@ record MessagingScenario(Recording log) {
         write(new Prepare("committed", TOPIC, messages("committed").getFirst(), LONG_MILLIS));
         write(new EndPrepared("committed", true));
         write(new RunDue());
+        write(new MessagingOperation.UseGroup(ConsumerGroup.of("of-a-consumer", true)));
+        write(new MessagingOperation.RemoveIdleGroups(LONG_MILLIS));
         readByOffset(dueMillis);
     }
 

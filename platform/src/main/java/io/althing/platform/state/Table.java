@@ -40,19 +40,27 @@ public final class Table<K, V> {
     private final KeyCodec<K> keyCodec;
     private final ValueCodec<V> valueCodec;
     private final List<Index<K, V, ?>> indexes;
+    private final @Nullable Retention retention;
 
     /// Whether this table was passed to the constructor of a [TypedStateMachine]. [#put] refuses to
     /// write to a table that was not.
     volatile boolean isListed;
 
     private Table(
-            int number, String name, int since, KeyCodec<K> keys, ValueCodec<V> values, List<Index<K, V, ?>> indexes) {
+            int number,
+            String name,
+            int since,
+            KeyCodec<K> keys,
+            ValueCodec<V> values,
+            List<Index<K, V, ?>> indexes,
+            @Nullable Retention retention) {
         this.number = number;
         this.name = name;
         this.since = since;
         this.keyCodec = keys;
         this.valueCodec = values;
         this.indexes = List.copyOf(indexes);
+        this.retention = retention;
     }
 
     /// Declares a table.
@@ -65,7 +73,13 @@ public final class Table<K, V> {
             throw new IllegalArgumentException("table " + name + " needs a number from 1 to 255, not " + number);
         }
         return new Table<>(
-                number, name, FeatureLevel.FIRST, new KeyCodec<>(number, key), new ValueCodec<>(value), List.of());
+                number,
+                name,
+                FeatureLevel.FIRST,
+                new KeyCodec<>(number, key),
+                new ValueCodec<>(value),
+                List.of(),
+                null);
     }
 
     /// Declares a table that has only keys, such as an index or a table of timers.
@@ -83,7 +97,13 @@ public final class Table<K, V> {
     /// Returns a copy of this table that is marked as added in a later feature level (version of
     /// the stored format). It can be written only once all members support that level.
     public Table<K, V> since(int level) {
-        return new Table<>(number, name, level, keyCodec, valueCodec, indexes);
+        return new Table<>(number, name, level, keyCodec, valueCodec, indexes, retention);
+    }
+
+    /// Returns a copy of this table that declares what removes its rows. Every table needs this
+    /// declaration, except for indexes, whose entries are removed with their rows.
+    public Table<K, V> retention(Retention declared) {
+        return new Table<>(number, name, since, keyCodec, valueCodec, indexes, declared);
     }
 
     /// Returns a copy of this table with an index, which [#put] and [#delete] keep up to date.
@@ -95,7 +115,7 @@ public final class Table<K, V> {
     public <I> Table<K, V> indexedBy(Table<I, Empty> index, BiFunction<K, V, List<I>> keysOf) {
         var all = new ArrayList<>(indexes);
         all.add(new Index<>(index, keysOf));
-        return new Table<>(number, name, since, keyCodec, valueCodec, all);
+        return new Table<>(number, name, since, keyCodec, valueCodec, all, retention);
     }
 
     /// Returns the value of a row, or null if there is no such row.
@@ -232,6 +252,15 @@ public final class Table<K, V> {
 
     int number() {
         return number;
+    }
+
+    @Nullable
+    Retention declaredRetention() {
+        return retention;
+    }
+
+    boolean hasIndex(Table<?, ?> other) {
+        return indexes.stream().anyMatch(index -> index.table == other);
     }
 
     Stream<Table<?, ?>> withIndexes() {

@@ -14,7 +14,9 @@ import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.WorkClass;
 import io.althing.store.module.Workspace;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The base class for the state machine of a feature. Its state consists of [Table]s, and its
@@ -135,6 +137,23 @@ public abstract class TypedStateMachine<O> implements StateMachineModule {
 
     public final List<Table<?, ?>> tables() {
         return tables;
+    }
+
+    /// Returns the declared retention of each table that is not an index, in the order of the
+    /// tables' numbers. Call this method in a test.
+    ///
+    /// @throws IllegalStateException if a table declares no retention
+    public final Map<Table<?, ?>, Retention> retentions() {
+        var retentions = new LinkedHashMap<Table<?, ?>, Retention>();
+        for (Table<?, ?> table : tables) {
+            if (table.declaredRetention() instanceof Retention declared) {
+                retentions.put(table, declared);
+            } else if (tables.stream().noneMatch(each -> each.hasIndex(table))) {
+                throw new IllegalStateException("the table " + table + " of " + name + " does not say what removes its"
+                        + " rows: declare that with Table.retention");
+            }
+        }
+        return retentions;
     }
 
     @Override

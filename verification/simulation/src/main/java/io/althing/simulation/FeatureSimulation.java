@@ -1,5 +1,6 @@
 package io.althing.simulation;
 
+import io.althing.simulation.workload.Visitor;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,11 @@ import java.util.function.ToIntFunction;
 public interface FeatureSimulation {
     /// Creates the workload of one run, before the members start.
     Workload workload(WorkloadContext context);
+
+    /// Returns the clients that use the feature in `./althing sim month`.
+    default Visitor visitor() {
+        return _ -> {};
+    }
 
     /// Returns the feature's subcommands of `./althing sim`, by name. A subcommand takes the
     /// arguments and returns the exit status.

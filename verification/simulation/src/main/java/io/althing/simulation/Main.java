@@ -9,7 +9,7 @@ import java.util.function.ToIntFunction;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/// Entry point of the simulator: see [SimulationCommand], [GossipCommand] and
+/// Entry point of the simulator: see [SimulationCommand], [GossipCommand], [MonthCommand] and
 /// [FeatureSimulation#commands].
 public final class Main {
     private Main() {}
@@ -20,6 +20,7 @@ public final class Main {
         List<String> words = List.of(arguments);
         Map<String, ToIntFunction<List<String>>> commands = new HashMap<>();
         commands.put("gossip", new GossipCommand(System.out)::run);
+        commands.put("month", new MonthCommand(System.out)::run);
         FeatureSimulation.installed().forEach(feature -> commands.putAll(feature.commands(System.out)));
         var command = words.isEmpty() ? null : commands.get(words.getFirst());
         System.exit(

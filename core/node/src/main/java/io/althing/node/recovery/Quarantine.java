@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
@@ -20,6 +21,13 @@ import java.util.random.RandomGenerator;
 public final class Quarantine {
     private static final String MARKER = "damaged";
     private static final int MARKER_BYTES_MAX = 1 << 12;
+
+    private static final System.Logger LOG = System.getLogger(Quarantine.class.getName());
+    private static final String PREFIX = "quarantine-";
+
+    /// How many directories with damaged files are kept. Each is a whole copy of the data, so a
+    /// disk that keeps damaging files would otherwise fill up.
+    private static final int DAMAGED_KEPT = 2;
 
     private Quarantine() {}
 
@@ -78,6 +86,7 @@ public final class Quarantine {
             disk.rename(root.resolve(MARKER), quarantine.resolve(MARKER));
             disk.syncDirectory(quarantine);
             disk.syncDirectory(root);
+            deleteOldDamagedFiles(disk, root, successor.journalDirectory());
             return quarantine;
         } finally {
             DataDirectory.release(lock);
@@ -152,12 +161,36 @@ public final class Quarantine {
         }
     }
 
-    private static Path nextQuarantine(Disk disk, Path root) throws IOException {
-        int number = 1;
-        while (disk.exists(root.resolve("quarantine-" + number))) {
-            number++;
+    static Path nextQuarantine(Disk disk, Path root) throws IOException {
+        List<Integer> numbers = quarantineNumbers(disk, root);
+        return root.resolve(PREFIX + (numbers.isEmpty() ? 1 : numbers.getFirst() + 1));
+    }
+
+    /// Returns the numbers of the quarantine directories, the newest first.
+    private static List<Integer> quarantineNumbers(Disk disk, Path root) throws IOException {
+        return disk.list(root).stream()
+                .filter(name -> name.matches(PREFIX + "[1-9][0-9]{0,8}"))
+                .map(name -> Integer.valueOf(name.substring(PREFIX.length())))
+                .sorted(Comparator.reverseOrder())
+                .toList();
+    }
+
+    /// Deletes the files of all but the latest repairs. The files that [#replaceFiles] has set
+    /// aside have no marker, and are never deleted, because no other member may have their data.
+    static void deleteOldDamagedFiles(Disk disk, Path root, Path journal) {
+        try {
+            List<Path> old = quarantineNumbers(disk, root).stream()
+                    .map(number -> root.resolve(PREFIX + number))
+                    .filter(each -> disk.exists(each.resolve(MARKER)))
+                    .skip(DAMAGED_KEPT)
+                    .toList();
+            for (Path quarantine : old) {
+                disk.deleteTree(journalQuarantine(root, journal, quarantine));
+                disk.deleteTree(quarantine);
+            }
+        } catch (IOException e) {
+            LOG.log(System.Logger.Level.WARNING, "event=quarantine_not_deleted directory={0} reason=\"{1}\"", root, e);
         }
-        return root.resolve("quarantine-" + number);
     }
 
     private static void move(Disk disk, Path from, Path to) throws IOException {

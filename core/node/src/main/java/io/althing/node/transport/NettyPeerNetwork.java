@@ -234,8 +234,9 @@ public final class NettyPeerNetwork implements PeerNetwork {
         return traffic.computeIfAbsent(peer, any -> new PeerTraffic());
     }
 
-    /// The traffic with each peer.
+    /// The traffic with each peer. Removed members are forgotten, so that their metrics end.
     public SortedMap<MemberId, PeerTraffic> traffic() {
+        traffic.keySet().removeAll(knownPeers.removed());
         return new TreeMap<>(traffic);
     }
 

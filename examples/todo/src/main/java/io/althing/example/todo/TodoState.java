@@ -3,6 +3,7 @@ package io.althing.example.todo;
 import io.althing.platform.encoding.Validated;
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Refusal;
+import io.althing.platform.state.Retention;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
 import io.althing.platform.state.TypedStateMachine;
@@ -37,7 +38,8 @@ final class TodoState extends TypedStateMachine<TodoState.Operation> {
 
     static final Table<Deadline, Empty> DEADLINES = Table.ofKeys(2, "deadlines", Deadline.class);
     static final Table<Long, Item> ITEMS = Table.of(1, "items", Long.class, Item.class)
-            .indexedBy(DEADLINES, (id, item) -> item.isOverdue ? List.of() : List.of(new Deadline(item.dueMillis, id)));
+            .indexedBy(DEADLINES, (id, item) -> item.isOverdue ? List.of() : List.of(new Deadline(item.dueMillis, id)))
+            .retention(Retention.ownedByUsers("A user finishes the item."));
     static final Bytes PERMISSION = Bytes.utf8("todo");
     static final TodoState MACHINE = new TodoState();
 

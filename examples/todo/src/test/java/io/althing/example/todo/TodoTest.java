@@ -52,4 +52,9 @@ class TodoTest {
             assertThat(result.failure()).as("seed %d", seed).isNull();
         }
     }
+
+    @Test
+    void everyTableSaysWhatRemovesItsRows() {
+        assertThat(TodoState.MACHINE.retentions()).containsOnlyKeys(TodoState.ITEMS);
+    }
 }

@@ -10,18 +10,41 @@ import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.controller.Controller;
+import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.search.NameSource;
+import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
+import java.time.Duration;
 import java.util.List;
 
 /// Registers the state machine, the controllers and the native API of messaging with the server.
 public final class MessagingFeature implements Feature {
+    private static final ProtocolSetting<Duration> GROUP_RETENTION = ProtocolSetting.duration(
+            "consumer-group-retention",
+            GroupRetention.DEFAULT.idle().toHours() + "h",
+            Duration.ZERO,
+            "time after which an unused consumer group is removed, if a consumer has created it; 0 for never");
+
+    /// How long a group that a consumer has created may be unused before it is removed.
+    ///
+    /// @param idle the time; zero to keep all groups
+    public record GroupRetention(Duration idle) {
+        /// One week, for which Kafka keeps the offsets of a group.
+        public static final GroupRetention DEFAULT = new GroupRetention(Duration.ofDays(7));
+
+        long idleMillis() {
+            long millisMax = MessagingOperation.RemoveIdleGroups.IDLE_MILLIS_MAX;
+            return idle.isZero() ? millisMax : Math.clamp(idle.toMillis(), 1, millisMax);
+        }
+    }
+
     @Override
     public String name() {
         return "messaging";
@@ -47,18 +70,36 @@ public final class MessagingFeature implements Feature {
     @Override
     public List<ControllerSpec> controllers() {
         return List.of(
-                ControllerSpec.whenDue(
-                        "due-messages",
-                        MessagingModule.MACHINE,
-                        MessagingReader.changesOfDue(),
-                        keys -> new MessagingReader(keys).nextDueMillis(),
-                        MessagingRequest.of(new MessagingOperation.RunDue())),
+                new ControllerSpec(
+                        "due-messages", ControllerSpec.Placement.LEADER_PROPOSING, MessagingFeature::dueWork),
                 ControllerSpec.atEveryMember("sender-checks", SenderChecks::new),
                 ConsumerUpkeep.SPEC);
     }
 
+    private static Controller dueWork(ControllerContext context) {
+        long idleMillis = context.provided(GroupRetention.class).idleMillis();
+        return ControllerSpec.whenDue(
+                        "",
+                        MessagingModule.MACHINE,
+                        MessagingReader.changesOfDue(),
+                        keys -> {
+                            var reader = new MessagingReader(keys);
+                            return Math.min(reader.nextDueMillis(), reader.nextIdleCheckMillis(idleMillis));
+                        },
+                        MessagingRequest.of(
+                                new MessagingOperation.RunDue(), new MessagingOperation.RemoveIdleGroups(idleMillis)))
+                .create()
+                .apply(context);
+    }
+
+    @Override
+    public List<ProtocolSetting<?>> settings() {
+        return List.of(GROUP_RETENTION);
+    }
+
     @Override
     public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
+        context.provide(GroupRetention.class, new GroupRetention(settings.get(GROUP_RETENTION)));
         return new Running(new MessagingService(context));
     }
 

@@ -148,6 +148,7 @@ public final class ClusterSupervisor {
             if (System.getenv("ALTHING_SECRET_KEYS") == null) {
                 command.add("--secret-keys=file:" + folder.secretKeys());
             }
+            LogRotation.rotate(member.log());
             Process process = new ProcessBuilder(command)
                     .redirectInput(new File("/dev/null"))
                     .redirectOutput(
@@ -173,6 +174,7 @@ public final class ClusterSupervisor {
         }
         // An old node may still be running if the members were stopped one by one.
         stopNode();
+        LogRotation.rotate(node.log());
         long position = node.log().toFile().length();
         Process process = launch(node, addresses, flags);
         BooleanSupplier isRegistered = () -> node.logFrom(position).contains("event=node_registered");
@@ -344,6 +346,8 @@ public final class ClusterSupervisor {
             if (ended.size() == members.size()) {
                 return failed.isEmpty();
             }
+            members.forEach(member -> LogRotation.rotate(member.log()));
+            LogRotation.rotate(new LocalNode(folder.path()).log());
             LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
         }
     }

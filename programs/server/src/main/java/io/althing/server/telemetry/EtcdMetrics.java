@@ -227,7 +227,11 @@ public final class EtcdMetrics implements MetricsSource {
                         .mapToLong(each -> each.unsentHeartbeats.sum())
                         .sum());
         out.histogram("etcd_network_peer_round_trip_time_seconds", "Time from a leader's heartbeat to its response.");
-        nodeMetrics.roundTrips().forEach((peer, times) -> out.sample(times, "To", Long.toHexString(peer.value())));
+        nodeMetrics.roundTrips().forEach((peer, times) -> {
+            if (traffic.containsKey(peer)) {
+                out.sample(times, "To", Long.toHexString(peer.value()));
+            }
+        });
         out.gauge("etcd_network_active_peers", "Connected peers.");
         network.connectedPeers()
                 .forEach(peer -> out.sample(1, "Local", self, "Remote", Long.toHexString(peer.value())));

@@ -48,7 +48,9 @@ class GeneratedListsTest {
                 "metrics",
                 ProgramLists.metrics(backups),
                 "limits",
-                LimitList.read());
+                LimitList.read(),
+                "retention",
+                RetentionList.read());
     }
 
     @Test

@@ -49,6 +49,9 @@ public final class SimMember {
             return false;
         }
 
+        /// Called after each start of a member, to start further background work in its process.
+        default void started(SimMember member, SimProcess process) {}
+
         /// Returns this provider's implementation of `type` for the member's current process, or
         /// null if it has none.
         <T> @Nullable T provide(Class<T> type, SimMember member);
@@ -179,10 +182,12 @@ public final class SimMember {
         next.attempt(() -> begin(environment));
         if (isUp() && startConditions.controllers) {
             startControllers(next);
+            providers.forEach(provider -> provider.started(this, next));
         }
     }
 
-    /// Runs the background work of all features, on a scheduler for each feature as in a real member.
+    /// Runs the background work of all features, on a scheduler for each feature as in a real
+    /// member.
     private void startControllers(SimProcess process) {
         for (Feature feature : Features.installed()) {
             if (!feature.controllers().isEmpty()
@@ -202,8 +207,8 @@ public final class SimMember {
         }
     }
 
-    /// Returns the simulated time at which the current pass of a controller began, before any confirmation
-    /// of leadership.
+    /// Returns the simulated time at which the current pass of a controller began, before any
+    /// confirmation of leadership.
     public long passBeganNanos(String controller) {
         return passTimes.beganNanos(controller);
     }
@@ -236,7 +241,8 @@ public final class SimMember {
         }
     }
 
-    /// Returns the simulated implementation of a type from the first provider that has one, or null.
+    /// Returns the simulated implementation of a type from the first provider that has one, or
+    /// null.
     public <T> @Nullable T provided(Class<T> type) {
         for (Provider provider : providers) {
             T provided = provider.provide(type, this);

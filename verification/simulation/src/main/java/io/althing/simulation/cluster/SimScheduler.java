@@ -69,6 +69,12 @@ public final class SimScheduler {
         events.add(new Event(nowNanos + Math.max(0, delayNanos), ++sequence, action));
     }
 
+    /// Advances the time without running events, as if all machines were suspended while their
+    /// clocks go on. The events of the skipped time run late, in their order.
+    public void skip(long nanos) {
+        nowNanos += nanos;
+    }
+
     /// Runs events until the condition `until` holds or `limitNanos` have passed. Returns whether
     /// the condition holds.
     ///
@@ -89,7 +95,7 @@ public final class SimScheduler {
                 return until.getAsBoolean();
             }
             events.remove();
-            nowNanos = event.atNanos;
+            nowNanos = Math.max(nowNanos, event.atNanos);
             eventCount++;
             event.action.run();
             afterEach.run();

@@ -15,7 +15,9 @@ import java.util.stream.Stream;
 record AppliedRequests(List<Applied> requests) {
     static final int REMEMBERED = 64;
 
-    private static final long LAST_BYTE = 0xFF;
+    static final int LISTS = 256;
+
+    private static final long LAST_BYTE = LISTS - 1;
 
     record Applied(long number, long revision) {}
 

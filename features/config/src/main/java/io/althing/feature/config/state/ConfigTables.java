@@ -9,6 +9,7 @@ import io.althing.feature.config.state.model.NamespaceSettings;
 import io.althing.feature.config.state.model.Release;
 import io.althing.feature.config.state.model.ScheduledRelease;
 import io.althing.platform.state.Empty;
+import io.althing.platform.state.Retention;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
 import java.util.List;
@@ -55,9 +56,15 @@ final class ConfigTables {
                     (id, current) -> current.canaries().stream()
                             .filter(canary -> canary.promoteAtMillis() != 0 && !canary.isHalted())
                             .map(canary -> new Due(canary.promoteAtMillis(), id, canary.name()))
-                            .toList());
+                            .toList())
+            .retention(Retention.forever(
+                    "A row stays for each namespace, because clients notice changes by its revision."));
 
-    static final Table<ReleaseKey, Release> RELEASES = Table.of(3, "releases", ReleaseKey.class, Release.class);
+    static final Table<ReleaseKey, Release> RELEASES = Table.of(3, "releases", ReleaseKey.class, Release.class)
+            .retention(Retention.automatic(
+                    "A release for all clients deletes the oldest releases beyond the setting `releases_kept`,"
+                            + " by default 1,000."
+                            + " A removed namespace keeps its history, so that it can be rolled back."));
 
     static final Table<Due, Empty> DUE_DRAFTS = Table.ofKeys(4, "due drafts", Due.class);
 
@@ -66,14 +73,19 @@ final class ConfigTables {
                     DUE_DRAFTS,
                     (id, draft) -> draft.schedule() instanceof ScheduledRelease schedule
                             ? List.of(new Due(schedule.atMillis(), id, ""))
-                            : List.of());
+                            : List.of())
+            .retention(Retention.ownedByUsers("A user releases or deletes the draft."));
 
-    static final Table<NamespaceId, NamespaceSettings> SETTINGS =
-            Table.of(6, "settings", NamespaceId.class, NamespaceSettings.class);
+    static final Table<NamespaceId, NamespaceSettings> SETTINGS = Table.of(
+                    6, "settings", NamespaceId.class, NamespaceSettings.class)
+            .retention(Retention.forever(
+                    "A row stays for each namespace, because clients notice changes by its revision."));
 
     /// The application that owns each public namespace. When the namespace is no longer public, the
     /// row is kept with an empty string, so that its revision shows the change to clients.
-    static final Table<PublicName, String> PUBLIC_OWNERS = Table.of(7, "public owners", PublicName.class, String.class);
+    static final Table<PublicName, String> PUBLIC_OWNERS = Table.of(7, "public owners", PublicName.class, String.class)
+            .retention(Retention.forever(
+                    "A row stays for each namespace, because clients notice changes by its revision."));
 
     static final Table<ReportAddress, Empty> REPORT_ADDRESSES =
             Table.ofKeys(8, "report addresses", ReportAddress.class);
@@ -84,13 +96,18 @@ final class ConfigTables {
             .indexedBy(
                     REPORT_ADDRESSES,
                     (key, report) -> List.of(
-                            new ReportAddress(key.namespace, report.client().ip(), key.client)));
+                            new ReportAddress(key.namespace, report.client().ip(), key.client)))
+            .retention(Retention.automatic("The client's lease ends, or newer reports replace the report."));
 
-    static final Table<DataKeyId, DataKey> DATA_KEYS = Table.of(10, "data keys", DataKeyId.class, DataKey.class);
+    static final Table<DataKeyId, DataKey> DATA_KEYS = Table.of(10, "data keys", DataKeyId.class, DataKey.class)
+            .retention(Retention.forever(
+                    "The keys of a namespace with secrets stay, because old releases and copied values need"
+                            + " them."));
 
     /// The recently applied requests, keyed by the last byte of their numbers.
-    static final Table<Long, AppliedRequests> APPLIED =
-            Table.of(11, "applied requests", Long.class, AppliedRequests.class);
+    static final Table<Long, AppliedRequests> APPLIED = Table.of(
+                    11, "applied requests", Long.class, AppliedRequests.class)
+            .retention(Retention.limitedTo(AppliedRequests.LISTS, "Newer requests replace the oldest requests."));
 
     static final List<Table<?, ?>> ALL =
             List.of(CURRENT, RELEASES, DRAFTS, SETTINGS, PUBLIC_OWNERS, REPORTS, DATA_KEYS, APPLIED);

@@ -15,6 +15,7 @@ import io.althing.feature.config.state.model.NamespaceSettings;
 import io.althing.feature.config.state.model.ReleaseKind;
 import io.althing.feature.config.state.model.ReportStatus;
 import io.althing.platform.state.Row;
+import io.althing.store.command.Command;
 import io.althing.store.watch.StoreWatcher;
 import io.althing.store.watch.StoreWatcher.PollResult;
 import java.util.Collections;
@@ -157,5 +158,15 @@ class ReleasesTest {
                 new ConfigRequest("ann", "a".repeat(4_097), 0, List.of()))) {
             assertThatIllegalArgumentException().isThrownBy(() -> ConfigModule.MACHINE.command(request));
         }
+    }
+
+    @Test
+    void aNamespaceWithoutSettingsKeepsAThousandReleases() {
+        long first = config.done(publish(ORDERS, "a=first"));
+        long second = config.done(publish(ORDERS, "a=second"));
+        config.apply(Collections.<Command>nCopies(
+                999, ConfigModule.MACHINE.command(config.request(0, publish(ORDERS, "a=1")))));
+        assertThat(config.reader().release(ORDERS, first)).isNull();
+        assertThat(config.reader().release(ORDERS, second)).isNotNull();
     }
 }

@@ -42,7 +42,7 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
     public static final ConsulModule MACHINE = new ConsulModule();
 
     @Limit(of = "events that are kept", beyond = "the oldest one is deleted")
-    private static final int EVENTS_MAX = 256;
+    static final int EVENTS_MAX = 256;
 
     private ConsulModule() {
         super(

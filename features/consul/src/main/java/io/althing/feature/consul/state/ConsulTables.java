@@ -1,6 +1,7 @@
 package io.althing.feature.consul.state;
 
 import io.althing.platform.state.Empty;
+import io.althing.platform.state.Retention;
 import io.althing.platform.state.Table;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.AsciiCase;
@@ -37,21 +38,28 @@ final class ConsulTables {
 
     /// Consul's keys with their values. A locked key is attached to the lease of the session that
     /// holds the lock.
-    static final Table<String, Content> ENTRIES = Table.of(1, "entries", String.class, Content.class);
+    static final Table<String, Content> ENTRIES = Table.of(1, "entries", String.class, Content.class)
+            .retention(
+                    Retention.ownedByUsers("A user deletes the key, or a session with the behaviour `delete` ends."));
 
     /// The keys that cannot be locked because their lock delay is running. Each row is attached to
     /// a lease that expires at the end of the delay.
-    static final Table<String, Empty> LOCK_DELAYS = Table.ofKeys(2, "lock_delays", String.class);
+    static final Table<String, Empty> LOCK_DELAYS =
+            Table.ofKeys(2, "lock_delays", String.class).retention(Retention.automatic("The lock delay ends."));
 
     /// The folders in which keys were deleted. The revision of a row is the revision of the latest
     /// deletion in that folder.
-    static final Table<String, Empty> DELETIONS = Table.ofKeys(3, "deletions", String.class);
+    static final Table<String, Empty> DELETIONS = Table.ofKeys(3, "deletions", String.class)
+            .retention(Retention.limitedTo(KvWriter.DELETION_FOLDERS_MAX, "The table is emptied when it is full."));
 
     /// The sessions by id. Each row is attached to the lease of its session.
-    static final Table<UUID, ConsulSession> SESSIONS = Table.of(4, "sessions", UUID.class, ConsulSession.class);
+    static final Table<UUID, ConsulSession> SESSIONS = Table.of(4, "sessions", UUID.class, ConsulSession.class)
+            .retention(
+                    Retention.ownedByUsers("A user destroys the session, its TTL ends, or one of its checks fails."));
 
     /// The most recent user events, keyed by the revision at which they were fired.
-    static final Table<Long, UserEvent> EVENTS = Table.of(5, "events", Long.class, UserEvent.class);
+    static final Table<Long, UserEvent> EVENTS = Table.of(5, "events", Long.class, UserEvent.class)
+            .retention(Retention.limitedTo(ConsulModule.EVENTS_MAX, "A new event replaces the oldest event."));
 
     static final Table<QueryName, Empty> QUERY_NAMES = Table.ofKeys(6, "query_names", QueryName.class);
 
@@ -61,11 +69,13 @@ final class ConsulTables {
             .indexedBy(
                     QUERY_NAMES,
                     (id, query) ->
-                            query.hasName() ? List.of(new QueryName(AsciiCase.lower(query.name()), id)) : List.of());
+                            query.hasName() ? List.of(new QueryName(AsciiCase.lower(query.name()), id)) : List.of())
+            .retention(Retention.ownedByUsers("A user deletes the query, or its session ends."));
 
     /// Has one row for each kind of [Change]. Every change of that kind writes the row again, so
     /// the row's revision is the revision of the latest change.
-    static final Table<Change, Empty> LAST_CHANGES = Table.ofKeys(8, "last_changes", Change.class);
+    static final Table<Change, Empty> LAST_CHANGES = Table.ofKeys(8, "last_changes", Change.class)
+            .retention(Retention.limitedTo(Change.values().length, "Each change replaces a row."));
 
     static final List<Table<?, ?>> ALL =
             List.of(ENTRIES, LOCK_DELAYS, DELETIONS, SESSIONS, EVENTS, QUERIES, LAST_CHANGES);

@@ -1,6 +1,7 @@
 package io.althing.feature.coordination.state;
 
 import io.althing.platform.state.Empty;
+import io.althing.platform.state.Retention;
 import io.althing.platform.state.Table;
 import io.althing.store.data.Bytes;
 import java.util.List;
@@ -34,22 +35,30 @@ public final class CoordinationTables {
 
     record SessionWorker(long session, WorkerKey worker) {}
 
-    public static final Table<ResourceId, ResourceUsage> RESOURCES =
-            Table.of(1, "resources", ResourceId.class, ResourceUsage.class);
+    public static final Table<ResourceId, ResourceUsage> RESOURCES = Table.of(
+                    1, "resources", ResourceId.class, ResourceUsage.class)
+            .retention(Retention.forever(
+                    "A row stays for each semaphore, because it holds the number of permits. The row of a"
+                            + " lock, election or barrier is removed when it has no holders and no waiters."));
 
-    public static final Table<HoldKey, ResourceHold> HOLDS = Table.of(2, "holds", HoldKey.class, ResourceHold.class);
+    public static final Table<HoldKey, ResourceHold> HOLDS = Table.of(2, "holds", HoldKey.class, ResourceHold.class)
+            .retention(Retention.automatic("The owner releases the resource, or its session ends."));
 
-    public static final Table<SessionHold, Empty> SESSION_HOLDS = Table.ofKeys(3, "session holds", SessionHold.class);
+    public static final Table<SessionHold, Empty> SESSION_HOLDS = Table.ofKeys(3, "session holds", SessionHold.class)
+            .retention(Retention.automatic("The owner releases the resource, or its session ends."));
 
     /// The waiting owners of each resource, in the order in which they are served.
-    public static final Table<QueueKey, OwnerId> QUEUES = Table.of(4, "queues", QueueKey.class, OwnerId.class);
+    public static final Table<QueueKey, OwnerId> QUEUES = Table.of(4, "queues", QueueKey.class, OwnerId.class)
+            .retention(Retention.automatic("The request is granted or cancelled, or its session ends."));
 
     /// The waiting request of each owner. The row is deleted when the request is granted or
     /// cancelled.
-    public static final Table<OwnerId, QueuedRequest> WAITS = Table.of(5, "waits", OwnerId.class, QueuedRequest.class);
+    public static final Table<OwnerId, QueuedRequest> WAITS = Table.of(5, "waits", OwnerId.class, QueuedRequest.class)
+            .retention(Retention.automatic("The request is granted or cancelled, or its session ends."));
 
     /// The number of each owner's last cancelled request.
-    static final Table<OwnerId, Long> CANCELLED = Table.of(6, "cancelled", OwnerId.class, Long.class);
+    static final Table<OwnerId, Long> CANCELLED =
+            Table.of(6, "cancelled", OwnerId.class, Long.class).retention(Retention.automatic("The session ends."));
 
     /// The timers, keyed by the lease that implements them. There are two kinds:
     ///
@@ -57,23 +66,33 @@ public final class CoordinationTables {
     ///   request are released.
     /// - A timer of [LaterGrants], whose stored request has the lease itself as its owner. When its
     ///   lease ends, the queues of the request's resources advance.
-    static final Table<Long, CoordinationRequest.Acquire> TIMERS =
-            Table.of(7, "timers", Long.class, CoordinationRequest.Acquire.class);
+    static final Table<Long, CoordinationRequest.Acquire> TIMERS = Table.of(
+                    7, "timers", Long.class, CoordinationRequest.Acquire.class)
+            .retention(Retention.automatic("The timer fires, or its hold ends."));
 
-    public static final Table<Long, SessionDescription> SESSIONS =
-            Table.of(8, "sessions", Long.class, SessionDescription.class);
+    public static final Table<Long, SessionDescription> SESSIONS = Table.of(
+                    8, "sessions", Long.class, SessionDescription.class)
+            .retention(Retention.automatic("The session ends."));
 
-    static final Table<Long, ForcedReleases> FORCED_RELEASES =
-            Table.of(9, "forced releases", Long.class, ForcedReleases.class);
+    static final Table<Long, ForcedReleases> FORCED_RELEASES = Table.of(
+                    9, "forced releases", Long.class, ForcedReleases.class)
+            .retention(Retention.automatic("The session ends."));
 
-    public static final Table<Bytes, Empty> OPEN_BARRIERS = Table.ofKeys(10, "open barriers", Bytes.class);
+    public static final Table<Bytes, Empty> OPEN_BARRIERS = Table.ofKeys(10, "open barriers", Bytes.class)
+            .retention(Retention.automatic("The last party leaves the barrier."));
 
-    public static final Table<Bytes, Counters.Counter> COUNTERS =
-            Table.of(11, "counters", Bytes.class, Counters.Counter.class);
+    public static final Table<Bytes, Counters.Counter> COUNTERS = Table.of(
+                    11, "counters", Bytes.class, Counters.Counter.class)
+            .retention(Retention.ownedByUsers(
+                    "A user sets the counter to 0, or counts the latch down. After 10 minutes at 0, the"
+                            + " creation of other counters removes it."));
 
     /// For each rate limit, the time at which all its permits are available again, in microseconds
     /// since 1970.
-    static final Table<Bytes, Long> RATES = Table.of(12, "rates", Bytes.class, Long.class);
+    static final Table<Bytes, Long> RATES = Table.of(12, "rates", Bytes.class, Long.class)
+            .retention(Retention.automatic(
+                    "All permits have been available for a minute. The creation of other rate limits then"
+                            + " removes the row."));
 
     static final Table<SessionWorker, Empty> SESSION_WORKERS = Table.ofKeys(13, "session workers", SessionWorker.class);
 
@@ -83,7 +102,13 @@ public final class CoordinationTables {
                     SESSION_WORKERS,
                     (key, worker) -> worker.ownerId() instanceof OwnerId who
                             ? List.of(new SessionWorker(who.session(), key))
-                            : List.of());
+                            : List.of())
+            .retention(Retention.forever(
+                    "A row stays for each worker number of a pool, because it prevents duplicate ids. The"
+                            + " pool's size limits their number."));
+
+    static final Table<Sweep, Sweep.Position> SWEEPS = Table.of(15, "sweeps", Sweep.class, Sweep.Position.class)
+            .retention(Retention.limitedTo(Sweep.values().length, "Each change replaces a row."));
 
     static final List<Table<?, ?>> ALL = List.of(
             RESOURCES,
@@ -98,7 +123,8 @@ public final class CoordinationTables {
             OPEN_BARRIERS,
             COUNTERS,
             RATES,
-            WORKERS);
+            WORKERS,
+            SWEEPS);
 
     private CoordinationTables() {}
 }

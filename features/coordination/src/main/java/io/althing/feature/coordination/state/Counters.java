@@ -21,13 +21,19 @@ public final class Counters {
     /// seconds, and few counters change this often in that time.
     static final int REMEMBERED = 64;
 
+    /// How long a counter at 0 is kept. It differs from a missing counter only in the changes that
+    /// it remembers for retries.
+    private static final long ZERO_KEPT_MILLIS = 600_000;
+
     record Past(long request, long before, long after) {}
 
     /// The stored form of a counter.
     ///
     /// @param pasts the most recent changes, the newest first
-    public record Counter(long number, List<Past> pasts) {
-        static final Counter NEW = new Counter(0, List.of());
+    /// @param zeroSinceMillis the time of the change that has set the counter to 0; 0 while the
+    ///     counter has another value
+    public record Counter(long number, List<Past> pasts, long zeroSinceMillis) {
+        static final Counter NEW = new Counter(0, List.of(), 0);
 
         public Counter {
             pasts = List.copyOf(pasts);
@@ -41,11 +47,11 @@ public final class Counters {
                     .orElse(null);
         }
 
-        Counter changed(long request, long after) {
+        Counter changed(long request, long after, long nowMillis) {
             var remembered = new ArrayList<Past>(REMEMBERED);
             remembered.add(new Past(request, number, after));
             remembered.addAll(pasts.subList(0, Math.min(pasts.size(), REMEMBERED - 1)));
-            return new Counter(after, remembered);
+            return new Counter(after, remembered, after == 0 ? nowMillis : 0);
         }
     }
 
@@ -71,7 +77,11 @@ public final class Counters {
             return new CoordinationResponse.CounterChanged(before, before, false);
         }
         long after = after(operation, before);
-        COUNTERS.put(keys, operation.name(), counter.changed(operation.request(), after));
+        if (counter.pasts.isEmpty()) {
+            long oldMillis = keys.timeMillis() - ZERO_KEPT_MILLIS;
+            Sweep.COUNTERS.run(COUNTERS, keys, other -> other.number == 0 && other.zeroSinceMillis < oldMillis);
+        }
+        COUNTERS.put(keys, operation.name(), counter.changed(operation.request(), after, keys.calendarMillis()));
         return new CoordinationResponse.CounterChanged(before, after, true);
     }
 

@@ -24,6 +24,10 @@ final class RateLimits {
     /// times.
     private static final long ROUNDING_MICROS = 1 << 20;
 
+    /// How long a row is kept after all its permits are available again. It exceeds [#SKEW_MICROS],
+    /// so that a clock that goes back creates no permits.
+    private static final long KEPT_MICROS = 60_000_000;
+
     private RateLimits() {}
 
     static CoordinationResponse take(CoordinationRequest.TakePermits operation, long nowMillis, Workspace keys) {
@@ -35,7 +39,11 @@ final class RateLimits {
         // burst of one allows one permit.
         long burstMicros = Math.clamp(
                 (long) Math.ceil(intervalMicros * rate.burst()), 1, Long.MAX_VALUE - nowMicros - ROUNDING_MICROS);
-        long known = Objects.requireNonNullElse(RATES.get(keys, operation.name()), nowMicros);
+        Long stored = RATES.get(keys, operation.name());
+        if (stored == null) {
+            Sweep.RATES.run(RATES, keys, full -> full < nowMicros - KEPT_MICROS);
+        }
+        long known = Objects.requireNonNullElse(stored, nowMicros);
         long backMicros = known - (nowMicros + burstMicros);
         boolean isMistaken = backMicros > SKEW_MICROS;
         long full = isMistaken ? nowMicros + burstMicros : Math.max(known, nowMicros);

@@ -1,6 +1,7 @@
 package io.althing.feature.keys.state;
 
 import io.althing.platform.state.Empty;
+import io.althing.platform.state.Retention;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
 import io.althing.store.data.Bytes;
@@ -99,25 +100,31 @@ public final class KeysTables {
             RangeOwners ranges,
             @Nullable RangeMove move) {}
 
-    public static final Table<TxId, Open> OPEN = Table.of(1, "open", TxId.class, Open.class);
+    public static final Table<TxId, Open> OPEN = Table.of(1, "open", TxId.class, Open.class)
+            .retention(Retention.automatic("The transaction ends, at the latest at its deadline."));
 
     public static final Table<Held, Empty> HELD = Table.ofKeys(3, "held", Held.class);
 
     public static final Table<KeyName, TxId> HOLDERS = Table.of(2, "holders", KeyName.class, TxId.class)
-            .indexedBy(HELD, (name, holder) -> List.of(new Held(holder, name)));
+            .indexedBy(HELD, (name, holder) -> List.of(new Held(holder, name)))
+            .retention(Retention.automatic("The transaction ends, at the latest at its deadline."));
 
     static final Table<Queued, Empty> QUEUES = Table.ofKeys(5, "queues", Queued.class);
 
     public static final Table<TxId, Wait> WAITS = Table.of(4, "waits", TxId.class, Wait.class)
-            .indexedBy(QUEUES, (waiter, wait) -> List.of(new Queued(wait.name, wait.turn, waiter)));
+            .indexedBy(QUEUES, (waiter, wait) -> List.of(new Queued(wait.name, wait.turn, waiter)))
+            .retention(Retention.automatic("The transaction ends, at the latest at its deadline."));
 
-    static final Table<OutcomeKey, Ending> OUTCOMES = Table.of(6, "outcomes", OutcomeKey.class, Ending.class);
+    static final Table<OutcomeKey, Ending> OUTCOMES = Table.of(6, "outcomes", OutcomeKey.class, Ending.class)
+            .retention(Retention.automatic("The transaction's deadline is 20 s in the past."));
 
     /// Records deletions of ordinary keys, with one row for each hash bucket. The revision of a row
     /// is that of the last deletion by a transaction of any key in the bucket.
-    static final Table<Integer, Empty> DELETIONS = Table.ofKeys(7, "deletions", Integer.class);
+    static final Table<Integer, Empty> DELETIONS = Table.ofKeys(7, "deletions", Integer.class)
+            .retention(Retention.limitedTo(OrdinaryCommit.DELETION_ROWS, "Keys share the rows by their hash."));
 
-    public static final Table<KeyName, Tally> CONFLICTS = Table.of(8, "conflicts", KeyName.class, Tally.class);
+    public static final Table<KeyName, Tally> CONFLICTS = Table.of(8, "conflicts", KeyName.class, Tally.class)
+            .retention(Retention.limitedTo(ConflictTallies.KEYS_MAX, "Keys with more conflicts replace the others."));
 
     static final Table<Garbage, Empty> GARBAGE = Table.ofKeys(11, "garbage", Garbage.class);
 
@@ -126,30 +133,40 @@ public final class KeysTables {
                     GARBAGE,
                     (key, latest) -> latest.value == null
                             ? List.of(new Garbage(latest.collectMillis, key, latest.timestamp, true))
-                            : List.of());
+                            : List.of())
+            .retention(Retention.ownedByUsers("A user deletes the sharded key. Its row is removed 150 s later."));
 
     static final Table<PastKey, Past> PAST = Table.of(10, "past", PastKey.class, Past.class)
             .indexedBy(
                     GARBAGE,
-                    (key, past) -> List.of(new Garbage(past.collectMillis, key.key, key.replacedTimestamp, false)));
+                    (key, past) -> List.of(new Garbage(past.collectMillis, key.key, key.replacedTimestamp, false)))
+            .retention(Retention.automatic("The version was replaced 150 s ago."));
 
     public static final Table<PrewrittenKey, Empty> PREWRITERS = Table.ofKeys(13, "prewriters", PrewrittenKey.class);
 
     public static final Table<Bytes, Prewritten> PREWRITES = Table.of(12, "prewrites", Bytes.class, Prewritten.class)
-            .indexedBy(PREWRITERS, (key, lock) -> List.of(new PrewrittenKey(lock.transaction, key)));
+            .indexedBy(PREWRITERS, (key, lock) -> List.of(new PrewrittenKey(lock.transaction, key)))
+            .retention(Retention.ownedByUsers(
+                    "The client finishes its commit. If the client has crashed, the next user of the key or"
+                            + " `ctl shards clean-up` does that."));
 
     /// The commits whose locks in other clusters may not be finished yet. A row stays until a
     /// client reports that all those locks are finished.
-    public static final Table<TxId, Ending> DECISIONS = Table.of(14, "decisions", TxId.class, Ending.class);
+    public static final Table<TxId, Ending> DECISIONS = Table.of(14, "decisions", TxId.class, Ending.class)
+            .retention(Retention.ownedByUsers(
+                    "The client finishes its commit. If the client has crashed, `ctl shards clean-up` does that."));
 
     /// The key of the only row in the tables that have a single row.
     public static final int ONLY = 0;
 
-    static final Table<Integer, Clock> CLOCK = Table.of(15, "clock", Integer.class, Clock.class);
+    static final Table<Integer, Clock> CLOCK = Table.of(15, "clock", Integer.class, Clock.class)
+            .retention(Retention.limitedTo(1, "Each change replaces the row."));
 
-    public static final Table<Integer, Part> PART = Table.of(16, "part", Integer.class, Part.class);
+    public static final Table<Integer, Part> PART = Table.of(16, "part", Integer.class, Part.class)
+            .retention(Retention.limitedTo(1, "Each change replaces the row."));
 
-    public static final Table<Integer, Home> HOME = Table.of(17, "home", Integer.class, Home.class);
+    public static final Table<Integer, Home> HOME = Table.of(17, "home", Integer.class, Home.class)
+            .retention(Retention.limitedTo(1, "Each change replaces the row."));
 
     static final List<Table<?, ?>> ALL = List.of(
             OPEN, HOLDERS, WAITS, OUTCOMES, DELETIONS, CONFLICTS, LATEST, PAST, PREWRITES, DECISIONS, CLOCK, PART,

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// which makes it serializable.
 
 final class OrdinaryCommit {
-    private static final int DELETION_ROWS = 4_096;
+    static final int DELETION_ROWS = 4_096;
 
     private OrdinaryCommit() {}
 

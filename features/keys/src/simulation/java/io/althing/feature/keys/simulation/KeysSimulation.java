@@ -3,6 +3,7 @@ package io.althing.feature.keys.simulation;
 import io.althing.simulation.FeatureSimulation;
 import io.althing.simulation.Workload;
 import io.althing.simulation.WorkloadContext;
+import io.althing.simulation.workload.Visitor;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
@@ -15,6 +16,11 @@ import java.util.function.ToIntFunction;
 
 public final class KeysSimulation implements FeatureSimulation {
     private static final int MISUSED = 2;
+
+    @Override
+    public Visitor visitor() {
+        return new KeysVisitor();
+    }
 
     @Override
     public Workload workload(WorkloadContext context) {

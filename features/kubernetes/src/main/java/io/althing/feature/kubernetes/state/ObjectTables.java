@@ -1,6 +1,7 @@
 package io.althing.feature.kubernetes.state;
 
 import io.althing.platform.state.Empty;
+import io.althing.platform.state.Retention;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
 import io.althing.store.module.KeyspaceView;
@@ -45,7 +46,8 @@ public final class ObjectTables {
 
     /// The `uid`s of the owners that still have dependents, but are absent or being deleted. A new
     /// leader's garbage collector finds its work here, without reading all objects.
-    public static final Table<String, Empty> LOST_OWNERS = Table.ofKeys(10, "lost_owners", String.class);
+    public static final Table<String, Empty> LOST_OWNERS = Table.ofKeys(10, "lost_owners", String.class)
+            .retention(Retention.automatic("The garbage collector has dealt with the owner's last dependent."));
 
     public static final Table<Expiry, Empty> EXPIRIES = Table.ofKeys(2, "expiries", Expiry.class);
     public static final Table<String, Empty> CLAIMS = Table.ofKeys(3, "claims", String.class);
@@ -64,16 +66,20 @@ public final class ObjectTables {
                     DEPENDENTS,
                     (key, object) -> dependents(key, object.content().links()))
             .indexedBy(CATEGORIES, (key, object) -> List.of(categorized(key, object.content())))
-            .indexedBy(TAGS, (key, object) -> tagged(key, object.content().links()));
+            .indexedBy(TAGS, (key, object) -> tagged(key, object.content().links()))
+            .retention(Retention.ownedByUsers(
+                    "A user or a controller deletes the object. An Event expires after an hour."));
 
     static final Table<DeletionOrder, Empty> DELETION_ORDER = Table.ofKeys(5, "deletion_order", DeletionOrder.class);
 
     /// The records of recent deletions, for objects that have not been created again.
     static final Table<StoredKey, ObjectDeletion> DELETIONS = Table.of(
                     4, "deletions", StoredKey.class, ObjectDeletion.class)
-            .indexedBy(DELETION_ORDER, (key, deletion) -> List.of(new DeletionOrder(deletion.revision(), key)));
+            .indexedBy(DELETION_ORDER, (key, deletion) -> List.of(new DeletionOrder(deletion.revision(), key)))
+            .retention(Retention.limitedTo(ObjectState.DELETIONS_MAX, "A new deletion replaces the oldest deletion."));
 
-    static final Table<ObjectMark, Long> MARKS = Table.of(6, "marks", ObjectMark.class, Long.class);
+    static final Table<ObjectMark, Long> MARKS = Table.of(6, "marks", ObjectMark.class, Long.class)
+            .retention(Retention.limitedTo(ObjectMark.values().length, "Each change replaces a row."));
 
     private ObjectTables() {}
 

@@ -53,6 +53,9 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
     /// group keeps its filter for a while, because the consumer may reconnect to another member.
     @Override
     public void leaseEnded(long lease, boolean isExpiry, Workspace keys) {
+        MessagingTables.MEMBERS
+                .attachedTo(keys, lease)
+                .forEach(member -> new IdleGroups(keys).markUsed(member.group()));
         for (ConsumerKey key : consumersOf(lease, keys)) {
             var subscription = new MessagingReader(keys).subscription(key.topic(), key.group());
             if (subscription != null) {
@@ -116,7 +119,9 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
             case MessagingOperation.SaveGroup(var group, var _) ->
                 writing(MessagingNames.permissionOfGroup(group.name()));
             case MessagingOperation.DeleteGroup(var group) -> writing(MessagingNames.permissionOfGroup(group));
-            case MessagingOperation.TakeCheck _, MessagingOperation.RunDue _ -> ONLY_CONTROLLERS;
+            case MessagingOperation.UseGroup(var group) -> writing(MessagingNames.permissionOfGroup(group.name()));
+            case MessagingOperation.TakeCheck _, MessagingOperation.RunDue _, MessagingOperation.RemoveIdleGroups _ ->
+                ONLY_CONTROLLERS;
         };
     }
 
@@ -175,6 +180,7 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
                         || each instanceof MessagingOperation.Prepare
                         || each instanceof OffsetOperation.SendBack
                         || each instanceof MessagingOperation.SaveTopic save && save.isNew()
+                        || each instanceof MessagingOperation.UseGroup
                         || each instanceof MessagingOperation.SaveGroup);
     }
 

@@ -23,7 +23,9 @@ public sealed interface MessagingOperation extends Validated
                 MessagingOperation.TakeCheck,
                 MessagingOperation.CancelScheduled,
                 MessagingOperation.RunDue,
-                OffsetOperation {
+                OffsetOperation,
+                MessagingOperation.UseGroup,
+                MessagingOperation.RemoveIdleGroups {
     @Override
     default void validate() {}
 
@@ -354,4 +356,23 @@ public sealed interface MessagingOperation extends Validated
     /// Runs a bounded amount of the work that is due, such as expiries and delayed messages. Only
     /// members may send it; see [MessagingReader#nextDueMillis].
     record RunDue() implements MessagingOperation {}
+
+    /// Creates a group for a consumer, unless the group exists. Unlike a group from [SaveGroup], it
+    /// is removed when it is idle.
+    record UseGroup(ConsumerGroup group) implements MessagingOperation {}
+
+    /// Removes a bounded number of the groups that consumers have created, and have not used for
+    /// `idleMillis`. Only members may send it; see [MessagingReader#nextIdleCheckMillis].
+    record RemoveIdleGroups(long idleMillis) implements MessagingOperation {
+        /// The longest idle period, which is about 100 years.
+        public static final long IDLE_MILLIS_MAX = 36_500 * 86_400_000L;
+
+        @Override
+        public void validate() {
+            if (idleMillis < 1 || idleMillis > IDLE_MILLIS_MAX) {
+                throw new IllegalArgumentException(
+                        "groups can be idle for 1 ms to 100 years, not " + idleMillis + " ms");
+            }
+        }
+    }
 }

@@ -15,6 +15,7 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.TOPICS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.TOPICS_OF_GROUPS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
 
+import io.althing.feature.messaging.state.entry.MessagingTables;
 import io.althing.feature.messaging.state.entry.MessagingTables.Batch;
 import io.althing.feature.messaging.state.entry.MessagingTables.BatchKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.ConsumerKey;
@@ -395,9 +396,18 @@ public final class MessagingReader {
         return Math.min(Timer.nextMillis(TIMERS, keys), Timer.nextMillis(SCHEDULED, keys));
     }
 
-    /// Returns the keys that change when [#nextDueMillis] does.
+    /// Returns when [MessagingOperation.RemoveIdleGroups] has work, or [Long#MAX_VALUE] for never.
+    public long nextIdleCheckMillis(long idleMillis) {
+        var first = MessagingTables.GROUP_CHECKS.all().first(keys);
+        return first == null ? Long.MAX_VALUE : first.key().checkedMillis() + idleMillis;
+    }
+
+    /// Returns the keys that change when [#nextDueMillis] or [#nextIdleCheckMillis] does.
     public static List<KeyRange> changesOfDue() {
-        return List.of(TIMERS.all().range(), SCHEDULED.all().range());
+        return List.of(
+                TIMERS.all().range(),
+                SCHEDULED.all().range(),
+                MessagingTables.GROUP_CHECKS.all().range());
     }
 
     /// Returns the number of delayed messages that are waiting for their delivery time.

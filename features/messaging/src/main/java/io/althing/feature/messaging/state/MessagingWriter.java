@@ -97,6 +97,8 @@ final class MessagingWriter {
                 }
                 SCHEDULED.delete(keys, key);
             }
+            case MessagingOperation.UseGroup(var group) -> new IdleGroups(keys).createOrUse(group);
+            case MessagingOperation.RemoveIdleGroups(var idleMillis) -> new IdleGroups(keys).remove(idleMillis);
             case MessagingOperation.RunDue _ -> new DueMessages(keys, this).run();
         }
         return new Completed();
@@ -167,8 +169,8 @@ final class MessagingWriter {
         return new Published(List.of(), first, false);
     }
 
-    /// Returns whether messages for a chosen queue, whose time has already come, must wait for earlier
-    /// messages that are due but not sent yet.
+    /// Returns whether messages for a chosen queue, whose time has already come, must wait for
+    /// earlier messages that are due but not sent yet.
     private boolean wouldOvertake(Publish publish) {
         return publish.queue() != null
                 && publish.deliverAtMillis() != 0
@@ -246,6 +248,8 @@ final class MessagingWriter {
         var subscription = topics.subscription(topic, group, number());
         if (isOfConsumer(operation)) {
             subscription = filters.markUsed(topic.name(), group.name(), subscription);
+        } else {
+            new IdleGroups(keys).markUsed(group.name());
         }
         var dispatcher = new Dispatcher(keys, topic, group, subscription);
         var deliveries = new DeliveryWriter(keys, dispatcher);

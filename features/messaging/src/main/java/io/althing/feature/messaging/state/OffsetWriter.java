@@ -1,6 +1,5 @@
 package io.althing.feature.messaging.state;
 
-import static io.althing.feature.messaging.state.entry.MessagingTables.GROUPS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.MEMBERS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.QUEUE_LOCKS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.SEEKS;
@@ -51,8 +50,10 @@ final class OffsetWriter {
     Result execute(OffsetOperation operation) {
         switch (operation) {
             case JoinGroup join -> join(join);
-            case LeaveGroup(var group, var client, var lease) ->
+            case LeaveGroup(var group, var client, var lease) -> {
                 MEMBERS.delete(keys, new MemberKey(group, client, lease));
+                new IdleGroups(keys).markUsed(group);
+            }
             case OffsetOperation.AllowBroadcasting(var group, var isAllowed) -> allowBroadcasting(group, isAllowed);
             case CommitOffset commit -> commit(commit);
             case LockQueues lock -> {
@@ -64,9 +65,7 @@ final class OffsetWriter {
     }
 
     private void createGroup(String name) {
-        if (!GROUPS.contains(keys, name)) {
-            GROUPS.put(keys, name, ConsumerGroup.classic(name));
-        }
+        new IdleGroups(keys).createOrUse(ConsumerGroup.classic(name));
     }
 
     private void allowBroadcasting(String group, boolean isAllowed) {

@@ -114,6 +114,7 @@ final class TopicWriter {
         if (!group.equals(existing)) {
             GROUPS.put(keys, group.name(), group);
         }
+        MessagingTables.GROUP_USES.delete(keys, group.name());
         return existing == null;
     }
 
@@ -126,6 +127,7 @@ final class TopicWriter {
         }
         GROUPS.delete(keys, name);
         MessagingTables.BROADCAST_BANS.delete(keys, name);
+        freeSpace(() -> new IdleGroups(keys).deleted(name));
     }
 
     /// Returns a group, and creates it if it does not exist. A new group is ordered if the topic is
@@ -136,7 +138,7 @@ final class TopicWriter {
             return existing;
         }
         var created = ConsumerGroup.of(name, topic.type() == TopicType.ORDERED);
-        GROUPS.put(keys, name, created);
+        new IdleGroups(keys).createOrUse(created);
         return created;
     }
 

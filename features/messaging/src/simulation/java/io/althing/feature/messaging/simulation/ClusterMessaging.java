@@ -1,5 +1,6 @@
 package io.althing.feature.messaging.simulation;
 
+import io.althing.feature.messaging.MessagingFeature;
 import io.althing.feature.messaging.service.ConnectedConsumers;
 import io.althing.feature.messaging.service.ConnectedProducers;
 import io.althing.feature.messaging.state.MessagingModule;
@@ -87,6 +88,9 @@ public final class ClusterMessaging implements MessagingMembers, Workload {
 
     @Override
     public <T> @Nullable T provide(Class<T> type, SimMember member) {
+        if (type == MessagingFeature.GroupRetention.class) {
+            return type.cast(MessagingFeature.GroupRetention.DEFAULT);
+        }
         if (type == ConnectedConsumers.class) {
             return type.cast(idleConsumers.connectTo(member));
         }

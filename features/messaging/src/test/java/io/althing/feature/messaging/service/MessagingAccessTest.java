@@ -51,6 +51,7 @@ class MessagingAccessTest {
 
     @BeforeEach
     void createTopic() throws Exception {
+        context.provide(MessagingFeature.GroupRetention.class, MessagingFeature.GroupRetention.DEFAULT);
         context.controllers().start("messaging", new MessagingFeature().controllers());
         send(new MessagingOperation.SaveTopic(Topic.of("orders", TopicType.ANY), true));
     }

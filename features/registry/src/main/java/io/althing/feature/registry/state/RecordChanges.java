@@ -23,7 +23,9 @@ import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.platform.state.Row;
 import io.althing.store.module.Workspace;
+import java.util.List;
 import java.util.Objects;
+import java.util.TreeSet;
 
 /// Changes nodes, instances and checks, and propagates the consequences. For example, removing an
 /// instance removes its checks, a changed check updates the health of its instance, and a critical
@@ -35,6 +37,9 @@ final class RecordChanges {
     final LinkedLeases linkedLeases;
     private final ChangeRevisions revisions;
     private final CheckWriter checks;
+
+    /// The nodes from which instances were removed since the last [#deleteEmptySharedNodes].
+    private final TreeSet<String> leftNodes = new TreeSet<>();
 
     /// @param hasTimers whether checks get timers; false for the copy of another cluster's registry
     RecordChanges(Workspace keys, boolean hasTimers) {
@@ -92,7 +97,22 @@ final class RecordChanges {
         if (instance != null) {
             CHECKS.where(id.node(), id.name()).rows(keys, ALL).forEach(this::deleteCheck);
             instances.delete(instance.value());
+            leftNodes.add(id.node());
         }
+    }
+
+    /// Deletes the [Node#shared] nodes that have lost their last instance. A node is kept if a
+    /// client has given it a check or a session.
+    void deleteEmptySharedNodes() {
+        for (String name : List.copyOf(leftNodes)) {
+            if (INSTANCE_NAMES.where(name).isEmpty(keys)
+                    && Node.shared(name).equals(NODES.get(keys, name))
+                    && CHECKS.where(name).isEmpty(keys)
+                    && RegistryTables.LINKS.where(name).isEmpty(keys)) {
+                deleteNode(name);
+            }
+        }
+        leftNodes.clear();
     }
 
     /// Removes an instance although its owner did not request that. The owner may register it

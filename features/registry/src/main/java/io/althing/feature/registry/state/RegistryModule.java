@@ -44,6 +44,7 @@ public final class RegistryModule extends TypedStateMachine<RegistryRequest> {
                 return new RegistryResponse.Refused((RegistryResponse.Reason) refusal.reason(), i, refusal.message());
             }
         }
+        writer.finish();
         return new RegistryResponse.Done(keys.revision());
     }
 

@@ -10,6 +10,7 @@ import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.platform.state.Empty;
+import io.althing.platform.state.Retention;
 import io.althing.platform.state.Row;
 import io.althing.platform.state.Table;
 import io.althing.store.module.AsciiCase;
@@ -25,11 +26,17 @@ final class RegistryTables {
     static final Table<Spelling, Empty> NODE_SPELLINGS = Table.ofKeys(1, "node spellings", Spelling.class);
 
     static final Table<String, Node> NODES = Table.of(2, "nodes", String.class, Node.class)
-            .indexedBy(NODE_SPELLINGS, (name, _) -> List.of(new Spelling(AsciiCase.lower(name), name)));
+            .indexedBy(NODE_SPELLINGS, (name, _) -> List.of(new Spelling(AsciiCase.lower(name), name)))
+            .retention(Retention.ownedByUsers(
+                    "A user or its agent deregisters the node. The shared node of a service is removed with"
+                            + " its last instance."));
 
     /// Has a row for each node. The row's revision is that of the latest change of the node, its
     /// instances or their checks.
-    static final Table<String, Empty> NODE_CHANGES = Table.ofKeys(3, "node changes", String.class);
+    static final Table<String, Empty> NODE_CHANGES = Table.ofKeys(3, "node changes", String.class)
+            .retention(Retention.ownedByUsers(
+                    "A user or its agent deregisters the node. The shared node of a service is removed with"
+                            + " its last instance."));
 
     /// An index that finds an instance by its node and name. [NameOnNode#owner] is the instance's
     /// service.
@@ -42,17 +49,22 @@ final class RegistryTables {
     static final Table<InstanceKey, ServiceInstance> INSTANCES = Table.of(
                     5, "instances", InstanceKey.class, ServiceInstance.class)
             .indexedBy(INSTANCE_NAMES, (key, _) -> List.of(NameOnNode.of(key.id.node(), key.id.name(), key.service)))
-            .indexedBy(DRAINING, (key, each) -> each.state() == InstanceState.DRAINING ? List.of(key) : List.of());
+            .indexedBy(DRAINING, (key, each) -> each.state() == InstanceState.DRAINING ? List.of(key) : List.of())
+            .retention(Retention.ownedByUsers(
+                    "A user deregisters the instance, its owner's lease ends, or a check stays critical for"
+                            + " too long."));
 
     static final Table<Spelling, Empty> SERVICE_SPELLINGS = Table.ofKeys(6, "service spellings", Spelling.class);
 
     /// Has a row for each service that has instances. The row's revision is that of the latest
     /// change of the service.
     static final Table<String, Empty> SERVICES = Table.ofKeys(7, "services", String.class)
-            .indexedBy(SERVICE_SPELLINGS, (name, _) -> List.of(new Spelling(foldService(name), name)));
+            .indexedBy(SERVICE_SPELLINGS, (name, _) -> List.of(new Spelling(foldService(name), name)))
+            .retention(Retention.automatic("The last instance with this service or tag is removed."));
 
     /// For each tag of a service, the number of instances that have it.
-    static final Table<Tag, Integer> TAGS = Table.of(8, "tags", Tag.class, Integer.class);
+    static final Table<Tag, Integer> TAGS = Table.of(8, "tags", Tag.class, Integer.class)
+            .retention(Retention.automatic("The last instance with this service or tag is removed."));
 
     /// An index that finds a check by its node and name. [NameOnNode#owner] is the check's
     /// instance, or empty for a check of the node.
@@ -69,34 +81,45 @@ final class RegistryTables {
     static final Table<CheckKey, CheckRecord> CHECKS = Table.of(12, "checks", CheckKey.class, CheckRecord.class)
             .indexedBy(CHECK_NAMES, (key, _) -> List.of(NameOnNode.of(key.node, key.name, key.instance)))
             .indexedBy(FAILING_CHECKS, (key, stored) -> FailingCheck.of(key, stored.check()))
-            .indexedBy(CHECKS_TO_RUN, (key, stored) -> stored.isRunByMembers() ? List.of(key) : List.of());
+            .indexedBy(CHECKS_TO_RUN, (key, stored) -> stored.isRunByMembers() ? List.of(key) : List.of())
+            .retention(Retention.ownedByUsers("A user deregisters the check, its instance or its node."));
 
     /// The links between leases and the checks or nodes with which they end: see [LinkedLeases].
     /// Each row is attached to its lease.
-    static final Table<Link, Empty> LINKS = Table.ofKeys(13, "links", Link.class);
+    static final Table<Link, Empty> LINKS =
+            Table.ofKeys(13, "links", Link.class).retention(Retention.automatic("The lease ends."));
 
-    static final Table<Drain, Empty> DRAINS = Table.ofKeys(14, "confirmed drains", Drain.class);
+    static final Table<Drain, Empty> DRAINS = Table.ofKeys(14, "confirmed drains", Drain.class)
+            .retention(Retention.automatic("The instance recovers or is removed."));
 
     /// The states with which operators have overridden instances. While the instance is lost, its
     /// row is attached to a lease that deletes it after an hour.
-    static final Table<InstanceKey, InstanceState> OVERRIDES =
-            Table.of(15, "overrides", InstanceKey.class, InstanceState.class);
+    static final Table<InstanceKey, InstanceState> OVERRIDES = Table.of(
+                    15, "overrides", InstanceKey.class, InstanceState.class)
+            .retention(Retention.automatic(
+                    "An operator resets the state, the instance is deregistered, or it has been lost for an"
+                            + " hour."));
 
     /// The ids of the members that run checks. Each row is attached to a lease that its member
     /// renews.
-    static final Table<Long, Empty> RUNNERS = Table.ofKeys(16, "check runners", Long.class);
+    static final Table<Long, Empty> RUNNERS =
+            Table.ofKeys(16, "check runners", Long.class).retention(Retention.automatic("The lease ends."));
 
     /// How often each check has recently become critical: see [FlapDamping].
-    static final Table<CheckId, Integer> FAILURES = Table.of(17, "failures", CheckId.class, Integer.class);
+    static final Table<CheckId, Integer> FAILURES = Table.of(17, "failures", CheckId.class, Integer.class)
+            .retention(Retention.automatic("A minute passes without further failures."));
 
     /// How many instances each service has recently lost: see [ExpiryBrake].
-    static final Table<String, ExpiryBrake.Window> LOSSES =
-            Table.of(18, "losses", String.class, ExpiryBrake.Window.class);
+    static final Table<String, ExpiryBrake.Window> LOSSES = Table.of(
+                    18, "losses", String.class, ExpiryBrake.Window.class)
+            .retention(Retention.automatic("A minute passes without further failures."));
 
-    static final Table<Overdue, Empty> OVERDUE = Table.ofKeys(19, "overdue", Overdue.class);
+    static final Table<Overdue, Empty> OVERDUE = Table.ofKeys(19, "overdue", Overdue.class)
+            .retention(Retention.automatic("The instance recovers or is removed."));
 
     /// Has a row for each [Subject]. The row's revision is that of the subject's latest change.
-    static final Table<Subject, Empty> CHANGES = Table.ofKeys(20, "changes", Subject.class);
+    static final Table<Subject, Empty> CHANGES = Table.ofKeys(20, "changes", Subject.class)
+            .retention(Retention.limitedTo(Subject.values().length, "Each change replaces a row."));
 
     static final List<Table<?, ?>> TABLES = List.of(
             NODES,

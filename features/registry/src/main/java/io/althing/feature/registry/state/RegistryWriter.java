@@ -28,6 +28,7 @@ final class RegistryWriter {
     private final RegistryView view;
     private final RecordChanges changes;
     private final LeaseEnds leaseEnds;
+    private final boolean isCopy;
 
     /// @param hasTimers whether checks get timers; false for the copy of another cluster's registry
     RegistryWriter(Workspace keys, boolean hasTimers) {
@@ -35,6 +36,7 @@ final class RegistryWriter {
         this.view = new RegistryView(keys);
         this.changes = new RecordChanges(keys, hasTimers);
         this.leaseEnds = new LeaseEnds(keys, changes);
+        this.isCopy = !hasTimers;
     }
 
     void execute(RegistryOperation operation) {
@@ -84,6 +86,14 @@ final class RegistryWriter {
             }
         }
         leaseEnds.endLinked();
+    }
+
+    /// Ends a request. Empty nodes are deleted only now, because a later operation of the same
+    /// request may use the node again. A copy deletes a node only when its source does.
+    void finish() {
+        if (!isCopy) {
+            changes.deleteEmptySharedNodes();
+        }
     }
 
     private static void checkRevision(Supplier<@Nullable Registered<?>> read, long ifRevision, String name) {
@@ -177,5 +187,6 @@ final class RegistryWriter {
     void leaseEnded(long lease, boolean isExpiry) {
         leaseEnds.ended(lease, isExpiry);
         leaseEnds.endLinked();
+        finish();
     }
 }

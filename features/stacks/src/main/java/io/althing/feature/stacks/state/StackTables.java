@@ -1,6 +1,7 @@
 package io.althing.feature.stacks.state;
 
 import io.althing.platform.state.Empty;
+import io.althing.platform.state.Retention;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
 import io.althing.store.data.Bytes;
@@ -217,31 +218,52 @@ public final class StackTables {
 
     public static final Table<Deadline, Empty> DEADLINES = table(1, "deadlines", Deadline.class, Empty.class);
     public static final Table<Expiry, Empty> EXPIRIES = table(2, "expiries", Expiry.class, Empty.class);
-    public static final Table<String, Policy> STACKS = table(3, "stacks", String.class, Policy.class);
+    public static final Table<String, Policy> STACKS = table(3, "stacks", String.class, Policy.class)
+            .retention(Retention.ownedByUsers("A user deletes the stack."));
 
     /// The encryption key of each stack. A key is kept when its stack is deleted, because a member
     /// may be encrypting data with it at that moment.
-    public static final Table<String, WrappedKey> DATA_KEYS = table(4, "data-keys", String.class, WrappedKey.class);
+    public static final Table<String, WrappedKey> DATA_KEYS = table(4, "data-keys", String.class, WrappedKey.class)
+            .retention(Retention.forever(
+                    "A row stays for each name of an encrypted stack, because a member may be encrypting with"
+                            + " the key while the stack is deleted."));
 
-    public static final Table<ChunkKey, Sealed> CHUNKS = table(5, "chunks", ChunkKey.class, Sealed.class);
+    public static final Table<ChunkKey, Sealed> CHUNKS = table(5, "chunks", ChunkKey.class, Sealed.class)
+            .retention(Retention.automatic(
+                    "A stack keeps its last 100 versions, within 256 MiB. An unfinished upload expires after"
+                            + " 10 minutes."));
     public static final Table<Part, Upload> UPLOADS = table(6, "uploads", Part.class, Upload.class)
-            .indexedBy(DEADLINES, (part, upload) -> List.of(new Deadline(upload.dueMillis, false, part)));
-    public static final Table<Entry, Version> VERSIONS = table(7, "versions", Entry.class, Version.class);
+            .indexedBy(DEADLINES, (part, upload) -> List.of(new Deadline(upload.dueMillis, false, part)))
+            .retention(Retention.automatic(
+                    "A stack keeps its last 100 versions, within 256 MiB. An unfinished upload expires after"
+                            + " 10 minutes."));
+    public static final Table<Entry, Version> VERSIONS = table(7, "versions", Entry.class, Version.class)
+            .retention(Retention.automatic(
+                    "A stack keeps its last 100 versions, within 256 MiB. An unfinished upload expires after"
+                            + " 10 minutes."));
     public static final Table<String, Holder> LOCKS = table(8, "locks", String.class, Holder.class)
             .indexedBy(
                     EXPIRIES,
-                    (name, holder) -> holder.expiresAtMillis == 0
-                            ? List.of()
-                            : List.of(new Expiry(holder.expiresAtMillis, name)));
+                    (name, holder) ->
+                            holder.expiresAtMillis == 0 ? List.of() : List.of(new Expiry(holder.expiresAtMillis, name)))
+            .retention(Retention.ownedByUsers("The holder or an operator unlocks the stack, or the lock expires."));
     public static final Table<Part, Waiter> WAITERS = table(9, "waiters", Part.class, Waiter.class)
-            .indexedBy(DEADLINES, (part, waiter) -> List.of(new Deadline(waiter.dueMillis, true, part)));
-    public static final Table<Entry, Event> EVENTS = table(10, "events", Entry.class, Event.class);
-    public static final Table<RecordKey, Sealed> JOURNAL = table(11, "journal", RecordKey.class, Sealed.class);
-    public static final Table<Entry, Run> RUNS = table(12, "runs", Entry.class, Run.class);
-    public static final Table<StepKey, Step> STEPS = table(13, "steps", StepKey.class, Step.class);
-    public static final Table<Entry, Plan> PLANS = table(14, "plans", Entry.class, Plan.class);
-    public static final Table<String, Drift> DRIFTS = table(15, "drifts", String.class, Drift.class);
-    public static final Table<TextKey, Sealed> TEXTS = table(16, "texts", TextKey.class, Sealed.class);
+            .indexedBy(DEADLINES, (part, waiter) -> List.of(new Deadline(waiter.dueMillis, true, part)))
+            .retention(Retention.automatic("The client gets the lock, or stops asking for it."));
+    public static final Table<Entry, Event> EVENTS = table(10, "events", Entry.class, Event.class)
+            .retention(Retention.automatic("A stack keeps its last 10 runs, 20 plans and 200 events."));
+    public static final Table<RecordKey, Sealed> JOURNAL = table(11, "journal", RecordKey.class, Sealed.class)
+            .retention(Retention.ownedByUsers("The next apply writes the state, or a user discards the journal."));
+    public static final Table<Entry, Run> RUNS = table(12, "runs", Entry.class, Run.class)
+            .retention(Retention.automatic("A stack keeps its last 10 runs, 20 plans and 200 events."));
+    public static final Table<StepKey, Step> STEPS = table(13, "steps", StepKey.class, Step.class)
+            .retention(Retention.automatic("A stack keeps its last 10 runs, 20 plans and 200 events."));
+    public static final Table<Entry, Plan> PLANS = table(14, "plans", Entry.class, Plan.class)
+            .retention(Retention.automatic("A stack keeps its last 10 runs, 20 plans and 200 events."));
+    public static final Table<String, Drift> DRIFTS = table(15, "drifts", String.class, Drift.class)
+            .retention(Retention.ownedByUsers("A user deletes the stack."));
+    public static final Table<TextKey, Sealed> TEXTS = table(16, "texts", TextKey.class, Sealed.class)
+            .retention(Retention.automatic("A stack keeps its last 10 runs, 20 plans and 200 events."));
 
     static final List<Table<?, ?>> ALL = List.of(
             STACKS, DATA_KEYS, CHUNKS, UPLOADS, VERSIONS, LOCKS, WAITERS, EVENTS, JOURNAL, RUNS, STEPS, PLANS, DRIFTS,

@@ -4,6 +4,7 @@ import static io.althing.feature.tasks.state.TaskLimits.require;
 
 import io.althing.platform.encoding.Validated;
 import io.althing.platform.state.Empty;
+import io.althing.platform.state.Retention;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
 import io.althing.store.data.Bytes;
@@ -172,27 +173,38 @@ public final class TaskTables {
     /// The key of the single row in [#COMMON] and [#CHANGED].
     public static final long ONLY = 0;
 
-    public static final Table<Long, Common> COMMON = table(1, "common", Long.class, Common.class);
+    public static final Table<Long, Common> COMMON = table(1, "common", Long.class, Common.class)
+            .retention(Retention.limitedTo(1, "Each change replaces the row."));
 
     /// Has one row, which is written with every change that clients can see. The row's revision is
     /// therefore the revision of the control state.
-    public static final Table<Long, Empty> CHANGED = table(2, "changed", Long.class, Empty.class);
+    public static final Table<Long, Empty> CHANGED = table(2, "changed", Long.class, Empty.class)
+            .retention(Retention.limitedTo(1, "Each change replaces the row."));
 
     /// The sessions, keyed by the id of their lease. Each row is attached to that lease.
-    public static final Table<Long, Session> SESSIONS = table(3, "sessions", Long.class, Session.class);
+    public static final Table<Long, Session> SESSIONS =
+            table(3, "sessions", Long.class, Session.class).retention(Retention.automatic("The session ends."));
 
-    public static final Table<String, Node> NODES = table(4, "nodes", String.class, Node.class);
-    public static final Table<Long, Job> JOBS = table(5, "jobs", Long.class, Job.class);
+    public static final Table<String, Node> NODES =
+            table(4, "nodes", String.class, Node.class).retention(Retention.automatic("The session ends."));
+    public static final Table<Long, Job> JOBS = table(5, "jobs", Long.class, Job.class)
+            .retention(Retention.automatic("The job's driver and all its actors have ended."));
     static final Table<Name, Empty> NAMES = table(6, "names", Name.class, Empty.class);
     static final Table<Ended, Empty> ENDED = table(7, "ended", Ended.class, Empty.class);
     public static final Table<String, Actor> ACTORS = table(8, "actors", String.class, Actor.class)
             .indexedBy(NAMES, (_, actor) -> names(false, actor.spec.namespace, actor.spec.name, actor.endedRevision))
-            .indexedBy(ENDED, (id, actor) -> ended(false, id, actor.endedRevision));
-    public static final Table<String, Creation> CREATIONS = table(9, "creations", String.class, Creation.class);
+            .indexedBy(ENDED, (id, actor) -> ended(false, id, actor.endedRevision))
+            .retention(
+                    Retention.automatic("The actor or placement group has ended, and 200 others have ended after it."));
+    public static final Table<String, Creation> CREATIONS =
+            table(9, "creations", String.class, Creation.class).retention(Retention.automatic("The actor dies."));
     public static final Table<String, Group> GROUPS = table(10, "groups", String.class, Group.class)
             .indexedBy(NAMES, (_, group) -> names(true, group.spec.namespace, group.spec.name, group.endedRevision))
-            .indexedBy(ENDED, (id, group) -> ended(true, id, group.endedRevision));
-    public static final Table<Due, Empty> DUE = table(11, "due", Due.class, Empty.class);
+            .indexedBy(ENDED, (id, group) -> ended(true, id, group.endedRevision))
+            .retention(
+                    Retention.automatic("The actor or placement group has ended, and 200 others have ended after it."));
+    public static final Table<Due, Empty> DUE =
+            table(11, "due", Due.class, Empty.class).retention(Retention.automatic("The timer fires."));
 
     static final List<Table<?, ?>> ALL =
             List.of(COMMON, CHANGED, SESSIONS, NODES, JOBS, ACTORS, CREATIONS, GROUPS, DUE);

@@ -3,6 +3,7 @@ package io.althing.feature.tasks.simulation;
 import io.althing.simulation.FeatureSimulation;
 import io.althing.simulation.Workload;
 import io.althing.simulation.WorkloadContext;
+import io.althing.simulation.workload.Visitor;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,11 @@ import java.util.function.ToIntFunction;
 /// Adds nodes with actors to the simulator, and the command `./althing sim references [SEEDS]`.
 public final class TasksSimulation implements FeatureSimulation {
     private static final int SEEDS = 5_000;
+
+    @Override
+    public Visitor visitor() {
+        return new TasksVisitor();
+    }
 
     @Override
     public Workload workload(WorkloadContext context) {

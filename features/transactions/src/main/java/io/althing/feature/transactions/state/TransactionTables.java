@@ -4,6 +4,7 @@ import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.CallKey;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.platform.state.Empty;
+import io.althing.platform.state.Retention;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
 import io.althing.store.data.Bytes;
@@ -53,29 +54,50 @@ final class TransactionTables {
             .indexedBy(TIMERS, (id, row) -> timed(row.timerMillis(), id))
             .indexedBy(CALLS, TransactionTables::check)
             .indexedBy(STUCK_CALLS, (id, row) -> row.isCheckStuck() ? List.of(new CallKey(id, "")) : List.of())
-            .indexedBy(STUCK, (id, row) -> row.transaction().stuck() > 0 ? List.of(id) : List.of());
+            .indexedBy(STUCK, (id, row) -> row.transaction().stuck() > 0 ? List.of(id) : List.of())
+            .retention(Retention.automatic(
+                    "The transaction ended 24 hours ago (`--transaction-retention`), or 20,000 others have"
+                            + " ended after it. An unfinished transaction stays."));
 
     /// The numbers of branches, by name.
-    static final Table<CallKey, Integer> NUMBERS = Table.of(8, "branch numbers", CallKey.class, Integer.class);
+    static final Table<CallKey, Integer> NUMBERS = Table.of(8, "branch numbers", CallKey.class, Integer.class)
+            .retention(Retention.automatic(
+                    "The transaction ended 24 hours ago (`--transaction-retention`), or 20,000 others have"
+                            + " ended after it. An unfinished transaction stays."));
 
     /// The definitions of branches, as their applications added them. They can be large, so they
     /// are stored apart from the rows that each call rewrites.
-    static final Table<BranchId, BranchSpec> SPECS = Table.of(9, "branch specs", BranchId.class, BranchSpec.class);
+    static final Table<BranchId, BranchSpec> SPECS = Table.of(9, "branch specs", BranchId.class, BranchSpec.class)
+            .retention(Retention.automatic(
+                    "The transaction ended 24 hours ago (`--transaction-retention`), or 20,000 others have"
+                            + " ended after it. An unfinished transaction stays."));
 
     static final Table<BranchId, StoredBranch> BRANCHES = Table.of(10, "branches", BranchId.class, StoredBranch.class)
             .indexedBy(CALLS, TransactionTables::call)
             .indexedBy(
                     STUCK_CALLS,
-                    (id, row) -> row.isStuck() ? List.of(new CallKey(id.transaction(), row.name())) : List.of());
+                    (id, row) -> row.isStuck() ? List.of(new CallKey(id.transaction(), row.name())) : List.of())
+            .retention(Retention.automatic(
+                    "The transaction ended 24 hours ago (`--transaction-retention`), or 20,000 others have"
+                            + " ended after it. An unfinished transaction stays."));
 
     /// The results of the steps of sagas, unless they are empty.
-    static final Table<BranchId, Bytes> RESULTS = Table.of(11, "results", BranchId.class, Bytes.class);
+    static final Table<BranchId, Bytes> RESULTS = Table.of(11, "results", BranchId.class, Bytes.class)
+            .retention(Retention.automatic(
+                    "The transaction ended 24 hours ago (`--transaction-retention`), or 20,000 others have"
+                            + " ended after it. An unfinished transaction stays."));
 
     /// The actions for which participants have entered the barrier.
-    static final Table<BarrierEntry, Empty> BARRIER = Table.ofKeys(12, "barrier", BarrierEntry.class);
+    static final Table<BarrierEntry, Empty> BARRIER = Table.ofKeys(12, "barrier", BarrierEntry.class)
+            .retention(Retention.automatic(
+                    "The transaction ended 24 hours ago (`--transaction-retention`), or 20,000 others have"
+                            + " ended after it. An unfinished transaction stays."));
 
     /// For each row lock, the id of the transaction that holds it or held it last.
-    static final Table<String, String> LOCKS = Table.of(13, "row locks", String.class, String.class);
+    static final Table<String, String> LOCKS = Table.of(13, "row locks", String.class, String.class)
+            .retention(Retention.automatic(
+                    "The transaction ended 24 hours ago (`--transaction-retention`), or 20,000 others have"
+                            + " ended after it. An unfinished transaction stays."));
 
     static final List<Table<?, ?>> ALL = List.of(TRANSACTIONS, NUMBERS, SPECS, BRANCHES, RESULTS, BARRIER, LOCKS);
 

@@ -118,12 +118,13 @@ public final class ServerSettings {
     }
 
     private CompletableFuture<ConsumerGroup> create(ClientCall client, ConsumerGroup group) {
-        return access.send(client.caller(), new MessagingOperation.SaveGroup(group, true))
+        // Read the group afterwards, because another client may have created it with other settings.
+        return access.send(client.caller(), new MessagingOperation.UseGroup(group))
                 .handle((_, failure) -> failure)
-                .thenCompose(failure -> failure == null
-                        ? CompletableFuture.completedFuture(group)
-                        : access.read(client.caller(), reader -> Optional.ofNullable(reader.group(group.name())))
-                                // Either another client has created the group, or this client lacks the permission.
-                                .thenApply(found -> found.orElseThrow(() -> new CompletionException(failure))));
+                .thenCompose(failure -> access.read(
+                                client.caller(), reader -> Optional.ofNullable(reader.group(group.name())))
+                        .thenApply(found -> failure == null
+                                ? found.orElse(group)
+                                : found.orElseThrow(() -> new CompletionException(failure))));
     }
 }

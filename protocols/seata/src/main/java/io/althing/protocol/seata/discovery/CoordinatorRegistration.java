@@ -1,6 +1,5 @@
 package io.althing.protocol.seata.discovery;
 
-import io.althing.feature.registry.service.SharedNodes;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
@@ -9,6 +8,7 @@ import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
+import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.zookeeper.state.AclEntry;
 import io.althing.feature.zookeeper.state.NodeKind;
 import io.althing.feature.zookeeper.state.SessionAttachment;
@@ -150,8 +150,7 @@ public final class CoordinatorRegistration implements Controller {
     private CompletableFuture<Void> registerInstances(InetSocketAddress address) {
         List<RegistryOperation> operations = new ArrayList<>();
         for (Instance each : instances(address)) {
-            operations.add(
-                    new RegistryOperation.PutNode(SharedNodes.node(each.id().node()), RegistryOperation.ANY));
+            operations.add(new RegistryOperation.PutNode(Node.shared(each.id().node()), RegistryOperation.ANY));
             operations.add(new RegistryOperation.PutInstance(each, InstanceState.UP, lease, RegistryOperation.ANY));
         }
         return operations.isEmpty()

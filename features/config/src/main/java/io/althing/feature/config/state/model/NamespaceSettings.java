@@ -21,7 +21,12 @@ public record NamespaceSettings(
         int releasesKept,
         String schema)
         implements Validated {
-    public static final NamespaceSettings DEFAULT = new NamespaceSettings("", false, null, 0, 0, "");
+    @Limit(of = "releases of a namespace, unless its settings say otherwise", beyond = "the oldest is deleted")
+    private static final int RELEASES_KEPT_DEFAULT = 1_000;
+
+    /// The settings of a namespace that has no stored settings.
+    public static final NamespaceSettings DEFAULT =
+            new NamespaceSettings("", false, null, 0, RELEASES_KEPT_DEFAULT, "");
 
     @Limit(of = "JSON Schema of a namespace", unit = Limit.Unit.CHARACTERS)
     private static final int TEXT_LENGTH_MAX = 64 << 10;

@@ -1,6 +1,7 @@
 package io.althing.feature.consul.state.acl;
 
 import io.althing.platform.state.Empty;
+import io.althing.platform.state.Retention;
 import io.althing.platform.state.Table;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.AsciiCase;
@@ -26,11 +27,13 @@ public final class AclTables {
 
     static final Table<Named, Empty> POLICY_NAMES = Table.ofKeys(9, "acl_policy_names", Named.class);
     static final Table<UUID, AclPolicy> POLICIES = Table.of(10, "acl_policies", UUID.class, AclPolicy.class)
-            .indexedBy(POLICY_NAMES, (id, policy) -> List.of(new Named(AsciiCase.lower(policy.name()), id)));
+            .indexedBy(POLICY_NAMES, (id, policy) -> List.of(new Named(AsciiCase.lower(policy.name()), id)))
+            .retention(Retention.ownedByUsers("A user deletes the policy or role."));
 
     static final Table<Named, Empty> ROLE_NAMES = Table.ofKeys(11, "acl_role_names", Named.class);
     static final Table<UUID, AclRole> ROLES = Table.of(12, "acl_roles", UUID.class, AclRole.class)
-            .indexedBy(ROLE_NAMES, (id, role) -> List.of(new Named(AsciiCase.lower(role.name()), id)));
+            .indexedBy(ROLE_NAMES, (id, role) -> List.of(new Named(AsciiCase.lower(role.name()), id)))
+            .retention(Retention.ownedByUsers("A user deletes the policy or role."));
 
     static final Table<Secret, Empty> SECRETS = Table.ofKeys(13, "acl_secrets", Secret.class);
     static final Table<Holder, Empty> HOLDERS = Table.ofKeys(14, "acl_holders", Holder.class);
@@ -38,16 +41,20 @@ public final class AclTables {
     /// The tokens by accessor id. A token with an expiry time is attached to a lease.
     static final Table<UUID, AclToken> TOKENS = Table.of(15, "acl_tokens", UUID.class, AclToken.class)
             .indexedBy(SECRETS, (id, token) -> List.of(new Secret(token.secretHash(), id, token.expiresMillis())))
-            .indexedBy(HOLDERS, (id, token) -> List.of(new Holder(token.links().roleName(), id)));
+            .indexedBy(HOLDERS, (id, token) -> List.of(new Holder(token.links().roleName(), id)))
+            .retention(Retention.ownedByUsers("A user deletes the token, or the token expires."));
 
     /// The distinct sets of links that tokens use, keyed by [AclLinks#roleName].
-    static final Table<String, AclLinks> GRANTS = Table.of(16, "acl_grants", String.class, AclLinks.class);
+    static final Table<String, AclLinks> GRANTS = Table.of(16, "acl_grants", String.class, AclLinks.class)
+            .retention(Retention.automatic("The last token with these policies and roles is deleted."));
 
     /// The permissions of each cluster role in [#GRANTS].
-    static final Table<String, RolePermissions> PERMISSIONS =
-            Table.of(18, "acl_permissions", String.class, RolePermissions.class);
+    static final Table<String, RolePermissions> PERMISSIONS = Table.of(
+                    18, "acl_permissions", String.class, RolePermissions.class)
+            .retention(Retention.automatic("The last token with these policies and roles is deleted."));
 
-    static final Table<Mark, Empty> MARKS = Table.ofKeys(17, "acl_marks", Mark.class);
+    static final Table<Mark, Empty> MARKS = Table.ofKeys(17, "acl_marks", Mark.class)
+            .retention(Retention.limitedTo(Mark.values().length, "Each change replaces a row."));
 
     public static final List<Table<?, ?>> ALL = List.of(POLICIES, ROLES, TOKENS, GRANTS, PERMISSIONS, MARKS);
 

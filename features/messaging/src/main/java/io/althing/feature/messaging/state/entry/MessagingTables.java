@@ -7,6 +7,7 @@ import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.platform.encoding.Lazy;
 import io.althing.platform.state.Empty;
+import io.althing.platform.state.Retention;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
 import java.util.List;
@@ -92,35 +93,66 @@ public final class MessagingTables {
 
     public record Seek(long offset) {}
 
-    public static final Table<String, TopicEntry> TOPICS = Table.of(1, "topics", String.class, TopicEntry.class);
-    public static final Table<String, ConsumerGroup> GROUPS = Table.of(2, "groups", String.class, ConsumerGroup.class);
-    public static final Table<QueueKey, QueueEnd> QUEUES = Table.of(3, "queues", QueueKey.class, QueueEnd.class);
-    public static final Table<BatchKey, Batch> BATCHES = Table.of(4, "batches", BatchKey.class, Batch.class);
+    /// The use of a group that is removed when it is idle.
+    ///
+    /// @param usedMillis the last use that the group's subscriptions do not show
+    /// @param checkedMillis the group is examined again one idle period after this time
+    public record GroupUse(long usedMillis, long checkedMillis) {}
+
+    public record GroupCheck(long checkedMillis, String group) {}
+
+    public static final Table<String, TopicEntry> TOPICS = Table.of(1, "topics", String.class, TopicEntry.class)
+            .retention(Retention.ownedByUsers(
+                    "A user deletes the topic. Empty topics for retries and dead letters are removed with"
+                            + " their idle or deleted group."));
+    public static final Table<String, ConsumerGroup> GROUPS = Table.of(2, "groups", String.class, ConsumerGroup.class)
+            .retention(Retention.ownedByUsers(
+                    "A user deletes the group. A group that a consumer has created is removed when it is idle"
+                            + " (`--consumer-group-retention`)."));
+    public static final Table<QueueKey, QueueEnd> QUEUES = Table.of(3, "queues", QueueKey.class, QueueEnd.class)
+            .retention(Retention.ownedByUsers(
+                    "A user deletes the topic. Empty topics for retries and dead letters are removed with"
+                            + " their idle or deleted group."));
+    public static final Table<BatchKey, Batch> BATCHES = Table.of(4, "batches", BatchKey.class, Batch.class)
+            .retention(Retention.automatic(
+                    "The topic's retention deletes old messages and dead letters: by default after 3 days, or"
+                            + " beyond 1 GiB."));
 
     public static final Table<TopicOfGroup, Empty> TOPICS_OF_GROUPS =
             Table.ofKeys(5, "topics of groups", TopicOfGroup.class);
     public static final Table<SubscriptionKey, StoredSubscription> SUBSCRIPTIONS = Table.of(
                     6, "subscriptions", SubscriptionKey.class, StoredSubscription.class)
-            .indexedBy(TOPICS_OF_GROUPS, (key, _) -> List.of(new TopicOfGroup(key.group, key.topic)));
+            .indexedBy(TOPICS_OF_GROUPS, (key, _) -> List.of(new TopicOfGroup(key.group, key.topic)))
+            .retention(Retention.automatic("The topic or the group is removed."));
 
     /// The deliveries that have unacknowledged messages. If a delivery ends with a lease, its row
     /// is attached to that lease.
-    public static final Table<ConsumerKey, StoredDelivery> DELIVERIES =
-            Table.of(7, "deliveries", ConsumerKey.class, StoredDelivery.class);
+    public static final Table<ConsumerKey, StoredDelivery> DELIVERIES = Table.of(
+                    7, "deliveries", ConsumerKey.class, StoredDelivery.class)
+            .retention(Retention.automatic("The messages are settled, or the delivery expires."));
 
     /// Requests that wait for messages, each attached to a lease.
-    public static final Table<ConsumerKey, Demand> WAITERS = Table.of(8, "waiters", ConsumerKey.class, Demand.class);
+    public static final Table<ConsumerKey, Demand> WAITERS = Table.of(8, "waiters", ConsumerKey.class, Demand.class)
+            .retention(Retention.automatic("The consumer's connection ends."));
 
-    public static final Table<RetryKey, Retry> RETRIES = Table.of(9, "retries", RetryKey.class, Retry.class);
+    public static final Table<RetryKey, Retry> RETRIES = Table.of(9, "retries", RetryKey.class, Retry.class)
+            .retention(Retention.automatic(
+                    "The message is acknowledged, becomes a dead letter, or is discarded with its" + " subscription."));
 
     /// The order keys that are blocked, because one message with that key is delivered or awaiting
     /// a retry.
-    public static final Table<OrderKey, Empty> ORDER_KEYS = Table.ofKeys(10, "order keys", OrderKey.class);
+    public static final Table<OrderKey, Empty> ORDER_KEYS = Table.ofKeys(10, "order keys", OrderKey.class)
+            .retention(Retention.automatic(
+                    "The message is acknowledged, becomes a dead letter, or is discarded with its" + " subscription."));
 
-    public static final Table<BlockedKey, Empty> BLOCKED = Table.ofKeys(11, "blocked", BlockedKey.class);
-    public static final Table<TaskTimer, Empty> TIMERS = Table.ofKeys(12, "timers", TaskTimer.class);
-    public static final Table<ScheduledKey, ScheduledMessage> SCHEDULED =
-            Table.of(13, "scheduled", ScheduledKey.class, ScheduledMessage.class);
+    public static final Table<BlockedKey, Empty> BLOCKED = Table.ofKeys(11, "blocked", BlockedKey.class)
+            .retention(Retention.automatic(
+                    "The message is acknowledged, becomes a dead letter, or is discarded with its" + " subscription."));
+    public static final Table<TaskTimer, Empty> TIMERS =
+            Table.ofKeys(12, "timers", TaskTimer.class).retention(Retention.automatic("The timer fires."));
+    public static final Table<ScheduledKey, ScheduledMessage> SCHEDULED = Table.of(
+                    13, "scheduled", ScheduledKey.class, ScheduledMessage.class)
+            .retention(Retention.automatic("The delayed message is delivered or cancelled."));
 
     public static final Table<SenderCheck, Empty> CHECKS = Table.ofKeys(14, "checks", SenderCheck.class);
     public static final Table<String, PreparedEntry> PREPARED = Table.of(
@@ -129,31 +161,47 @@ public final class MessagingTables {
                     CHECKS,
                     (id, entry) -> entry instanceof PreparedEntry.Open open
                             ? List.of(new SenderCheck(open.checkMillis(), id))
-                            : List.of());
+                            : List.of())
+            .retention(Retention.automatic("The message was prepared a day ago."));
 
-    public static final Table<String, ProducerWindow> PRODUCERS =
-            Table.of(16, "producers", String.class, ProducerWindow.class);
+    public static final Table<String, ProducerWindow> PRODUCERS = Table.of(
+                    16, "producers", String.class, ProducerWindow.class)
+            .retention(Retention.automatic("The producer has sent nothing for an hour."));
 
     /// The number of the first delayed message of each producer request, which a repetition of the
     /// request returns.
-    public static final Table<RequestKey, Long> SCHEDULED_BY =
-            Table.of(17, "scheduled by", RequestKey.class, Long.class);
+    public static final Table<RequestKey, Long> SCHEDULED_BY = Table.of(
+                    17, "scheduled by", RequestKey.class, Long.class)
+            .retention(Retention.automatic("The producer has sent nothing for an hour."));
 
     /// Consumers that read by offset, each attached to the lease of its connection.
-    public static final Table<MemberKey, GroupMember> MEMBERS =
-            Table.of(18, "members", MemberKey.class, GroupMember.class);
+    public static final Table<MemberKey, GroupMember> MEMBERS = Table.of(
+                    18, "members", MemberKey.class, GroupMember.class)
+            .retention(Retention.automatic("The consumer's connection ends."));
 
     /// The queue locks. Each maps a queue of a group to the only consumer that may read it, and is
     /// attached to a lease that ends the lock.
-    public static final Table<QueueOfGroup, String> QUEUE_LOCKS =
-            Table.of(19, "queue locks", QueueOfGroup.class, String.class);
+    public static final Table<QueueOfGroup, String> QUEUE_LOCKS = Table.of(
+                    19, "queue locks", QueueOfGroup.class, String.class)
+            .retention(Retention.automatic("The consumer has not renewed the lock for a minute."));
 
     /// The offset resets that operators have made while a group had connected members. Each row is
     /// attached to the lease of one of those members.
-    public static final Table<QueueOfGroup, Seek> SEEKS = Table.of(20, "seeks", QueueOfGroup.class, Seek.class);
+    public static final Table<QueueOfGroup, Seek> SEEKS = Table.of(20, "seeks", QueueOfGroup.class, Seek.class)
+            .retention(Retention.automatic("The consumer's connection ends."));
 
     /// The groups whose consumers must not broadcast.
-    public static final Table<String, Empty> BROADCAST_BANS = Table.ofKeys(21, "broadcast bans", String.class);
+    public static final Table<String, Empty> BROADCAST_BANS = Table.ofKeys(21, "broadcast bans", String.class)
+            .retention(Retention.ownedByUsers(
+                    "A user deletes the group. A group that a consumer has created is removed when it is idle"
+                            + " (`--consumer-group-retention`)."));
+
+    public static final Table<GroupCheck, Empty> GROUP_CHECKS = Table.ofKeys(23, "group checks", GroupCheck.class);
+
+    /// The groups that consumers have created, and the deleted groups whose topics still exist.
+    public static final Table<String, GroupUse> GROUP_USES = Table.of(22, "group uses", String.class, GroupUse.class)
+            .indexedBy(GROUP_CHECKS, (group, use) -> List.of(new GroupCheck(use.checkedMillis, group)))
+            .retention(Retention.automatic("The idle group is removed, or a user saves it."));
 
     public static final List<Table<?, ?>> ALL = List.of(
             TOPICS,
@@ -174,7 +222,8 @@ public final class MessagingTables {
             MEMBERS,
             QUEUE_LOCKS,
             SEEKS,
-            BROADCAST_BANS);
+            BROADCAST_BANS,
+            GROUP_USES);
 
     private MessagingTables() {}
 }

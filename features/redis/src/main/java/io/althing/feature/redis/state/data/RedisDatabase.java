@@ -41,7 +41,7 @@ public final class RedisDatabase {
     /// of a key that expires within this margin goes through the log.
     private static final long TIME_MARGIN_MILLIS = 1_000;
 
-    private static final int REMOVAL_GROUPS = 1 << 14;
+    static final int REMOVAL_GROUPS = 1 << 14;
 
     /// Aborts a read that must go through the log, because it has to write or depends on the exact
     /// time.

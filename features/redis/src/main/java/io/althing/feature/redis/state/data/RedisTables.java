@@ -1,6 +1,7 @@
 package io.althing.feature.redis.state.data;
 
 import io.althing.platform.state.Empty;
+import io.althing.platform.state.Retention;
 import io.althing.platform.state.Slice;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
@@ -55,33 +56,40 @@ public final class RedisTables {
 
     /// One row for each key. Every change of a key rewrites this row, even a change of an element,
     /// so its revision is that of the key's last change.
-    public static final Table<RedisKey, RedisValue> KEYS =
-            Table.of(1, "keys", RedisKey.class, RedisValue.class).indexedBy(EXPIRIES, RedisTables::expiriesOf);
+    public static final Table<RedisKey, RedisValue> KEYS = Table.of(1, "keys", RedisKey.class, RedisValue.class)
+            .indexedBy(EXPIRIES, RedisTables::expiriesOf)
+            .retention(Retention.ownedByUsers("A user deletes the key, or the key expires."));
 
-    public static final Table<Part, Content> FIELDS = Table.of(3, "fields", Part.class, Content.class);
+    public static final Table<Part, Content> FIELDS = Table.of(3, "fields", Part.class, Content.class)
+            .retention(Retention.ownedByUsers("A user deletes the key, or the key expires."));
 
-    public static final Table<Position, Content> ITEMS = Table.of(4, "items", Position.class, Content.class);
+    public static final Table<Position, Content> ITEMS = Table.of(4, "items", Position.class, Content.class)
+            .retention(Retention.ownedByUsers("A user deletes the key, or the key expires."));
 
     public static final Table<Ranked, Empty> RANKS = Table.ofKeys(6, "ranks", Ranked.class);
 
     public static final Table<Part, Score> SCORES = Table.of(5, "scores", Part.class, Score.class)
-            .indexedBy(RANKS, (part, score) -> List.of(new Ranked(part.key, Ranked.orderOf(score.value), part.name)));
+            .indexedBy(RANKS, (part, score) -> List.of(new Ranked(part.key, Ranked.orderOf(score.value), part.name)))
+            .retention(Retention.ownedByUsers("A user deletes the key, or the key expires."));
 
     /// One row for each group of keys, which is rewritten when a key of the group is deleted. From
     /// its revision, `EXEC` learns whether a watched key that does not exist may have been created
     /// and deleted meanwhile.
-    public static final Table<Integer, Empty> REMOVALS = Table.ofKeys(7, "removals", Integer.class);
+    public static final Table<Integer, Empty> REMOVALS = Table.ofKeys(7, "removals", Integer.class)
+            .retention(Retention.limitedTo(RedisDatabase.REMOVAL_GROUPS, "Keys share the rows by their hash."));
 
     /// The messages of the latest operation that has published any, numbered within that operation.
     /// Members watch this table, so they see a message together with the other changes of its
     /// operation.
-    public static final Table<Integer, Published> MESSAGES = Table.of(8, "messages", Integer.class, Published.class);
+    public static final Table<Integer, Published> MESSAGES = Table.of(8, "messages", Integer.class, Published.class)
+            .retention(Retention.automatic("The next command that publishes replaces all rows."));
 
     public static final Table<ScriptAge, Empty> SCRIPT_AGES = Table.ofKeys(10, "script-ages", ScriptAge.class);
 
     /// The stored scripts, by the SHA-1 of their source.
     public static final Table<String, Script> SCRIPTS = Table.of(9, "scripts", String.class, Script.class)
-            .indexedBy(SCRIPT_AGES, (sha, script) -> List.of(new ScriptAge(script.revision, sha)));
+            .indexedBy(SCRIPT_AGES, (sha, script) -> List.of(new ScriptAge(script.revision, sha)))
+            .retention(Retention.automatic("A new script replaces the oldest of 1,000 scripts."));
 
     public static final List<Table<?, ?>> ALL = List.of(KEYS, FIELDS, ITEMS, SCORES, REMOVALS, MESSAGES, SCRIPTS);
 

@@ -5,6 +5,7 @@ import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryResponse;
 import io.althing.feature.registry.state.RegistryResponse.Reason;
 import io.althing.feature.registry.state.RegistryView;
+import io.althing.platform.state.Retention;
 import io.althing.platform.state.Subspace;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.TypedStateMachine;
@@ -25,8 +26,12 @@ public final class DatacentersModule extends TypedStateMachine<DatacenterRequest
     @Limit(of = "other data centres")
     public static final int DATACENTERS_MAX = 64;
 
-    static final Table<String, Datacenter> DATACENTERS = Table.of(1, "datacenters", String.class, Datacenter.class);
-    private static final Table<String, Subspace.Rows> COPIES = Table.ofSubspaces(2, "registries", String.class);
+    static final Table<String, Datacenter> DATACENTERS = Table.of(1, "datacenters", String.class, Datacenter.class)
+            .retention(
+                    Retention.automatic("The data centre is no longer configured, and was not followed for an hour."));
+    private static final Table<String, Subspace.Rows> COPIES = Table.ofSubspaces(2, "registries", String.class)
+            .retention(
+                    Retention.automatic("The data centre is no longer configured, and was not followed for an hour."));
 
     public static final DatacentersModule MACHINE = new DatacentersModule();
 

@@ -1,5 +1,6 @@
 package io.althing.feature.registry.state.model;
 
+import java.util.Collections;
 import java.util.SortedMap;
 
 /// A machine, container or external host that runs service instances.
@@ -18,5 +19,11 @@ public record Node(
     public Node {
         taggedAddresses = Copies.of(taggedAddresses);
         labels = Copies.of(labels);
+    }
+
+    /// Returns a *shared node*, which stands for no machine. It holds the instances of programs
+    /// that have no node of their own, and is removed with its last instance.
+    public static Node shared(String name) {
+        return new Node(name, "", "0.0.0.0", Collections.emptySortedMap(), Collections.emptySortedMap());
     }
 }

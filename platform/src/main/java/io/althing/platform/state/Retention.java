@@ -1,0 +1,37 @@
+package io.althing.platform.state;
+
+/// Declares what removes the rows of a [Table], so that no table grows by an oversight.
+/// The declaration removes nothing itself: the state machine must do what it says.
+///
+/// @param rule one or two sentences for operators. They are published in the documentation
+/// @param rowsMax the most rows that a [Kind#LIMITED] table can have; 0 for all other kinds
+public record Retention(Kind kind, String rule, int rowsMax) {
+    public enum Kind {
+        USERS,
+        AUTOMATIC,
+        LIMITED,
+        FOREVER
+    }
+
+    /// Declares that the rows are data of users, and stay until a user deletes them.
+    public static Retention ownedByUsers(String rule) {
+        return new Retention(Kind.USERS, rule, 0);
+    }
+
+    /// Declares that the cluster removes the rows, for example after a time, at the end of a lease,
+    /// or together with a row of another table.
+    public static Retention automatic(String rule) {
+        return new Retention(Kind.AUTOMATIC, rule, 0);
+    }
+
+    /// Declares that the whole table never has more than `rowsMax` rows.
+    public static Retention limitedTo(int rowsMax, String rule) {
+        return new Retention(Kind.LIMITED, rule, rowsMax);
+    }
+
+    /// Declares that nothing removes the rows. Use this only for one small row per name that a user
+    /// has chosen, and only if removing that row would be unsafe.
+    public static Retention forever(String reason) {
+        return new Retention(Kind.FOREVER, reason, 0);
+    }
+}

@@ -1,0 +1,16 @@
+package io.althing.simulation.workload;
+
+import io.althing.simulation.cluster.SimMember;
+import org.jspecify.annotations.Nullable;
+
+/// The steady use of one feature in `./althing sim month`. A visitor should use new names, and
+/// abandon whatever the cluster must remove by itself. It must delete only the data that users own.
+@FunctionalInterface
+public interface Visitor extends SimMember.Provider {
+    void visit(Visit visit);
+
+    @Override
+    default <T> @Nullable T provide(Class<T> type, SimMember member) {
+        return null;
+    }
+}

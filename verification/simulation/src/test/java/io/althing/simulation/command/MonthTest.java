@@ -1,0 +1,30 @@
+package io.althing.simulation.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.feature.redis.simulation.RedisSimulation;
+import io.althing.simulation.FeatureSimulation;
+import io.althing.simulation.Month;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// A slice of `./althing sim month`, with one burst of clients a day.
+class MonthTest {
+    @Test
+    void allTablesAreFlatAfterTheLongestRetention() {
+        SilentLogs.disable();
+        Month.Result result = new Month(new Month.Plan(1, 20, 1, ""), FeatureSimulation.installed()).run(_ -> {});
+        assertThat(result.problems()).isEmpty();
+        assertThat(result.faults()).isGreaterThan(10);
+    }
+
+    @Test
+    void aMissingRemovalIsFound() {
+        SilentLogs.disable();
+        List<FeatureSimulation> redis = List.of(new RedisSimulation());
+        assertThat(new Month(new Month.Plan(1, 8, 1, "redis"), redis)
+                        .run(_ -> {})
+                        .problems())
+                .anyMatch(problem -> problem.startsWith("the number of rows in the table \"keys\" of redis grows"));
+    }
+}
