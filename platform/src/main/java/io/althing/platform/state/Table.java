@@ -263,7 +263,8 @@ public final class Table<K, V> {
         return indexes.stream().anyMatch(index -> index.table == other);
     }
 
-    Stream<Table<?, ?>> withIndexes() {
+    /// Returns this table, followed by its indexes.
+    public Stream<Table<?, ?>> withIndexes() {
         return Stream.concat(Stream.of(this), indexes.stream().map(Index::table));
     }
 

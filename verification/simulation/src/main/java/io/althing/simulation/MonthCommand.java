@@ -32,7 +32,8 @@ final class MonthCommand {
             out.println(USAGE);
             return MISUSED;
         }
-        out.println("day   live rows  in limited tables   live bytes  leases  engine rows  engine bytes");
+        out.printf(Locale.ROOT, "%3s %22s %22s %7s %22s%n", "", "other tables", "limited tables", "", "storage engine");
+        out.printf(Locale.ROOT, "day %1$s %1$s  leases %1$s%n", "     rows        bytes");
         Month.Result result = new Month(plan, FeatureSimulation.installed()).run(this::print);
         out.printf(Locale.ROOT, "%,d requests, %,d faults%n", result.requests(), result.faults());
         result.problems().forEach(problem -> out.println("FAILED: " + problem));
@@ -45,14 +46,16 @@ final class MonthCommand {
     private void print(GrowthCheck.Totals totals) {
         out.printf(
                 Locale.ROOT,
-                "%3d %,11d %,18d %,12d %,7d %,12d %,13d%n",
+                "%3d %s %s %,7d %s%n",
                 ++day,
-                totals.rows(),
-                totals.limitedRows(),
-                totals.bytes(),
+                text(totals.others()),
+                text(totals.limited()),
                 totals.leases(),
-                totals.engineRows(),
-                totals.engineBytes());
+                text(totals.engine()));
+    }
+
+    private static String text(GrowthCheck.Size size) {
+        return String.format(Locale.ROOT, "%,9d %,12d", size.rows(), size.bytes());
     }
 
     /// Returns null if the arguments are not valid.

@@ -2,6 +2,7 @@ package io.althing.simulation.check;
 
 import io.althing.platform.feature.Features;
 import io.althing.platform.state.Retention;
+import io.althing.platform.state.Table;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.Store;
 import io.althing.store.command.RangeQuery;
@@ -28,13 +29,37 @@ public final class GrowthCheck {
 
     private static final int SPARE_ROWS = 2;
     private static final int SPARE_BYTES = 256;
+    private static final KeyRange ALL_KEYS = new KeyRange(Bytes.EMPTY, null);
 
-    /// The totals of one sample.
+    /// A number of rows, and the size of their keys and values.
+    public record Size(long rows, long bytes) {
+        static final Size NONE = new Size(0, 0);
+
+        static Size of(List<KeyValue> pairs) {
+            return new Size(
+                    pairs.size(),
+                    pairs.stream()
+                            .mapToLong(
+                                    pair -> pair.key().length() + pair.value().length())
+                            .sum());
+        }
+
+        Size plus(Size other) {
+            return new Size(rows + other.rows, bytes + other.bytes);
+        }
+
+        Size minus(Size other) {
+            return new Size(rows - other.rows, bytes - other.bytes);
+        }
+    }
+
+    /// The totals of one sample. Indexes count with their tables.
     ///
-    /// @param rows the live rows of all keyspaces, including indexes
-    /// @param limitedRows the part of `rows` that is in tables with a fixed limit
-    /// @param engineRows all rows of the storage engine, including old versions and index pages
-    public record Totals(long rows, long bytes, long limitedRows, long leases, long engineRows, long engineBytes) {}
+    /// @param limited the live rows of the tables that have a fixed limit
+    /// @param others the live rows of all other tables, and etcd's keys
+    /// @param engine all rows of the storage engine, including old versions and the pages of its
+    ///     index
+    public record Totals(Size others, Size limited, long leases, Size engine) {}
 
     private record Series(long spare, List<Long> values) {
         double mean(int quartersAgo) {
@@ -52,73 +77,65 @@ public final class GrowthCheck {
 
     /// Takes a sample of a store.
     public Totals sample(Store store) {
-        long rows = 0;
-        long bytes = 0;
-        long limitedRows = 0;
+        Size live = Size.of(store.rangeUnchecked(RangeQuery.of(ALL_KEYS)).pairs());
+        add("etcd's keys", live);
+        Size limited = Size.NONE;
         for (StateMachineModule module : Features.stateMachines().all()) {
             KeyspaceView keys = store.keys(module.number());
-            // This also proves that the indexes match their tables, so that only the tables need to be measured.
+            // This also proves that the indexes match their tables, so that only the tables need a trend.
             module.checkInvariants(keys);
-            rows += keys.count(new KeyRange(Bytes.EMPTY, null));
-            bytes += keys.liveBytes();
+            live = live.plus(Size.of(keys.range(ALL_KEYS, Integer.MAX_VALUE)));
             if (module instanceof TypedStateMachine<?> machine) {
-                limitedRows += sample(machine, keys);
+                limited = limited.plus(sample(machine, keys));
             }
         }
-        var clientKeys = store.rangeUnchecked(RangeQuery.of(new KeyRange(Bytes.EMPTY, null)))
-                .pairs();
-        add("etcd's keys", clientKeys);
         add("the number of leases", SPARE_ROWS, store.leaseCount());
-        return sampleEngine(store, rows + clientKeys.size(), bytes + bytesOf(clientKeys), limitedRows);
+        // Measure the engine in proportion to the live data, which grows while limited tables fill up.
+        Size engine = sizeOf(store.engine());
+        add("the number of the engine's rows for 100 live rows", 0, 100 * engine.rows / Math.max(1, live.rows));
+        add("the number of the engine's bytes for 100 live bytes", 0, 100 * engine.bytes / Math.max(1, live.bytes));
+        return new Totals(live.minus(limited), limited, store.leaseCount(), engine);
     }
 
-    /// Measures the tables of a state machine, and returns the number of rows in limited tables. A
+    /// Measures the tables of a state machine, and returns the size of its limited tables. A
     /// limited table may need longer than a run to fill up, so it is compared with its limit.
-    private long sample(TypedStateMachine<?> machine, KeyspaceView keys) {
-        long limitedRows = 0;
+    private Size sample(TypedStateMachine<?> machine, KeyspaceView keys) {
+        Size limited = Size.NONE;
         for (var entry : machine.retentions().entrySet()) {
-            String name = "the table \"" + entry.getKey() + "\" of " + machine.name();
-            List<KeyValue> pairs = keys.range(entry.getKey().all().range(), Integer.MAX_VALUE);
-            if (entry.getValue().kind() == Retention.Kind.LIMITED) {
-                limitedRows += pairs.size();
-                if (pairs.size() > entry.getValue().rowsMax()) {
-                    problems.add(name + " has exceeded its limit of "
-                            + entry.getValue().rowsMax() + " rows");
+            Table<?, ?> table = entry.getKey();
+            Retention retention = entry.getValue();
+            String name = "the table \"" + table + "\" of " + machine.name();
+            if (retention.kind() == Retention.Kind.LIMITED) {
+                limited = table.withIndexes().map(each -> sizeOf(each, keys)).reduce(limited, Size::plus);
+                if (table.all().count(keys) > retention.rowsMax()) {
+                    problems.add(name + " has exceeded its limit of " + retention.rowsMax() + " rows");
                 }
             } else {
-                add(name, pairs);
+                add(name, sizeOf(table, keys));
             }
         }
-        return limitedRows;
+        return limited;
     }
 
-    /// Measures the engine in proportion to the live data, which grows while limited tables fill
-    /// up.
-    private Totals sampleEngine(Store store, long rows, long bytes, long limitedRows) {
-        long engineRows = 0;
-        long engineBytes = 0;
+    private static Size sizeOf(Table<?, ?> table, KeyspaceView keys) {
+        return Size.of(keys.range(table.all().range(), Integer.MAX_VALUE));
+    }
+
+    private static Size sizeOf(Engine engine) {
+        Size size = Size.NONE;
         for (Column column : Column.values()) {
-            try (Engine.Cursor cursor = store.engine().scan(column, new byte[0], null)) {
+            try (Engine.Cursor cursor = engine.scan(column, new byte[0], null)) {
                 while (cursor.next()) {
-                    engineRows++;
-                    engineBytes += cursor.key().length + cursor.value().length;
+                    size = size.plus(new Size(1, cursor.key().length + cursor.value().length));
                 }
             }
         }
-        add("the number of the engine's rows for 100 live rows", 0, 100 * engineRows / Math.max(1, rows));
-        add("the number of the engine's bytes for 100 live bytes", 0, 100 * engineBytes / Math.max(1, bytes));
-        return new Totals(rows, bytes, limitedRows, store.leaseCount(), engineRows, engineBytes);
+        return size;
     }
 
-    private void add(String name, List<KeyValue> pairs) {
-        add("the number of rows in " + name, SPARE_ROWS, pairs.size());
-        add("the number of bytes in " + name, SPARE_BYTES, bytesOf(pairs));
-    }
-
-    private static long bytesOf(List<KeyValue> pairs) {
-        return pairs.stream()
-                .mapToLong(pair -> pair.key().length() + pair.value().length())
-                .sum();
+    private void add(String name, Size size) {
+        add("the number of rows in " + name, SPARE_ROWS, size.rows);
+        add("the number of bytes in " + name, SPARE_BYTES, size.bytes);
     }
 
     private void add(String name, long spare, long value) {
