@@ -56,6 +56,7 @@ x-settings: &settings
   ALTHING_PEER_CERT_ALLOWED_HOSTNAME: ${TLS_DIR:+m1,m2,m3}
 
   ALTHING_BACKUP_TO: ${BACKUP_TO:-}
+  ALTHING_AUTO_COMPACTION_RETENTION: ${AUTO_COMPACTION_RETENTION:-1h}
 
 x-member: &member
   image: ${MEMBER_IMAGE:-althing:0.1.0}

@@ -88,26 +88,47 @@ groups:
           runbook: "From about 80000 queued writes on, the clients that send most are told to try later. Look at the write latency by stage, and find the clients that write most."
   - name: althing-space
     rules:
+      - alert: AlthingQuotaFillingUp
+        expr: althing_feature_until_full_seconds{job=~"althing.*"} < 3 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }}: the feature {{ $labels.feature }} reaches its quota in {{ $value | humanizeDuration }}"
+          runbook: "The time assumes the present rate of growth. `ctl doctor` names the largest users and the next step."
       - alert: AlthingQuotaNear
-        expr: etcd_mvcc_db_total_size_in_use_in_bytes{job=~"althing.*"} / (etcd_server_quota_backend_bytes{job=~"althing.*"} > 0) > 0.8
+        expr: althing_feature_quota_used_bytes{job=~"althing.*"} / althing_feature_quota_bytes{job=~"althing.*"} > 0.8
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota"
-          runbook: "At 100 % writes are refused. Delete what is not needed, or raise --quota-backend-bytes on all members."
+          summary: "{{ $labels.instance }}: the feature {{ $labels.feature }} uses {{ $value | humanizePercentage }} of its quota"
+          runbook: "At 100 % this feature refuses new data. Delete data, or raise --feature-quota-bytes on all members. For etcd's keys, compact or raise --quota-backend-bytes. `ctl doctor` names the largest users."
+      - alert: AlthingFeatureFull
+        # No duration, and a margin: a feature at its quota falls slightly below it whenever some data expires.
+        expr: althing_feature_quota_used_bytes{job=~"althing.*",feature!="etcd"} / althing_feature_quota_bytes{job=~"althing.*"} > 0.99
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }}: the feature {{ $labels.feature }} is full and refuses new data"
+          runbook: "Delete some of its data, or raise --feature-quota-bytes on all members. The feature recovers by itself, and the other features are not affected."
+      - alert: AlthingDiskFillingUp
+        expr: althing_disk_until_full_seconds{job=~"althing.*"} < 3 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }}: the disk of its {{ $labels.directory }} directory is full in {{ $value | humanizeDuration }}"
+          runbook: "The time assumes the present rate of growth. Free space, or enlarge the disk. `ctl doctor --all` shows the size of each feature."
       - alert: AlthingMemoryNear
         expr: althing_budget_held_bytes{job=~"althing.*",budget="leases"} / althing_budget_max_bytes{job=~"althing.*",budget="leases"} > 0.8
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the heap that leases may take"
-          runbook: "At 100 % writes are refused. Find the client that leaks leases, or give all members more heap."
+          runbook: "At 100 % new leases are refused. Find the client that leaks leases, or give all members more heap."
       - alert: AlthingNoSpace
         expr: althing_alarms{job=~"althing.*",alarm="NOSPACE"} > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }}: the quota is used up and writes are refused"
-          runbook: "Delete keys, then `etcdctl alarm disarm`."
+          summary: "{{ $labels.instance }}: the quota of etcd's keys is used up, and puts are refused"
+          runbook: "Delete keys and compact (`ctl compact REVISION`), and set --auto-compaction-retention. The alarm clears automatically. If a client has raised it, run `ctl alarm disarm`."
       - alert: AlthingDiskFull
         expr: althing_alarms{job=~"althing.*",alarm="DISKFULL"} > 0
         labels: {severity: critical}

@@ -81,8 +81,10 @@ metrics:
   # Opens port 2381 of the pods, without TLS, for /metrics and the health pages.
   enabled: false
 
-# Other flags of `althing serve`, without dashes, such as `auto-compaction-retention: 1h`.
-settings: {}
+# Other flags of `althing serve`, without dashes.
+settings:
+  # How long the old versions of etcd's keys are kept. With 0 they stay, and fill the quota unless a client compacts.
+  auto-compaction-retention: 1h
 # Names of secrets for such flags. Each is mounted at /secrets/NAME.
 secrets: []
 

@@ -8,10 +8,11 @@ import { Attention } from '../overview/Attention';
 import { Confirm } from '../parts/Dialog';
 import { Age } from '../parts/Age';
 import { useRefresh } from '../parts/useRefresh';
-import { count, duration, size, t } from '../text';
+import { count, duration, size, t, type Text } from '../text';
 import { Busy } from './Busy';
 import { LiveChart } from './LiveChart';
 import { Recording } from './series';
+import { Space } from './Space';
 
 const PERIOD_MILLIS = 1_000;
 
@@ -54,11 +55,14 @@ function Facts(props: { figures: Figures }) {
   );
 }
 
+const ALARM_TEXTS: Record<string, Text> = { NOSPACE: 'health.noSpace', DISKFULL: 'health.diskFull' };
+
+/** The alarms that etcd's API can disarm by these names. The others clear when their cause is gone. */
+const DISARMABLE = ['NOSPACE', 'CORRUPT'];
+
 function Alarms(props: { figures: Figures }) {
   const [selected, setSelected] = useState('');
   const up = (props.figures.get('althing_alarms') ?? []).filter((sample) => sample.value > 0);
-  const quota = figure(props.figures, 'etcd_server_quota_backend_bytes');
-  const used = figure(props.figures, 'etcd_mvcc_db_total_size_in_use_in_bytes');
   return (
     <div class="alarms">
       {up.length === 0 ? (
@@ -67,17 +71,14 @@ function Alarms(props: { figures: Figures }) {
         up.map(({ labels }) => (
           <p key={labels['alarm']}>
             <strong class="bad">{t('health.alarm', { kind: labels['alarm'] ?? '' })}</strong>{' '}
-            {labels['alarm'] === 'NOSPACE' ? t('health.noSpace') : t('health.corrupt')}{' '}
-            <button type="button" class="danger" onClick={() => setSelected(labels['alarm'] ?? '')}>
-              {t('disarm.action')}
-            </button>
+            {t(ALARM_TEXTS[labels['alarm'] ?? ''] ?? 'health.corrupt')}{' '}
+            {DISARMABLE.includes(labels['alarm'] ?? '') && (
+              <button type="button" class="danger" onClick={() => setSelected(labels['alarm'] ?? '')}>
+                {t('disarm.action')}
+              </button>
+            )}
           </p>
         ))
-      )}
-      {quota > 0 && (
-        <span class={used / quota > 0.8 ? 'warn' : 'quiet'}>
-          {' '}{t('health.quota', { used: size(used), quota: size(quota), percent: ((100 * used) / quota).toFixed(1) })}
-        </span>
       )}
       {selected && (
         <Confirm
@@ -147,6 +148,7 @@ export function Health() {
         </section>
       )}
       {shown && <Attention subject={nameOf(shown)} />}
+      {recording.latest && <Space figures={recording.latest} />}
       <div class="charts">
         {recording.charts.map((chart, i) => (
           <LiveChart

@@ -14,6 +14,8 @@ function linkOf({ check, subject }: Finding): string {
       return address('cluster');
     case 'auth': case 'anonymous': case 'limits':
       return address('access');
+    case 'size':
+      return address('health');
     case 'instances':
       return address('services', { name: subject });
     case 'datacenter':

@@ -29,7 +29,7 @@ export const CHECKS: Record<string, readonly [string, string, string]> = {
   ],
   alarms: [
     'An alarm is raised', '存在告警',
-    'NOSPACE：压缩历史、删除键或提高配额，然后运行 `ctl alarm disarm`；CORRUPT：用 `ctl member replace` 替换不一致的成员',
+    'NOSPACE：释放磁盘空间，或删除 etcd 的键并压缩历史，告警会自动解除；CORRUPT：用 `ctl member replace` 替换不一致的成员',
   ],
   members: [
     'The number of voters', '投票成员的数量',
@@ -44,8 +44,8 @@ export const CHECKS: Record<string, readonly [string, string, string]> = {
     '用 `ctl auth allow-anonymous PROTOCOL ROLE` 收窄权限，或运行 `ctl auth deny-anonymous PROTOCOL`',
   ],
   size: [
-    'The data nears its quota', '数据接近配额',
-    '删除键，或提高 `--quota-backend-bytes`',
+    'A feature nears its quota', '功能接近配额',
+    '删除数据或提高 `--feature-quota-bytes`；etcd 的键：压缩历史（`--auto-compaction-retention`）或提高 `--quota-backend-bytes`',
   ],
   disk: [
     'A disk is slow', '磁盘缓慢',

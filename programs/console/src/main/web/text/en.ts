@@ -7,6 +7,7 @@ import { kubernetesEn } from './kubernetes';
 import { limitsEn } from './limits';
 import { overviewEn } from './overview';
 import { servicesEn } from './services';
+import { storageEn } from './storage';
 import { tasksEn } from './tasks';
 import { stacksEn } from './stacks';
 import { shardsEn } from './shards';
@@ -17,6 +18,7 @@ export const en = {
   ...coordinationEn,
   ...servicesEn,
   ...shardsEn,
+  ...storageEn,
   ...configsEn,
   ...compareEn,
   ...transactionsEn,
@@ -221,12 +223,12 @@ export const en = {
   'health.state': 'State',
   'health.noAlarms': 'No alarms.',
   'health.alarm': 'Alarm {kind}.',
-  'health.noSpace': 'The data exceeds its quota, so writes are refused. Delete keys, then disarm.',
+  'health.noSpace': 'Puts of etcd’s keys are refused. At a full quota, delete keys and compact; the alarm then clears.',
+  'health.diskFull': 'The disk of a member is nearly full. Free space on it; the alarm then clears.',
   'health.corrupt': 'The data of a member differs from the others: replace the member, then disarm.',
   'disarm.title': 'Disarm {kind}?',
   'disarm.body': 'Remove the cause first; otherwise the alarm is raised again.',
   'disarm.action': 'Disarm',
-  'health.quota': 'Data: {used} of {quota} ({percent} %).',
   'health.time': 'Time',
   'health.throughput': 'Keys of etcd, per second',
   'health.puts': 'puts',

@@ -8,6 +8,7 @@ import { kubernetesZh } from './kubernetes';
 import { limitsZh } from './limits';
 import { overviewZh } from './overview';
 import { servicesZh } from './services';
+import { storageZh } from './storage';
 import { tasksZh } from './tasks';
 import { stacksZh } from './stacks';
 import { shardsZh } from './shards';
@@ -18,6 +19,7 @@ export const zh: Record<keyof typeof en, string> = {
   ...coordinationZh,
   ...servicesZh,
   ...shardsZh,
+  ...storageZh,
   ...configsZh,
   ...compareZh,
   ...transactionsZh,
@@ -217,12 +219,12 @@ export const zh: Record<keyof typeof en, string> = {
   'health.state': '状态',
   'health.noAlarms': '没有告警。',
   'health.alarm': '告警 {kind}。',
-  'health.noSpace': '数据超出配额：拒绝写入。请先删除键，再解除告警。',
+  'health.noSpace': 'etcd 的键被拒绝写入。若配额已满，请删除键并压缩历史，告警随后自动解除。',
+  'health.diskFull': '有成员的磁盘即将写满。请释放空间，告警随后自动解除。',
   'health.corrupt': '有成员与其他成员不一致：请先替换它，再解除告警。',
   'disarm.title': '解除告警 {kind}？',
   'disarm.body': '请在原因消除后再解除；否则告警会再次出现。',
   'disarm.action': '解除告警',
-  'health.quota': '数据：{used} / {quota}（{percent} %）。',
   'health.time': '时间',
   'health.throughput': 'etcd 的键（每秒）',
   'health.puts': '写入',

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param responsesBytesMax the maximum total size of all responses in flight; 0 for a quarter of
 ///     the heap
 /// @param slowAfter a request that takes longer is listed as slow
-/// @param quotaBytes the maximum total size of the current keys and values; 0 for no quota
+/// @param quotaBytes the quota of etcd's keys with their old versions; 0 for no quota
 /// @param temporaryDirectory the directory for large temporary files of requests; it may not exist
 ///     yet
 /// @param isPlaintextAllowed whether passwords and data may be sent to other systems without TLS

@@ -3,6 +3,7 @@ package io.althing.platform.usage;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.store.auth.User;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.data.Limit;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 import java.util.function.ToDoubleFunction;
 
 /// Exports the usage of each user from [UserMeters] as Prometheus metrics.
@@ -22,21 +24,25 @@ public final class UserMetrics implements MetricsSource {
     private static final String OTHERS = "(other)";
 
     private final UserMeters meters;
+    private final LongUnaryOperator oldBytes;
 
     /// The users that have their own value of the metric label `user`. A user stays in this set
     /// until it is deleted, so that its counts never move from one time series to another.
     @GuardedBy("this")
     private final Set<String> named = new HashSet<>();
 
-    public UserMetrics(UserMeters meters) {
+    /// @param oldBytes returns the size of the old versions of an account
+    public UserMetrics(UserMeters meters, LongUnaryOperator oldBytes) {
         this.meters = meters;
+        this.oldBytes = oldBytes;
     }
 
     private synchronized SortedMap<String, List<UserMeter>> byLabel() {
         named.retainAll(meters.auth.get().users().keySet());
         var groups = new TreeMap<String, List<UserMeter>>();
         for (UserMeter user : meters.all()) {
-            if (named.contains(user.name) || user.requests.sum() + user.connections.get() + user.storedBytes() > 0) {
+            long use = user.requests.sum() + user.connections.get() + user.storedBytes() + oldBytes(user);
+            if (named.contains(user.name) || use > 0) {
                 if (named.size() < NAMED_MAX) {
                     named.add(user.name);
                 }
@@ -45,6 +51,10 @@ public final class UserMetrics implements MetricsSource {
             }
         }
         return groups;
+    }
+
+    private long oldBytes(UserMeter user) {
+        return oldBytes.applyAsLong(User.account(user.name));
     }
 
     @Override
@@ -58,6 +68,8 @@ public final class UserMetrics implements MetricsSource {
                 "althing_user_stored_bytes",
                 "Current keys and values of the cluster, by the user they are charged to.");
         write(out, groups, UserMeter::storedBytes);
+        out.gauge("althing_user_old_bytes", "Old versions that are not deleted yet, by the user they are charged to.");
+        write(out, groups, this::oldBytes);
         out.gauge("althing_user_connections", "Open connections at this member, by user.");
         write(out, groups, user -> user.connections.get());
         out.gauge("althing_user_watches", "Watches, subscriptions and long polls at this member, by user.");

@@ -178,7 +178,7 @@ class UserMetersTest {
         }
         var page = new PrometheusText();
 
-        new UserMetrics(meters).writeMetrics(page);
+        new UserMetrics(meters, _ -> 0).writeMetrics(page);
 
         assertThat(page.toString().lines().filter(line -> line.startsWith("althing_user_requests_total")))
                 .hasSize(101)

@@ -13,6 +13,7 @@ import io.althing.node.maintenance.AutoCompaction;
 import io.althing.node.maintenance.DiskSpaceMonitor;
 import io.althing.node.maintenance.HistoryRetention;
 import io.althing.node.maintenance.MemberVolumes;
+import io.althing.node.maintenance.SpaceForecast;
 import io.althing.node.runtime.MemberStartup;
 import io.althing.node.runtime.RunningMember;
 import io.althing.platform.ProtocolContext;
@@ -135,6 +136,7 @@ public final class AlthingServer implements AutoCloseable {
                     runtime.environment().background(),
                     runtime.environment().monotonicClock(),
                     config.compaction());
+            SpaceForecast.start(member, runtime.environment().background(), volumes, config.compaction());
             HistoryRetention.start(
                     member,
                     runtime.environment().background(),

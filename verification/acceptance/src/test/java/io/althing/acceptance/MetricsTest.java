@@ -136,6 +136,7 @@ class MetricsTest {
                         .isEqualTo(1);
                 assertThat(after.value("etcd_debugging_mvcc_compact_revision")).isEqualTo(10);
                 assertThat(after.value("etcd_server_quota_backend_bytes")).isEqualTo(5_000_000);
+                assertSpaceIsCountedByFeature(after);
                 assertThat(after.value("etcd_mvcc_hash_rev_duration_seconds_count"))
                         .isEqualTo(1);
                 assertThat(after.value("etcd_disk_backend_defrag_duration_seconds_count"))
@@ -255,6 +256,16 @@ class MetricsTest {
                 .isPositive();
         assertThat(difference(before, after, "etcd_network_peer_received_bytes_total"))
                 .isPositive();
+    }
+
+    private static void assertSpaceIsCountedByFeature(MetricsScrape page) {
+        double stored = page.value("althing_feature_stored_bytes", Map.of("feature", "etcd"));
+        double old = page.value("althing_feature_old_bytes", Map.of("feature", "etcd"));
+        assertThat(stored).isPositive();
+        assertThat(page.value("althing_feature_quota_used_bytes", Map.of("feature", "etcd")))
+                .isEqualTo(stored + old);
+        assertThat(page.value("althing_feature_quota_bytes", Map.of("feature", "redis")))
+                .isEqualTo(2_500_000);
     }
 
     private static void assertCallsAreCounted(MetricsScrape before, MetricsScrape after) {

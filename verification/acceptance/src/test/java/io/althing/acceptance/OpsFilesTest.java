@@ -150,6 +150,17 @@ class OpsFilesTest {
     }
 
     @Test
+    void theAlertsAboutSpaceFireForTheRightFeature() throws Exception {
+        Process test = tool(
+                "promtool",
+                "test",
+                "rules",
+                OPS.resolve("prometheus/alerts-test.yml").toString());
+        String output = new String(test.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(test.waitFor()).as(output).isZero();
+    }
+
+    @Test
     void theImageStartsTheProgram() throws Exception {
         String image = Files.readString(OPS.resolve("docker/Dockerfile"));
         assertThat(image).contains("\nUSER 10001:10001\n").contains("\nHEALTHCHECK ");

@@ -25,6 +25,12 @@ public final class NodeMetrics {
     /// The size of the journal's files, measured at the start and after each flush of the store.
     public final AtomicLong journalFileBytes = new AtomicLong();
 
+    /// The time until each feature reaches its quota, by name. Only growing features have an entry.
+    public final Map<String, Long> featureSecondsUntilFull = new ConcurrentHashMap<>();
+
+    /// The time until each disk is full, by directory. Only disks that fill up have an entry.
+    public final Map<String, Long> diskSecondsUntilFull = new ConcurrentHashMap<>();
+
     /// The number of entries that each sync of the journal made durable.
     public final Histogram syncEntries = Histogram.counting(1, 8);
 

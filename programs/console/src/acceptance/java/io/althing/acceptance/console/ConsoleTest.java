@@ -506,6 +506,7 @@ class ConsoleTest {
                 assertThat(throughput.locator(".now")).containsText(Pattern.compile("puts [1-9]"));
             }
             assertThat(page.locator("main")).containsText("No alarms.");
+            assertThat(page.locator("[data-test=space] [data-feature=etcd]")).containsText(Pattern.compile("\\d %"));
             ConsoleBrowser.picture(page, "health");
         }
     }

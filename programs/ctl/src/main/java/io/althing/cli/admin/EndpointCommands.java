@@ -183,7 +183,8 @@ public final class EndpointCommands {
         public void declare(Arguments arguments) {
             arguments.name(
                     "hashkv",
-                    "Show a hash of each member's keys. Healthy members have equal hashes at the same revision.");
+                    "Show a hash of etcd's keys at each member. Healthy members have equal hashes at the same revision."
+                            + " The hash does not cover the data of other features.");
             commonOptions.declare(arguments);
             members.declare(arguments);
             arguments.option(

@@ -67,7 +67,7 @@ public final class CommandFailure extends RuntimeException {
             case OverloadedException _ -> "try again later, or request less with --limit";
             // Add advice only for the storage quota. The errors for user and topic quotas already contain advice.
             case QuotaExceededException _ ->
-                what.contains("space exceeded") ? "delete keys and compact, or raise --quota-backend-bytes" : "";
+                what.contains("space exceeded") ? "run `ctl doctor`, which shows what is full and how to free it" : "";
             case SessionLostException _, NotHeldException _ -> "another client may hold it now: acquire it again";
             case UnknownOutcomeException _,
                     InvalidRequestException _,

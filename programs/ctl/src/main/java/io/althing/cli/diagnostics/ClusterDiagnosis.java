@@ -1,6 +1,5 @@
 package io.althing.cli.diagnostics;
 
-import io.althing.cli.terminal.ByteSize;
 import io.althing.client.admin.MemberStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,8 +39,6 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
 
     private static final Duration CERTIFICATE_WARNING = Duration.ofDays(30);
     private static final Duration CERTIFICATE_FAILED = Duration.ofDays(3);
-    private static final double QUOTA_WARNING = 0.80;
-    private static final double QUOTA_FAILED = 0.95;
     private static final long LAG_WARNING_ENTRIES = 10_000;
     private static final Duration BACKUP_WARNING = Duration.ofMinutes(10);
 
@@ -58,6 +55,7 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
         all.add(clocks());
         all.add(alarms());
         all.addAll(configuration());
+        all.addAll(SpaceCheck.quotas(members));
         for (MemberReport memberReport : members) {
             memberReport.status().ifPresent(status -> {
                 if (memberReport.metrics().all().isEmpty()) {
@@ -69,7 +67,6 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                                     + " overloaded"));
                     return;
                 }
-                all.add(quota(memberReport, status));
                 all.add(sync(memberReport));
                 all.add(new PeerCheck(members).links(memberReport));
                 all.add(encryption(memberReport));
@@ -78,7 +75,7 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                 all.add(ApplyCheck.of(memberReport));
                 all.addAll(ClusterTimeCheck.of(memberReport));
                 all.addAll(certificates(memberReport));
-                all.addAll(DiskSpaceCheck.of(memberReport, status));
+                all.addAll(SpaceCheck.disks(memberReport, status));
                 all.addAll(backup(memberReport, status));
             });
         }
@@ -205,12 +202,11 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                         "alarms",
                         CLUSTER,
                         "an alarm is raised: " + String.join("; ", errors),
-                        "NOSPACE means that the disk, the quota or the heap is full. If the check"
-                                + " `disk-space` warns, run `ctl compact` or free disk space. Otherwise delete"
-                                + " keys, raise --quota-backend-bytes or, if the log has event=memory_full,"
-                                + " enlarge the heap. Then run `ctl alarm disarm`. CORRUPT means that a member's"
-                                + " data differs: find the member with `ctl endpoint hashkv --cluster`, and run"
-                                + " `ctl member replace`");
+                        "NOSPACE means that a disk or the quota of etcd's keys is full: follow the advice of the"
+                                + " checks `disk-space` and `size`, and the alarm clears by itself. If neither"
+                                + " reports a problem, a client has raised the alarm: run `ctl alarm disarm`."
+                                + " CORRUPT means that a member's data differs: the leader's log names the member"
+                                + " in event=state_differs. Run `ctl member replace` for that member");
     }
 
     private List<Finding> configuration() {
@@ -272,27 +268,6 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                         "it listens without TLS on " + String.join(", ", urls),
                         "others on the network can read and change this traffic; enable TLS (see"
                                 + " docs/operate/tls.md), or listen only on loopback");
-    }
-
-    private static Finding quota(MemberReport memberReport, MemberStatus status) {
-        if (status.quotaBytes() == 0) {
-            return Finding.ok(
-                    "size",
-                    memberReport.name(),
-                    "the data takes " + ByteSize.of(status.dbBytes()) + "; the member reports no quota");
-        }
-        double share = (double) status.dbBytesInUse() / status.quotaBytes();
-        String text = "the data uses " + ByteSize.of(status.dbBytesInUse()) + " of " + ByteSize.of(status.quotaBytes())
-                + " that the quota allows";
-        String nearlyFull = "the quota is nearly exhausted: " + text;
-        String advice =
-                "delete keys, or raise --quota-backend-bytes; the cluster rejects new data" + " when the quota is full";
-        if (share >= QUOTA_FAILED) {
-            return Finding.failed("size", memberReport.name(), nearlyFull, advice);
-        }
-        return share >= QUOTA_WARNING
-                ? Finding.warning("size", memberReport.name(), nearlyFull, advice)
-                : Finding.ok("size", memberReport.name(), text);
     }
 
     private static Finding sync(MemberReport memberReport) {

@@ -235,7 +235,7 @@ public final class TopCommand implements Callable<Integer>, HasArguments {
                     row.latency("etcd_disk_wal_fsync_duration_seconds", ""),
                     String.valueOf((long) memberReport.metrics().sum("althing_queue_length")),
                     String.valueOf((long) memberReport.metrics().sum("althing_client_connections")),
-                    ByteSize.of(status.dbBytesInUse()),
+                    ByteSize.of((long) memberReport.metrics().sum("althing_feature_stored_bytes")),
                     String.join("; ", status.errors())
                 })
                 .orElseGet(() -> new String[] {

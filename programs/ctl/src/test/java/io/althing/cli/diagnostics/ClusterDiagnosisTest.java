@@ -26,6 +26,8 @@ class ClusterDiagnosisTest {
             althing_peer_connected{To="3"} 1
             althing_apply_lag_entries 3
             althing_disk_free_bytes{directory="data"} 9000000000
+            althing_feature_quota_bytes{feature="etcd"} 2000000000
+            althing_feature_quota_used_bytes{feature="etcd"} 1000000000
             """;
 
     private static MemberStatus status(long id, String version, long bytes, String... errors) {
@@ -235,28 +237,58 @@ class ClusterDiagnosisTest {
     }
 
     @Test
-    void aDatabaseNearItsQuotaIsReported() {
-        assertOnly(
-                Finding.Grade.WARNING,
-                "size",
-                "1.7 GB of 2.0 GB",
-                findings(report(1), report(2), report(status(3, "3.6.4", 17 * GB / 10), HEALTHY, 0)));
-        assertOnly(
-                Finding.Grade.FAILED,
-                "size",
-                "2.0 GB of 2.0 GB",
-                findings(report(1), report(2), report(status(3, "3.6.4", 2 * GB), HEALTHY, 0)));
-        assertOnly(Finding.Grade.WARNING, "disk-space", "the quota allows", withMetrics("9000000000", "9"));
+    void aFeatureNearItsQuotaIsNamedOnceWithTheLargestUsers() {
+        String metrics = HEALTHY + """
+                althing_feature_quota_bytes{feature="redis"} 1000
+                althing_feature_quota_used_bytes{feature="redis"} 850
+                althing_user_stored_bytes{user="ann"} 300
+                althing_user_stored_bytes{user="bob"} 200
+                althing_user_old_bytes{user="bob"} 500
+                """;
+        List<Finding> findings = findings(report(healthy(1), metrics, 0), report(healthy(2), metrics, 0), report(3));
+
+        assertOnly(Finding.Grade.WARNING, "size", "is nearly full: it uses 850 B of 1.0 kB", findings);
+        assertThat(findings)
+                .filteredOn(each -> each.subject().equals("redis"))
+                .singleElement()
+                .matches(each -> each.text().endsWith("are bob (700 B), ann (300 B)"))
+                .matches(each -> each.advice().contains("--feature-quota-bytes redis="));
     }
 
     @Test
-    void aQuotaAboveTheFreeSpaceIsFineWhileTheDataCanDouble() {
-        var small = new MemberStatus(1, 3, "3.6.4", false, 1, 7, 2, 9, 9, GB, GB, 100 * GB, List.of());
-        assertThat(findings(report(1), report(2), report(small, HEALTHY, 0)))
+    void oldVersionsAreBlamedForAFullQuotaOnlyIfTheyAreMostOfIt() {
+        for (long old : new long[] {GB / 10, 19 * GB / 10}) {
+            List<Finding> findings =
+                    withMetrics("} 1000000000", "} 2000000000\nalthing_feature_old_bytes{feature=\"etcd\"} " + old);
+
+            assertOnly(Finding.Grade.FAILED, "size", "is full: it uses 2.0 GB of 2.0 GB, including", findings);
+            assertThat(findings.stream().anyMatch(each -> each.advice().contains("--auto-compaction-retention")))
+                    .isEqualTo(old > GB);
+        }
+    }
+
+    @Test
+    void aFeatureOrADiskThatIsFullWithinDaysIsReported() {
+        String lag = "althing_apply_lag_entries 3";
+        String feature = "althing_feature_until_full_seconds{feature=\"etcd\"} ";
+        String disk = "althing_disk_until_full_seconds{directory=\"data\"} ";
+
+        assertOnly(Finding.Grade.WARNING, "size", "full in about 5 hours", withMetrics(lag, feature + 18_000));
+        assertOnly(Finding.Grade.WARNING, "disk-space", "full in about 2 days", withMetrics(lag, disk + 180_000));
+        assertThat(withMetrics(lag, feature + 900_000 + "\n" + disk + 900_000))
                 .allMatch(each -> each.grade() == Finding.Grade.OK);
-        var large = new MemberStatus(1, 3, "3.6.4", false, 1, 7, 2, 9, 9, 10 * GB, 10 * GB, 100 * GB, List.of());
-        assertThat(findings(report(1), report(2), report(large, HEALTHY, 0)))
-                .anyMatch(each -> each.text().contains("the disk may fill up"));
+    }
+
+    @Test
+    void quotasAboveTheFreeSpaceAreFineWhileTheDataCanDouble() {
+        String metrics = HEALTHY + "althing_feature_quota_bytes{feature=\"redis\"} " + 100 * GB;
+        assertThat(findings(report(1), report(2), report(healthy(3), metrics, 0)))
+                .allMatch(each -> each.grade() == Finding.Grade.OK);
+        assertOnly(
+                Finding.Grade.WARNING,
+                "disk-space",
+                "the disk may fill up",
+                findings(report(1), report(2), report(status(3, "3.6.4", 10 * GB), metrics, 0)));
     }
 
     @Test
@@ -273,12 +305,12 @@ class ClusterDiagnosisTest {
 
     @Test
     void aLargeHistoryIsReportedBeforeTheDiskIsFull() {
-        MemberStatus large = new MemberStatus(1, 3, "3.6.4", false, 1, 7, 2, 9, 9, 11 * GB, GB, 2 * GB, List.of());
+        String metrics = HEALTHY + "althing_feature_old_bytes{feature=\"etcd\"} " + 10 * GB;
         assertOnly(
                 Finding.Grade.WARNING,
                 "disk-space",
                 "9.0 GB are free, and old versions take 10 GB",
-                findings(report(1), report(2), report(large, HEALTHY, 0)));
+                findings(report(1), report(2), report(healthy(3), metrics, 0)));
     }
 
     @Test

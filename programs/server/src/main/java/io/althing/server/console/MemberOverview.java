@@ -7,6 +7,7 @@ import io.althing.node.metrics.ElectionMetrics;
 import io.althing.node.metrics.Histogram;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.transport.NettyPeerNetwork;
+import io.althing.server.telemetry.AlthingMetrics;
 import io.althing.store.StoreView;
 import io.althing.store.data.StoreSize;
 import java.util.Locale;
@@ -59,7 +60,7 @@ public final class MemberOverview {
         store.alarms().forEach(memberAlarm -> {
             JsonObject each = new JsonObject();
             each.addProperty("member", Long.toHexString(memberAlarm.memberId()));
-            each.addProperty("kind", memberAlarm.kind().name().replace("_", ""));
+            each.addProperty("kind", AlthingMetrics.alarmName(memberAlarm.kind()));
             alarms.add(each);
         });
         out.add("alarms", alarms);

@@ -26,6 +26,7 @@ import io.althing.server.telemetry.GrpcMetrics;
 import io.althing.server.telemetry.MetricsAccess;
 import io.althing.server.telemetry.MetricsPage;
 import io.althing.server.telemetry.ProcessMetrics;
+import io.althing.server.telemetry.SpaceMetrics;
 import io.althing.server.telemetry.Tracing;
 import io.althing.server.tls.ClientTls;
 import io.grpc.Server;
@@ -131,6 +132,7 @@ public final class ClientListener implements AutoCloseable {
                         certificates,
                         PlaintextListener.of(config),
                         config.featureLevelMax()),
+                new SpaceMetrics(member),
                 new BackupMetrics(member.metrics().backup),
                 calls,
                 new ProcessMetrics()));

@@ -208,9 +208,13 @@ public final class RunningProtocols implements AutoCloseable {
                                 traffic,
                                 context.waitingCalls(),
                                 context::writeAnonymousAccess,
-                                new UserMetrics(context.userMeters())),
+                                new UserMetrics(context.userMeters(), this::oldBytesOfAccount)),
                         protocols())
                 .toList();
+    }
+
+    private long oldBytesOfAccount(long account) {
+        return context.member().store().usage().oldBytesOfAccount(account);
     }
 
     /// Returns the future of [ProtocolContext#modulesReady].

@@ -27,6 +27,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -102,13 +103,19 @@ public final class AlthingMetrics implements MetricsSource {
                 .sample(member.members().size() - learners, "role", "voter")
                 .sample(learners, "role", "learner");
         out.gauge("althing_alarms", "Raised alarms, by kind.");
+        var raised = new TreeMap<String, Long>();
         for (MemberAlarm.Kind kind : MemberAlarm.Kind.values()) {
-            long up = store.alarms().stream()
-                    .filter(memberAlarm -> memberAlarm.kind() == kind)
-                    .count();
-            out.sample(up, "alarm", kind.name().replace("_", ""));
+            raised.put(alarmName(kind), 0L);
         }
+        store.alarms().forEach(alarm -> raised.merge(alarmName(alarm.kind()), 1L, Long::sum));
+        raised.forEach((label, count) -> out.sample((long) count, "alarm", label));
         out.gauge("althing_leases", "Current leases.").sample(store.leaseCount());
+    }
+
+    /// Returns the name of an alarm in the metrics and the console. The two alarms that refuse puts
+    /// have etcd's name, because they have the same effect and are disarmed in the same way.
+    public static String alarmName(MemberAlarm.Kind kind) {
+        return kind.refusesPuts() ? "NOSPACE" : kind.name().replace("_", "");
     }
 
     private void featureLevels(PrometheusText out, MembershipState membership) {

@@ -97,7 +97,7 @@ public final class EtcdMetrics implements MetricsSource {
                 .sample(nodeMetrics.range, "success", "true");
         out.gauge("etcd_server_snapshot_apply_in_progress_total", "Snapshots that are being installed.")
                 .sample(nodeMetrics.snapshotsInstalling.get());
-        out.gauge("etcd_server_quota_backend_bytes", "Most bytes of current keys and values; 0 for no limit.")
+        out.gauge("etcd_server_quota_backend_bytes", "Quota of etcd's keys and old versions; 0 for none.")
                 .sample(Math.max(0, quotaBytes));
         out.counter("etcd_server_health_success", "Health checks with the result healthy.")
                 .sample(healthy.sum());
@@ -117,7 +117,7 @@ public final class EtcdMetrics implements MetricsSource {
                 .sample(size.fileBytes());
         out.gauge(
                         "etcd_mvcc_db_total_size_in_use_in_bytes",
-                        "Bytes of current keys and values, and of the store's state.")
+                        "Bytes of etcd's keys with their old versions, and of the store's state.")
                 .sample(size.inUseBytes());
         out.gauge("etcd_debugging_mvcc_keys_total", "Current keys.").sample(size.keys());
         out.gauge("etcd_debugging_mvcc_current_revision", "Revision of the store.")

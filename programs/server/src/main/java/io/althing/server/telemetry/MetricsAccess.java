@@ -29,7 +29,7 @@ public final class MetricsAccess {
     /// members.
     private static final Set<String> PUBLIC_LABELS = Set.of(("From Local Reason Remote To access alarm api budget class"
                     + " client_api_version cluster_version code controller"
-                    + " datacenter directory etcd_server_id etcd_server_version gc grpc_code"
+                    + " datacenter directory etcd_server_id etcd_server_version feature gc grpc_code"
                     + " grpc_method grpc_service grpc_type hash"
                     + " kind lane le limit name op outcome phase protocol queue reason role"
                     + " server_id server_version side stage state status"

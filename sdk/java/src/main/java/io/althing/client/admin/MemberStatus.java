@@ -6,7 +6,8 @@ import java.util.List;
 ///
 /// @param id the id of the member that responded
 /// @param leader the id of the leader, or 0 if the member knows no leader
-/// @param quotaBytes the largest allowed size of the database; 0 if not reported
+/// @param dbBytesInUse the size of etcd's keys with their old versions, without other features
+/// @param quotaBytes the limit for `dbBytesInUse`; 0 if not reported
 /// @param raftIndex the commit index of the member's Raft log
 /// @param errors descriptions of current problems, such as active alarms
 public record MemberStatus(

@@ -1,0 +1,23 @@
+# Tests of the alerts about space. Run them with `promtool test rules alerts-test.yml`.
+rule_files: [alerts.yml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'althing_feature_quota_bytes{job="althing",feature="redis"}', values: 100x40}
+      - {series: 'althing_feature_quota_used_bytes{job="althing",feature="redis"}', values: 85x19 100x20}
+      - {series: 'althing_feature_quota_bytes{job="althing",feature="etcd"}', values: 100x40}
+      - {series: 'althing_feature_quota_used_bytes{job="althing",feature="etcd"}', values: 10x40}
+      - {series: 'althing_feature_until_full_seconds{job="althing",feature="etcd"}', values: 7200x40}
+      - {series: 'althing_feature_until_full_seconds{job="althing",feature="tasks"}', values: 900000x40}
+      - {series: 'althing_disk_until_full_seconds{job="althing",directory="data"}', values: 900000x19 7200x20}
+    promql_expr_test:
+      - expr: count by (alertname, feature) (ALERTS{alertstate="firing",alertname=~".*(Quota|Feature|Disk).*"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="AlthingQuotaNear",feature="redis"}', value: 1}
+          - {labels: '{alertname="AlthingQuotaFillingUp",feature="etcd"}', value: 1}
+      - expr: count by (alertname, feature) (ALERTS{alertstate="firing",alertname=~".*(Feature|Disk).*"})
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="AlthingFeatureFull",feature="redis"}', value: 1}
+          - {labels: '{alertname="AlthingDiskFillingUp"}', value: 1}

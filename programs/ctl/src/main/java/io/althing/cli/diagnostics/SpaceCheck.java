@@ -1,0 +1,205 @@
+package io.althing.cli.diagnostics;
+
+import io.althing.cli.terminal.ByteSize;
+import io.althing.client.admin.MemberStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+
+/// Checks whether a feature or a disk is full, or will be full soon. The members make the forecast,
+/// so one reading of their metrics is enough.
+final class SpaceCheck {
+    private static final String QUOTA_CHECK = "size";
+    private static final String DISK_CHECK = "disk-space";
+    private static final String ETCD = "etcd";
+    private static final String QUOTA = "althing_feature_quota_bytes";
+    private static final String QUOTA_USED = "althing_feature_quota_used_bytes";
+    private static final String OLD = "althing_feature_old_bytes";
+
+    private static final double QUOTA_WARNING = 0.80;
+    private static final double QUOTA_FAILED = 0.95;
+
+    /// A forecast below this time is a warning. It is long enough to cover a weekend.
+    private static final Duration FORECAST_WARNING = Duration.ofDays(3);
+
+    private static final int USERS_NAMED = 3;
+
+    /// The free space that the journal's disk should have. The journal keeps up to 1.5 GiB for
+    /// lagging members and for backups.
+    private static final long JOURNAL_BYTES = 2_000_000_000;
+
+    /// The free space that even a small store should have for its growth.
+    private static final long GROWTH_BYTES = 2L << 30;
+
+    private static final String COMPACT = "delete old versions with `ctl compact REVISION`, and start the members with"
+            + " --auto-compaction-retention 1h, or with a shorter time if the flag is already set";
+
+    /// The use of one feature's quota, as one member reports it.
+    private record Use(String feature, MetricsSample metrics) {
+        double of(String metric, double absent) {
+            return value(metrics, metric, "feature=\"" + feature + "\"", absent);
+        }
+
+        double share() {
+            return of(QUOTA_USED, 0) / of(QUOTA, Double.POSITIVE_INFINITY);
+        }
+
+        double secondsLeft() {
+            return of("althing_feature_until_full_seconds", Double.POSITIVE_INFINITY);
+        }
+
+        Finding.Grade grade() {
+            if (share() >= QUOTA_FAILED) {
+                return Finding.Grade.FAILED;
+            }
+            return share() >= QUOTA_WARNING || isSoon(secondsLeft()) ? Finding.Grade.WARNING : Finding.Grade.OK;
+        }
+    }
+
+    private SpaceCheck() {}
+
+    /// Returns one finding for each feature that has data and a quota. All members store the same
+    /// data, but their quotas can differ, so the finding describes the member that is worst off.
+    static List<Finding> quotas(List<MemberReport> members) {
+        var worse = BinaryOperator.maxBy(Comparator.comparing(Use::grade).thenComparingDouble(Use::share));
+        var worst = new TreeMap<String, Use>();
+        for (MemberReport member : members) {
+            for (String labels : member.metrics().with(QUOTA, "").keySet()) {
+                String feature = MetricsSample.valueOf(labels, "feature");
+                worst.merge(feature, new Use(feature, member.metrics()), worse);
+            }
+        }
+        return worst.values().stream()
+                .filter(use -> use.share() > 0)
+                .map(SpaceCheck::quota)
+                .toList();
+    }
+
+    private static Finding quota(Use use) {
+        boolean isEtcd = use.feature.equals(ETCD);
+        long used = (long) use.of(QUOTA_USED, 0);
+        long old = isEtcd ? (long) use.of(OLD, 0) : 0;
+        String text = "it uses " + ByteSize.of(used) + " of " + ByteSize.of((long) use.of(QUOTA, 0))
+                + (old > 0 ? ", including " + ByteSize.of(old) + " of old versions" : "")
+                + (use.share() < 1 ? forecast(use.secondsLeft()) : "");
+        if (use.grade() == Finding.Grade.OK) {
+            return Finding.ok(QUOTA_CHECK, use.feature, text);
+        }
+        String problem =
+                use.share() >= 1 ? "is full" : use.share() >= QUOTA_WARNING ? "is nearly full" : "is filling up";
+        String advice;
+        if (!isEtcd) {
+            advice = "delete some of its data, or raise its quota with --feature-quota-bytes " + use.feature + "=BYTES";
+        } else if (old > used / 2) {
+            advice = "old versions are the cause: " + COMPACT;
+        } else {
+            advice = "delete keys and then run `ctl compact REVISION`, or raise --quota-backend-bytes";
+        }
+        return new Finding(
+                use.grade(),
+                QUOTA_CHECK,
+                use.feature,
+                "the quota " + problem + ": " + text + largestUsers(use.metrics),
+                advice + "; a full feature refuses new data, and the other features keep working");
+    }
+
+    /// Names the users with the most data. The store counts a user's bytes over all features.
+    private static String largestUsers(MetricsSample metrics) {
+        var bytes = new TreeMap<>(metrics.with("althing_user_stored_bytes", ""));
+        metrics.with("althing_user_old_bytes", "").forEach((labels, old) -> bytes.merge(labels, old, Double::sum));
+        String users = bytes.entrySet().stream()
+                .filter(user -> user.getValue() > 0)
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .limit(USERS_NAMED)
+                .map(user -> MetricsSample.valueOf(user.getKey(), "user") + " ("
+                        + ByteSize.of(user.getValue().longValue()) + ")")
+                .collect(Collectors.joining(", "));
+        return users.isEmpty() ? "" : "; the largest users, over all features, are " + users;
+    }
+
+    /// Returns one finding for each disk; none if the member does not report its free space.
+    static List<Finding> disks(MemberReport member, MemberStatus status) {
+        List<Finding> all = new ArrayList<>();
+        member.metrics().with("althing_disk_free_bytes", "").forEach((labels, free) -> {
+            double seconds =
+                    value(member.metrics(), "althing_disk_until_full_seconds", labels, Double.POSITIVE_INFINITY);
+            all.add(
+                    labels.contains("\"journal\"")
+                            ? journal(member.name(), free.longValue(), seconds)
+                            : data(member, status, free.longValue(), seconds));
+        });
+        return all;
+    }
+
+    private static Finding data(MemberReport member, MemberStatus status, long free, double secondsLeft) {
+        MetricsSample metrics = member.metrics();
+        // The space that the features need to grow to their quotas.
+        long wanted = (long) (metrics.sum(QUOTA) - metrics.sum(QUOTA_USED));
+        long old = (long) new Use(ETCD, metrics).of(OLD, 0);
+        String text = ByteSize.of(free) + " are free";
+        String refusal = "; writes are refused when the disk is nearly full";
+        if (old > free) {
+            return Finding.warning(
+                    DISK_CHECK,
+                    member.name(),
+                    "the disk is filling up: " + text + ", and old versions take " + ByteSize.of(old)
+                            + forecast(secondsLeft),
+                    COMPACT + refusal);
+        }
+        if (isSoon(secondsLeft)) {
+            return Finding.warning(
+                    DISK_CHECK,
+                    member.name(),
+                    "the disk is filling up: " + text + forecast(secondsLeft),
+                    "free disk space, or enlarge the disk; `ctl doctor --all` shows the size of each feature"
+                            + refusal);
+        }
+        // The default quotas are shares of the whole disk, which other programs may use too. That is no reason for a
+        // warning while the free space lets the data double.
+        return free < Math.min(wanted, Math.max(status.dbBytes(), GROWTH_BYTES))
+                ? Finding.warning(
+                        DISK_CHECK,
+                        member.name(),
+                        "the disk may fill up: only " + text + ", but the quotas allow " + ByteSize.of(wanted)
+                                + " more data",
+                        "free disk space, or lower --quota-backend-bytes and --feature-quota-bytes" + refusal)
+                : Finding.ok(DISK_CHECK, member.name(), text + forecast(secondsLeft));
+    }
+
+    private static Finding journal(String member, long free, double secondsLeft) {
+        String text = ByteSize.of(free) + " are free on the disk of the journal (--wal-dir)";
+        String advice = "free space on that disk, or enlarge it; writes are refused when it is nearly full";
+        if (free < JOURNAL_BYTES) {
+            String problem = "only " + text + ", and it should have " + ByteSize.of(JOURNAL_BYTES) + " free";
+            return Finding.warning(DISK_CHECK, member, problem, advice);
+        }
+        return isSoon(secondsLeft)
+                ? Finding.warning(DISK_CHECK, member, text + forecast(secondsLeft), advice)
+                : Finding.ok(DISK_CHECK, member, text + forecast(secondsLeft));
+    }
+
+    private static double value(MetricsSample metrics, String name, String label, double absent) {
+        return metrics.with(name, label).values().stream().findFirst().orElse(absent);
+    }
+
+    private static boolean isSoon(double seconds) {
+        return seconds < FORECAST_WARNING.toSeconds();
+    }
+
+    /// Returns the clause that tells the time left, or an empty string if there is no forecast.
+    private static String forecast(double seconds) {
+        if (Double.isInfinite(seconds)) {
+            return "";
+        }
+        Duration left = Duration.ofSeconds((long) seconds);
+        String time = left.toDays() >= 2
+                ? left.toDays() + " days"
+                : left.toHours() >= 2 ? left.toHours() + " hours" : left.toMinutes() + " min";
+        return "; at the present rate it is full in about " + time;
+    }
+}
