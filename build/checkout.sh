@@ -37,6 +37,7 @@ commands_of_checkout() {
   sim gossip [AGENTS ...]                    measure the gossip of simulated agents
   sim references [SEEDS]                     run the reference counting of tasks among simulated processes
   chaos [--load L] [--minutes M] [--faults a,b,...]   run a real cluster with injected faults
+  chaos --soak [--minutes M]                 run clients of all protocols for an hour, and look for leaks
   fuzz [--minutes M] [--seed S] [--only operations|ports]   send generated requests to all features and ports
   example job|stock|worker|numbers|services|spring [HOST:PORT ...]   run a small program that uses the Java SDK
   example words|parameters [FILE ...]        run a program with tasks or with actors; it needs no cluster
@@ -69,7 +70,7 @@ package() {
     mkdir -p "$root/target" || exit 1
     build_log=$root/target/build.log what=$1
     shift
-    if ! (cd "$root" && with_progress "Building $what" "$build_log" maven -B -T 1C -Dmaven.test.skip -DskipTests -Danalysis.skip -am package -pl "$@"); then
+    if ! (cd "$root" && with_progress "Building $what" "$build_log" maven -B -T 1C "-Dmaven.test.skip=${skips_test_sources:-true}" -DskipTests -Danalysis.skip -am package -pl "$@"); then
         grep -v '^\[INFO\]' "$build_log" | tail -n 60 >&2
         fail "the build failed; all of its output is in $build_log"
     fi
@@ -233,10 +234,21 @@ sim() {
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g -XX:+UseParallelGC "-Dalthing.sources=$root" -jar "$simulation_jar" "$@"
 }
 
+# Compiles the integration tests, which contain the clients of the soak test, and lists their libraries.
+build_soak_clients() (
+    skips_test_sources=false
+    modules=$(cd "$root" && printf '%s,' verification/integration*)
+    package 'the clients of all protocols' "${modules%,}" dependency:build-classpath -Dmdep.outputFile=target/test-class-path
+)
+
 chaos() {
     find_jdk
+    case " $* " in
+        *" --help "*) ;;
+        *" --soak "*) build_soak_clients || exit 1 ;;
+    esac
     package_with_program 'the chaos driver' "$chaos_jar" verification/chaos api core platform features sdk/java verification/simulation verification/testkit
-    exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g -Dslf4j.internal.verbosity=ERROR "-Dalthing.program=$program" -jar "$chaos_jar" "$@"
+    exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g -Dslf4j.internal.verbosity=ERROR "-Dalthing.program=$program" "-Dalthing.sources=$root" -jar "$chaos_jar" "$@"
 }
 
 # The fuzzers are tests, which run a short slice unless they are given a time. Each gets the whole time.

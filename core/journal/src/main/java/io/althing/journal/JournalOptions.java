@@ -6,5 +6,8 @@ package io.althing.journal;
 /// @param recordMaxBytes the maximum size of a record. Writing a longer record is refused, and
 ///     reading one counts as corruption
 public record JournalOptions(int segmentBytes, int recordMaxBytes) {
-    public static final JournalOptions DEFAULT = new JournalOptions(64 << 20, 16 << 20);
+    /// The options for production. A segment has 64 MiB, unless the system property
+    /// `althing.segment.bytes` gives its size, as in the soak test.
+    public static final JournalOptions DEFAULT =
+            new JournalOptions(Integer.getInteger("althing.segment.bytes", 64 << 20), 16 << 20);
 }

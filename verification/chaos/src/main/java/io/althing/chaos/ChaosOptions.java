@@ -33,6 +33,7 @@ public record ChaosOptions(
             usage: ./althing chaos [--load L] [--minutes M] [--faults a,b,...] [--members N] [--seed S]
                                    [--report FILE.html]
                    ./althing chaos --failovers N [--members N] [--report FILE.html]
+                   ./althing chaos --soak [--minutes M] [--report FILE.svg]
 
               --load L               kind of clients, see below (default keys)
               --minutes M            duration (default 5)
@@ -45,6 +46,8 @@ public record ChaosOptions(
                                                             restarts, one after the other
               --upgrade-from FOLDER  members run the program built there (that of another checkout)
                                      until a rolling restart brings this one
+              --soak                 look for leaks: run clients of all protocols (default 60 minutes), and fail if
+                                     memory, threads, files, disk or latency grow; draws them in soak.svg
 
             loads:
             """
@@ -128,7 +131,7 @@ public record ChaosOptions(
                 command.toString());
     }
 
-    private static double number(String flag, String value, double least, double most) {
+    static double number(String flag, String value, double least, double most) {
         try {
             double number = Double.parseDouble(value);
             if (number >= least && number <= most) {
@@ -143,7 +146,7 @@ public record ChaosOptions(
 
     /// Parses the path of the report. It checks now that the folder is writable, so that a long run
     /// does not fail at its end.
-    private static Path report(String value) {
+    static Path report(String value) {
         Path file = Path.of(value).toAbsolutePath();
         Path folder = file.getParent();
         if (folder == null || !Files.isWritable(folder) || Files.isDirectory(file)) {

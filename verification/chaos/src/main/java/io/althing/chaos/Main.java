@@ -1,6 +1,7 @@
 package io.althing.chaos;
 
 import io.althing.chaos.lock.LockClient;
+import io.althing.chaos.soak.Soak;
 import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +29,9 @@ public final class Main {
                 LockClient.run(LockClient.LaunchArguments.parse(arguments), System.in, System.out);
                 return 0;
             }
+            if (arguments.contains(SoakOptions.FLAG)) {
+                return soak(SoakOptions.parse(arguments));
+            }
             ChaosOptions chaosOptions = ChaosOptions.parse(arguments);
             ServerProgram serverProgram = ServerProgram.ofProperty();
             return run(chaosOptions, serverProgram, Files.createTempDirectory("althing-chaos"));
@@ -38,6 +42,15 @@ public final class Main {
         } catch (IOException | IllegalStateException e) {
             System.err.println("althing chaos: " + e.getMessage());
             return MISUSED;
+        }
+    }
+
+    @SuppressWarnings("ClosingStandardOutputStreams") // The run prints to System.out, but does not close it.
+    private static int soak(SoakOptions options) throws IOException {
+        Path checkout = Path.of(System.getProperty("althing.sources", "."));
+        try (Soak soak = new Soak(options.duration(), options.chart(), checkout, System.out::println)) {
+            Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(soak::close));
+            return soak.run() ? 0 : FAILED;
         }
     }
 

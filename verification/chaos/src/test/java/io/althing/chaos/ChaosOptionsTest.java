@@ -35,6 +35,15 @@ class ChaosOptionsTest {
     }
 
     @Test
+    void aSoakTestHasOptionsOfItsOwn() {
+        assertThat(SoakOptions.parse(List.of("--soak")).duration()).hasHours(1);
+        assertThat(SoakOptions.parse(List.of("--minutes", "2", "--soak")).duration())
+                .hasMinutes(2);
+        assertThatThrownBy(() -> SoakOptions.parse(List.of("--soak", "--members", "5")))
+                .hasMessageContaining("not --members");
+    }
+
+    @Test
     void allFaultsAreTheDefault() {
         assertThat(ChaosOptions.parse(List.of()).kinds()).containsExactly(FaultKind.values());
     }

@@ -40,10 +40,15 @@ public final class RestartingCluster implements AutoCloseable {
     /// @param flag the flag that accepts a list of `NAME=host:port` for all members
     /// @param port the name of a protocol or flag, as for [TestCluster#protocolPort(int, String)]
     public static TestCluster startAdvertising(TestCluster cluster, String flag, String port) {
+        return advertise(cluster, flag, port).startAll();
+    }
+
+    /// Adds the flag of [#startAdvertising] to a cluster, without starting it.
+    public static TestCluster advertise(TestCluster cluster, String flag, String port) {
         String all = IntStream.range(0, cluster.size())
                 .mapToObj(member -> "m" + member + "=" + address(cluster, member, port))
                 .collect(Collectors.joining(","));
-        return cluster.withFlags(flag + "=" + all).startAll();
+        return cluster.withFlags(flag + "=" + all);
     }
 
     private static String address(TestCluster cluster, int member, String port) {

@@ -18,6 +18,7 @@ import io.althing.store.StoreView;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.cluster.MembershipState;
+import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.index.CacheUsage;
 import io.althing.store.module.WorkClass;
 import io.althing.store.watch.WatchHub;
@@ -74,6 +75,10 @@ public final class AlthingMetrics implements MetricsSource {
         queues(out, nodeMetrics);
         budgets(out, nodeMetrics);
         cache(out, member.store().cacheUsage());
+        out.gauge("althing_store_data_bytes", "Current and old versions of the data of all features.")
+                .sample(member.store().usage().all().stream()
+                        .mapToLong(KeyspaceUsage::totalBytes)
+                        .sum());
         writes(out, nodeMetrics);
         elections(out, nodeMetrics.elections);
         links(out, nodeMetrics);

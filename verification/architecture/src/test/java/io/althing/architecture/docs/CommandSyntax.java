@@ -95,6 +95,8 @@ final class CommandSyntax {
                                         : "io.althing.agent.AgentOptions",
                         words,
                         Map.of());
+            } else if (command.equals("chaos") && words.contains("--soak")) {
+                parse("io.althing.chaos.SoakOptions", words);
             } else if (TOOL_PARSERS.containsKey(command)
                     && words.getFirst().startsWith("-")
                     && !isMention

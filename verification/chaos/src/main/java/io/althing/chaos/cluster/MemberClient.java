@@ -24,7 +24,7 @@ public final class MemberClient implements AutoCloseable {
     private final String endpoint;
     private final ManagedChannel channel;
 
-    MemberClient(int port) {
+    public MemberClient(int port) {
         this.endpoint = "http://127.0.0.1:" + port;
         this.channel = NettyChannelBuilder.forAddress("127.0.0.1", port)
                 .usePlaintext()

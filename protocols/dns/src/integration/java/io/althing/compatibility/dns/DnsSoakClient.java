@@ -1,0 +1,39 @@
+package io.althing.compatibility.dns;
+
+import static io.althing.testkit.soak.SoakSession.check;
+
+import io.althing.client.Althing;
+import io.althing.client.discovery.InstanceOptions;
+import io.althing.testkit.soak.SoakClient;
+import io.althing.testkit.soak.SoakSession;
+import java.util.Hashtable;
+import java.util.Map;
+import javax.naming.Context;
+import javax.naming.directory.InitialDirContext;
+
+/// Resolves a service with the JDK's DNS client. Each session registers a new service.
+public final class DnsSoakClient implements SoakClient {
+    @Override
+    @SuppressWarnings("JdkObsolete") // JNDI takes its settings as a Hashtable.
+    public void run(SoakSession session) throws Exception {
+        try (Althing althing = session.connect()) {
+            althing.services()
+                    .register(InstanceOptions.of(session.name(), "10.0.0.1", 80))
+                    .started()
+                    .await();
+            // A member answers from its own state, so it must have applied the registration.
+            try (Althing atMember = Althing.connect(session.urls().getFirst())) {
+                atMember.kv().get("any").await();
+            }
+            var resolver = new InitialDirContext(new Hashtable<>(Map.of(
+                    Context.INITIAL_CONTEXT_FACTORY,
+                    "com.sun.jndi.dns.DnsContextFactory",
+                    Context.PROVIDER_URL,
+                    "dns://" + session.addresses("dns-listen-udp").getFirst())));
+            String host = session.name() + ".service.consul";
+            session.rounds(_ -> check(
+                    resolver.getAttributes(host, new String[] {"A"}).get("A").get(), "10.0.0.1"));
+            resolver.close();
+        }
+    }
+}
