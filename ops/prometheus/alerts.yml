@@ -135,6 +135,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: the disk of a member is nearly full"
           runbook: "Writes are refused if no majority has space. Compact (`ctl compact REVISION`), or free space on its disk. The alarm clears automatically."
+      - alert: AlthingDiskSick
+        expr: althing_disk_state{job=~"althing.*",state!="ok"} == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has stepped aside, because the state of its disk is {{ $labels.state }}"
+          runbook: "`event=disk_sick` in its log has the cause. Free space or repair the disk. The member returns by itself."
       - alert: AlthingCorrupt
         expr: althing_alarms{job=~"althing.*",alarm="CORRUPT"} > 0
         labels: {severity: critical}

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// A member's durable Raft log. One thread appends, syncs, compacts and resets. Any thread may call
 /// [#read].
 ///
-/// If a write fails, the journal throws [JournalWriteError] and becomes unusable. The process must
-/// then halt, because after a failed fsync it is unknown what the disk holds.
+/// If a write fails, the journal throws [JournalWriteError] and becomes unusable. The member must
+/// then recover as at a start, because after a failed fsync it is unknown what the disk holds.
 ///
 /// The files are segments named `<number>.journal`. Each has a [SegmentHeader], followed by batches
 /// of [JournalRecord]s that begin with a [BatchHeader]. Every segment first repeats the log's start
@@ -87,7 +87,7 @@ public final class Journal implements AutoCloseable {
             JournalRecovery found = new JournalRecovery(disk, directory, identity, options);
             return new Journal(disk, directory, identity, options, found, found.read());
         } catch (IOException e) {
-            throw new JournalException("cannot read the journal in " + directory + ": " + e.getMessage(), e);
+            throw new JournalException("cannot open the journal in " + directory + ": " + e.getMessage(), e);
         }
     }
 

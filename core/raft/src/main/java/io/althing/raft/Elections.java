@@ -13,8 +13,13 @@ final class Elections {
         void becomeLeader();
     }
 
+    /// For how many election timeouts without a leader a deferring member does not campaign. That
+    /// leaves the other members time for two attempts.
+    private static final int DEFERRED_TIMEOUTS = 4;
+
     private final RaftState raftState;
     private final WinHandler winHandler;
+    private boolean isDeferring;
 
     Elections(RaftState raftState, WinHandler winHandler) {
         this.raftState = raftState;
@@ -36,10 +41,18 @@ final class Elections {
             // become durable.
             return;
         }
+        long leaderlessNanos = raftState.nowNanos - raftState.leaderContactNanos;
+        if (isDeferring && leaderlessNanos < DEFERRED_TIMEOUTS * raftState.options.electionTimeoutNanos()) {
+            return;
+        }
         TreeMap<MemberId, Boolean> votes = new TreeMap<>();
         votes.put(raftState.self, true);
         raftState.become(new RoleState.PreCandidate(votes), campaignReason());
         broadcast(new RaftMessage.VoteRequest(raftState.term() + 1, raftState.log.last(), true, false), false);
+    }
+
+    void defer(boolean isDeferring) {
+        this.isDeferring = isDeferring;
     }
 
     /// Handles the report that a peer's port refuses connections. If that peer is the leader, this

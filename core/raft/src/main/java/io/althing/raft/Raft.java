@@ -103,6 +103,7 @@ public final class Raft {
                     leaderReplication.transfer(leaderState, to);
                 }
             }
+            case RaftInput.DeferElections(var isDeferring) -> elections.defer(isDeferring);
             case RaftInput.Unreachable(var peer) -> unreachable(peer);
             case RaftInput.PeerDown(var peer) -> elections.peerDown(peer);
         }
@@ -376,8 +377,8 @@ public final class Raft {
                 raftState.log.configurationIndex());
     }
 
-    /// Returns the last entry with a command; null if there is none, or if it is applied and no longer
-    /// in memory.
+    /// Returns the last entry with a command; null if there is none, or if it is applied and no
+    /// longer in memory.
     public @Nullable LogEntry lastCommand() {
         for (long index = raftState.log.lastIndex(); raftState.log.isInWindow(index); index--) {
             if (raftState.log.entry(index).kind() == EntryKind.COMMAND) {

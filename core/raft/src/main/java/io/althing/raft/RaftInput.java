@@ -74,6 +74,10 @@ public sealed interface RaftInput {
 
     record TransferLeadership(MemberId to) implements RaftInput {}
 
+    /// Says whether this member should let the other members win elections. If so, it campaigns
+    /// only after they have had several election timeouts to elect a leader. It still votes.
+    record DeferElections(boolean isDeferring) implements RaftInput {}
+
     /// The connection to this peer broke: messages in flight are probably lost.
     record Unreachable(MemberId peer) implements RaftInput {}
 

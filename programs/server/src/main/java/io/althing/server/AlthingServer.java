@@ -33,6 +33,8 @@ import io.althing.server.listener.ClientListener;
 import io.althing.server.listener.RunningProtocols;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.UnaryOperator;
@@ -83,10 +85,20 @@ public final class AlthingServer implements AutoCloseable {
     public static AlthingServer start(
             ServerConfig config, FatalErrorHandler fatalErrorHandler, UnaryOperator<Environment> change)
             throws MemberStartException {
+        return start(config, config.isForceNewCluster(), fatalErrorHandler, change);
+    }
+
+    /// Starts a member. If the start fails, its files are closed, so that it can be tried again.
+    static AlthingServer start(
+            ServerConfig config,
+            boolean forcesNewCluster,
+            FatalErrorHandler fatalErrorHandler,
+            UnaryOperator<Environment> change)
+            throws MemberStartException {
         Prerequisites ready = Prerequisites.of(config);
         PlaintextListener.warn(config);
         try {
-            if (config.isForceNewCluster()) {
+            if (forcesNewCluster) {
                 ForcedNewCluster.create(config);
             }
             try {
@@ -94,7 +106,7 @@ public final class AlthingServer implements AutoCloseable {
             } catch (CorruptDataException e) {
                 return serve(config, ready, AutoRepair.run(config, e), fatalErrorHandler, change);
             }
-        } catch (MemberStartException e) {
+        } catch (MemberStartException | RuntimeException | Error e) {
             ready.close();
             throw e;
         }
@@ -110,24 +122,17 @@ public final class AlthingServer implements AutoCloseable {
         MemberOptions options = clusterBootstrap.options(config);
         PluginSchemas schemas = PluginSchemas.check(Features.stateMachines(), options.directory());
         MemberRuntime runtime = MemberRuntime.start(config, options, fatalErrorHandler, change);
-        RunningMember member;
+        Deque<Runnable> undo = new ArrayDeque<>(List.of(runtime::abandon));
         try {
-            member = MemberStartup.start(options, runtime.environment());
-        } catch (MemberStartException e) {
-            runtime.close();
-            throw e;
-        }
-        RunningProtocols protocols;
-        try {
+            RunningMember member = MemberStartup.start(options, runtime.environment());
+            undo.push(member::disconnect);
             schemas.store();
-            protocols = RunningProtocols.start(member, protocolOptions(config), config.protocols());
-        } catch (MemberStartException e) {
-            member.close();
-            runtime.close();
-            throw e;
-        }
-        Archiver archiver = archiver(config, ready.backupStorage(), member);
-        try {
+            RunningProtocols protocols = RunningProtocols.start(member, protocolOptions(config), config.protocols());
+            undo.push(protocols::close);
+            Archiver archiver = archiver(config, ready.backupStorage(), member);
+            if (archiver != null) {
+                undo.push(archiver::close);
+            }
             MemberVolumes volumes = MemberVolumes.of(config.dataDirectory(), config.journalDirectory());
             ClientListener clients = ClientListener.open(
                     config, ready.tls(), member, runtime.network(), runtime.certificates(), protocols, volumes);
@@ -143,15 +148,13 @@ public final class AlthingServer implements AutoCloseable {
                     runtime.environment().monotonicClock());
             DiskSpaceMonitor.start(member, runtime.environment().background(), volumes);
             serveWhenReady(member, protocols, clients);
+            undo.clear();
             return new AlthingServer(runtime, member, protocols, clients, archiver);
         } catch (IOException e) {
-            if (archiver != null) {
-                archiver.close();
-            }
-            protocols.close();
-            member.close();
-            runtime.close();
-            throw new MemberStartException(String.valueOf(e.getMessage()), e);
+            // Leave out the cause, so that a port in use is not taken for a failure of the disk.
+            throw new MemberStartException(String.valueOf(e.getMessage()));
+        } finally {
+            undo.forEach(Runnable::run);
         }
     }
 
@@ -258,6 +261,25 @@ public final class AlthingServer implements AutoCloseable {
         member.close();
         clients.stopEventLoops();
         runtime.close();
+    }
+
+    /// Closes all connections and ports of a member whose disk cannot be used, so that its clients
+    /// and the other members go on without it. Call [#abandon] afterwards.
+    void disconnect() {
+        member.disconnect();
+        protocols.drain();
+        clients.close();
+    }
+
+    /// Stops the threads of a disconnected member, and closes its files without writing to them.
+    /// Blocks while the disk does not respond.
+    void abandon() {
+        if (archiver != null) {
+            archiver.close();
+        }
+        protocols.close();
+        runtime.abandon();
+        clients.stopEventLoops();
     }
 
     private void transferLeadership() {

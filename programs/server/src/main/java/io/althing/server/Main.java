@@ -29,7 +29,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.LogManager;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -116,27 +115,44 @@ public final class Main {
         PluginSchemas.load(Features::stateMachines);
         Settings settings = Settings.read(arguments, System.getenv());
         ServerConfig config = ServerConfigParser.parse(settings);
-        AtomicReference<@Nullable AlthingServer> running = new AtomicReference<>();
-        LogSetup.configure(config.logs(), config.name(), () -> term(running.get()));
+        MemberSupervisor supervisor = new MemberSupervisor(
+                config,
+                MemberSupervisor.CHECK_INTERVAL,
+                new ProcessHalt(config.dataDirectory()),
+                real -> real,
+                server -> started(config, server));
+        LogSetup.configure(config.logs(), config.name(), supervisor::term);
         System.Logger log = System.getLogger(Main.class.getName());
         logSettings(settings, log);
-        AlthingServer server = AlthingServer.start(config, new ProcessHalt(config.dataDirectory()));
-        running.set(server);
-        HeapGrowth.start(server.context().timers());
-        log.log(
-                System.Logger.Level.INFO,
-                "event=serving name={0} clients={1} peers={2} data={3}",
-                config.name(),
-                config.listenClientUrls(),
-                config.listenPeerUrls(),
-                config.dataDirectory());
-        Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("stop").unstarted(() -> {
-            server.close();
+        supervisor.start();
+        Thread stop = Thread.ofPlatform().name("stop").unstarted(() -> {
+            supervisor.close();
             log.log(System.Logger.Level.INFO, "event=stopped name={0}", config.name());
             // A requested stop is a success, so exit with 0 instead of a code that depends on the signal.
             Runtime.getRuntime().halt(0);
-        }));
+        });
+        Runtime.getRuntime().addShutdownHook(stop);
+        try {
+            supervisor.run();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (MemberStartException | RuntimeException | Error e) {
+            Runtime.getRuntime().removeShutdownHook(stop);
+            throw e;
+        }
         awaitSignal();
+    }
+
+    private static void started(ServerConfig config, AlthingServer server) {
+        HeapGrowth.start(server.context().timers());
+        System.getLogger(Main.class.getName())
+                .log(
+                        System.Logger.Level.INFO,
+                        "event=serving name={0} clients={1} peers={2} data={3}",
+                        config.name(),
+                        config.listenClientUrls(),
+                        config.listenPeerUrls(),
+                        config.dataDirectory());
     }
 
     private static void agent(List<String> arguments) throws UsageException {
@@ -172,10 +188,6 @@ public final class Main {
             throw new UsageException("the agent cannot start: " + e.getMessage());
         }
         awaitSignal();
-    }
-
-    private static long term(@Nullable AlthingServer server) {
-        return server == null ? 0 : server.member().status().term();
     }
 
     /// Logs settings that have no effect.

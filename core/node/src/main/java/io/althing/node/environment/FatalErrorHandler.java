@@ -4,7 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles the errors after which a member must not continue.
 public interface FatalErrorHandler {
-    /// Stops the process at once, without any cleanup.
+    /// Stops the member. The method either ends the process at once, or returns and has the member
+    /// stopped by another thread. So the caller must not continue with the work that has failed.
     ///
     /// @param reason one line for the operator
     void halt(String reason, @Nullable Throwable cause);

@@ -82,6 +82,12 @@ public sealed interface PeerMessage {
             ClockQuery query, long term, boolean isLeader, long wallMillis, long clusterMillis, long holdMillis)
             implements PeerMessage {}
 
+    /// Requests a [DiskReport]. A member sends it while its own disk is slow.
+    record DiskQuery() implements PeerMessage {}
+
+    /// Reports the longest time that the sender has recently waited for a write to its journal.
+    record DiskReport(long slowestNanos) implements PeerMessage {}
+
     /// A message of a snapshot transfer.
     sealed interface SnapshotTransfer extends PeerMessage {}
 
@@ -152,6 +158,7 @@ public sealed interface PeerMessage {
             case HealthReply reply -> false;
             case StateHashReport _, StateHashReply _ -> false;
             case ClockQuery _, ClockReport _ -> false;
+            case DiskQuery _, DiskReport _ -> false;
         };
     }
 }

@@ -5,7 +5,7 @@ import java.util.PriorityQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 
-/// A scheduler with its own platform thread. An exception in a task stops the process: after a lost
+/// A scheduler with its own platform thread. An exception in a task stops the member: after a lost
 /// task the member's state cannot be trusted.
 public final class SingleThreadScheduler implements SerialScheduler {
     private record Timer(long atNanos, long sequence, Runnable task) {}
@@ -114,5 +114,10 @@ public final class SingleThreadScheduler implements SerialScheduler {
     public void close() {
         isClosed = true;
         LockSupport.unpark(thread);
+    }
+
+    /// Waits until the thread has finished its last task after [#close]. There is no time limit.
+    public void awaitTermination() throws InterruptedException {
+        thread.join();
     }
 }

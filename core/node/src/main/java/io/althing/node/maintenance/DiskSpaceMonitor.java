@@ -1,7 +1,10 @@
 package io.althing.node.maintenance;
 
+import io.althing.node.ClusterHealth.MemberHealth;
 import io.althing.node.Member;
 import io.althing.node.environment.SerialScheduler;
+import io.althing.node.metrics.DiskHealth;
+import io.althing.raft.membership.Quorum;
 import io.althing.store.StoreView;
 import io.althing.store.cluster.FullDisks;
 import io.althing.store.cluster.MemberAlarm;
@@ -12,16 +15,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Keeps a member's disks from filling up, because a member that cannot write stops. The
+/// Keeps a member's disks from filling up, because a member that cannot write must withdraw. The
 /// [StorageQuota] is not enough for this: it limits only current data, while old versions, the
 /// journal and other programs use space too. All members store the same data, so their disks tend
 /// to fill up together.
 ///
-/// If the free space of one member falls below a *reserve*, it raises an alarm and gives up the
-/// leadership. New data is refused only if the voters without such an alarm are no majority.
-/// While the alarm is raised, space that a compaction has freed is returned to the file
-/// system. The alarm ends automatically when twice the reserve is free; after a restart of the
-/// member, the reserve itself is enough. Used on one thread only.
+/// If the free space of one member falls below a *reserve*, it raises an alarm, and
+/// [DiskHealthMonitor] makes it step aside. New data is refused only if the voters without such an
+/// alarm are no majority. While the alarm is raised, space that a compaction has freed is returned
+/// to the file system. The alarm ends automatically when twice the reserve is free; after a restart
+/// of the member, the reserve itself is enough. Used on one thread only.
 public final class DiskSpaceMonitor {
     /// The free space below which the alarm is raised on a normal volume. The storage engine needs
     /// this much temporary space to merge its files.
@@ -76,6 +79,16 @@ public final class DiskSpaceMonitor {
             return freeBytes >= 2 * reserveBytes();
         }
 
+        /// Returns whether so little is free that the member should stop writing if it can.
+        boolean isExhausted() {
+            return freeBytes < reserveBytes() / 4;
+        }
+
+        /// Returns whether enough is free for a member that has withdrawn to start again.
+        public boolean allowsReturn() {
+            return freeBytes >= reserveBytes() / 2;
+        }
+
         /// Returns advice for the operator. It differs for the journal's disk, because compacting
         /// keys does not shrink the journal.
         String remedy() {
@@ -99,8 +112,9 @@ public final class DiskSpaceMonitor {
     private void scheduleNext() {
         scheduler.schedule(EVERY_NANOS, () -> {
             try {
-                check(volumes.space());
-                stepAside();
+                List<DiskSpace> all = volumes.space();
+                check(all);
+                checkExhaustion(all);
             } catch (IOException | EngineClosedException _) {
                 // Ignore both exceptions. A disk error is reported by the next write, and a closed store is being
                 // replaced by a snapshot.
@@ -131,17 +145,19 @@ public final class DiskSpaceMonitor {
         }
     }
 
-    /// Hands the leadership to a voter that has space, so that no election is needed if this
-    /// member's disk fills up completely.
-    private void stepAside() {
-        Member.MemberStatus status = member.status();
-        FullDisks disks = member.store().fullDisks();
-        if (status.leaderId() == status.memberId() && disks.mustStepAside(status.memberId())) {
-            member.health(health -> health.members().stream()
-                    .filter(other -> other.isVoter() && other.isCaughtUp() && !disks.isFull(other.id()))
-                    .findFirst()
-                    .ifPresent(successor -> member.transferLeadership(successor.id())));
+    /// Reports whether the member should withdraw before its disk fills up completely. It stays
+    /// as long as the cluster needs it for a majority.
+    private void checkExhaustion(List<DiskSpace> all) {
+        DiskHealth disk = member.metrics().diskHealth;
+        if (all.stream().noneMatch(DiskSpace::isExhausted)) {
+            disk.isOutOfSpace = false;
+            return;
         }
+        FullDisks disks = member.store().fullDisks();
+        member.health(health -> {
+            var voters = health.members().stream().filter(MemberHealth::isVoter).toList();
+            disk.isOutOfSpace = Quorum.isMajority(voters, voter -> voter.isCaughtUp() && !disks.isFull(voter.id()));
+        });
     }
 
     private static void log(System.Logger.Level level, String event, DiskSpace diskSpace, String note) {

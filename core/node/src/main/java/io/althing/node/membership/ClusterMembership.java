@@ -309,6 +309,15 @@ public final class ClusterMembership {
                 + " --initial-cluster-state existing";
     }
 
+    /// Returns whether another member has the same address as this one. That is the case while a
+    /// member is replaced on its own machine, and only one of the two can listen there.
+    public synchronized boolean sharesAddress(MemberId id) {
+        TreeSet<MemberId> others = new TreeSet<>(bootstrapInfo.members());
+        membershipState.members().keySet().forEach(each -> others.add(new MemberId(each)));
+        others.remove(id);
+        return !peerUrls(id).isEmpty() && others.stream().map(this::peerUrls).anyMatch(peerUrls(id)::equals);
+    }
+
     /// Explains a peer's refusal, and what to do about it.
     public String refusalMessage(MemberId by, HandshakeRefusal reason) {
         String what = "member " + nameOf(by) + " refuses this member " + options.name() + ": ";
@@ -316,7 +325,11 @@ public final class ClusterMembership {
                 + switch (reason) {
                     case WRONG_CLUSTER ->
                         "it belongs to another cluster; check --initial-cluster and --initial-cluster-token";
-                    case WRONG_MEMBER -> "another member listens at its address; check --initial-cluster";
+                    case WRONG_MEMBER ->
+                        sharesAddress(by)
+                                ? "a member is being replaced at that address; this ends by itself"
+                                : "another member listens at its address; unless it was just replaced,"
+                                        + " check --initial-cluster";
                     case WRONG_DIRECTORY ->
                         "it knows this member with another data directory; an empty directory or that of another"
                                 + " member must not"

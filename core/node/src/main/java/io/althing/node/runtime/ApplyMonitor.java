@@ -1,6 +1,7 @@
 package io.althing.node.runtime;
 
 import io.althing.node.ApplyStep;
+import io.althing.node.DiskFailure;
 import io.althing.node.environment.Environment;
 import io.althing.node.metrics.ApplyHealth;
 import io.althing.node.metrics.LogThrottle;
@@ -126,7 +127,10 @@ final class ApplyMonitor implements ApplySupervisor {
     /// Logs which step has thrown the exception that is about to stop the member.
     void halts(Throwable failure) {
         thrownIn(command, failure);
-        advise("apply_halted", thrownIn, "this command stops the member");
+        // After a failure of the disk, the operator must not skip the command.
+        if (!DiskFailure.isCauseOf(failure)) {
+            advise("apply_halted", thrownIn, "this command stops the member");
+        }
         workEnded();
     }
 

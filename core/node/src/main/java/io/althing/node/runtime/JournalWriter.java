@@ -4,6 +4,7 @@ import io.althing.journal.Journal;
 import io.althing.node.environment.BatchingQueue;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.PeerMessage;
+import io.althing.node.maintenance.DiskHealthMonitor;
 import io.althing.node.metrics.JournalSyncEvent;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.raft.HardState;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Executes Raft's writes on the journal thread. All writes that arrive while the thread is busy
 /// share the next fsync.
-final class JournalWriter {
+final class JournalWriter implements DiskHealthMonitor.JournalProgress {
     private final Journal journal;
     private final Environment environment;
     private final LongConsumer persisted;
@@ -30,8 +31,11 @@ final class JournalWriter {
     private long unsyncedEntries;
     private long unsyncedBytes;
     private boolean isDirty;
-    private long startedNanos;
-    private volatile boolean isBusy;
+
+    /// Used on the core thread only.
+    private long submittedSequence;
+
+    private volatile long durableSequence;
 
     /// Creates the writer.
     ///
@@ -47,6 +51,7 @@ final class JournalWriter {
     }
 
     void put(List<RaftEffect.Persist> batch) {
+        submittedSequence = batch.getLast().sequence();
         batchingQueue.put(() -> batch.forEach(this::write));
     }
 
@@ -60,16 +65,14 @@ final class JournalWriter {
         });
     }
 
-    /// Returns how long the current disk operation has taken so far, or 0 if none is running.
-    /// Thread-safe.
-    long stalledNanos() {
-        return isBusy ? environment.monotonicClock().nanoTime() - startedNanos : 0;
+    @Override
+    public long submittedSequence() {
+        return submittedSequence;
     }
 
-    private long startDiskRequest() {
-        startedNanos = environment.monotonicClock().nanoTime();
-        isBusy = true;
-        return startedNanos;
+    @Override
+    public long durableSequence() {
+        return durableSequence;
     }
 
     private void write(RaftEffect.Persist persist) {
@@ -94,9 +97,8 @@ final class JournalWriter {
     }
 
     private void append(@Nullable HardState hardState, List<LogEntry> entries) {
-        long beganNanos = startDiskRequest();
+        long beganNanos = environment.monotonicClock().nanoTime();
         long bytes = journal.append(hardState, entries);
-        isBusy = false;
         environment.metrics().journalBytes.add(bytes);
         unsyncedBytes += bytes;
         unsyncedEntries += entries.size();
@@ -113,9 +115,8 @@ final class JournalWriter {
         flushRun();
         if (isDirty) {
             JournalSyncEvent event = FlightRecorder.isInitialized() ? new JournalSyncEvent() : null;
-            long beganNanos = startDiskRequest();
+            long beganNanos = environment.monotonicClock().nanoTime();
             journal.sync();
-            isBusy = false;
             if (event != null) {
                 commitEvent(event);
             }
@@ -151,6 +152,7 @@ final class JournalWriter {
             environment.peerNetwork().send(send.to(), new PeerMessage.Consensus(send.raftMessage()));
         }
         whenDurable.clear();
+        durableSequence = lastSequence;
         persisted.accept(lastSequence);
         lastSequence = 0;
     }

@@ -223,8 +223,7 @@ final class MemberComponents {
                 snapshotManager,
                 clusterMembership,
                 memberReplacements,
-                periodicTasks.states,
-                periodicTasks.health,
+                periodicTasks,
                 clockMonitor,
                 environment,
                 this::sendToLeader,
@@ -258,6 +257,16 @@ final class MemberComponents {
         SerialSchedulers.runLast(environment.journal(), () -> {});
         // Let the background thread close the file that it was preparing for the next journal segment.
         SerialSchedulers.runLast(environment.background(), () -> {});
+    }
+
+    /// Closes the network and answers all waiting requests. Waits for no thread that uses the disk.
+    void disconnect() {
+        environment.core().close();
+        environment.peerNetwork().close();
+        // The core thread may have failed, and it has ended with the network. So this thread stops its work.
+        core.stop();
+        periodicTasks.stop();
+        environment.leases().execute(leases::stop);
     }
 
     private String nameOf(MemberId id) {

@@ -7,6 +7,7 @@ import io.althing.node.environment.PeerListener;
 import io.althing.node.environment.PeerMessage;
 import io.althing.node.lease.LeaseManager;
 import io.althing.node.maintenance.ClockMonitor;
+import io.althing.node.maintenance.DiskHealthMonitor;
 import io.althing.node.maintenance.StateHashCheck;
 import io.althing.node.membership.ClusterMembership;
 import io.althing.node.membership.HealthQueries;
@@ -29,6 +30,7 @@ final class PeerEventHandler implements PeerListener {
     private final MemberReplacements memberReplacements;
     private final StateHashCheck states;
     private final HealthQueries health;
+    private final DiskHealthMonitor disk;
     private final ClockMonitor clocks;
     private final Environment environment;
     private final WriteQueue.BatchSender batchSender;
@@ -43,8 +45,7 @@ final class PeerEventHandler implements PeerListener {
             SnapshotManager snapshotManager,
             ClusterMembership clusterMembership,
             MemberReplacements memberReplacements,
-            StateHashCheck states,
-            HealthQueries health,
+            PeriodicTasks periodicTasks,
             ClockMonitor clocks,
             Environment environment,
             WriteQueue.BatchSender batchSender,
@@ -54,8 +55,9 @@ final class PeerEventHandler implements PeerListener {
         this.snapshotManager = snapshotManager;
         this.clusterMembership = clusterMembership;
         this.memberReplacements = memberReplacements;
-        this.states = states;
-        this.health = health;
+        this.states = periodicTasks.states;
+        this.health = periodicTasks.health;
+        this.disk = periodicTasks.disk;
         this.clocks = clocks;
         this.environment = environment;
         this.batchSender = batchSender;
@@ -84,6 +86,8 @@ final class PeerEventHandler implements PeerListener {
             case PeerMessage.HealthReply(var requestId, var view) -> core.post(() -> health.onReply(requestId, view));
             case PeerMessage.StateHashReport report -> core.post(() -> states.reported(from, report));
             case PeerMessage.StateHashReply reply -> core.post(() -> states.replied(reply));
+            case PeerMessage.DiskQuery _ -> core.post(() -> disk.onQuery(from));
+            case PeerMessage.DiskReport(var slowestNanos) -> core.post(() -> disk.onReport(from, slowestNanos));
             case PeerMessage.ClockQuery query -> clocks.answer(from, query);
             case PeerMessage.ClockReport report -> clocks.received(from, report);
             case PeerMessage.SnapshotTransfer snapshotTransfer -> snapshotManager.on(from, snapshotTransfer);
@@ -144,7 +148,11 @@ final class PeerEventHandler implements PeerListener {
                 clusterMembership.markRemoved();
                 core.post(removalShutdown);
             }
-            case WRONG_CLUSTER, WRONG_MEMBER, UNKNOWN_MEMBER, VERSION -> LOG.log(System.Logger.Level.WARNING, text);
+            case WRONG_MEMBER ->
+                LOG.log(
+                        clusterMembership.sharesAddress(by) ? System.Logger.Level.INFO : System.Logger.Level.WARNING,
+                        text);
+            case WRONG_CLUSTER, UNKNOWN_MEMBER, VERSION -> LOG.log(System.Logger.Level.WARNING, text);
         }
     }
 }

@@ -3,7 +3,7 @@ package io.althing.node.runtime;
 import io.althing.node.Member;
 import io.althing.node.MemberOptions;
 import io.althing.node.environment.Environment;
-import io.althing.node.maintenance.DiskStallMonitor;
+import io.althing.node.maintenance.DiskHealthMonitor;
 import io.althing.node.maintenance.ShutdownLeaderTransfer;
 import io.althing.node.maintenance.StateHashCheck;
 import io.althing.node.membership.ClusterMembership;
@@ -21,7 +21,7 @@ final class PeriodicTasks {
     final MembershipChanges changes;
     final StateHashCheck states;
     final HealthQueries health;
-    private final DiskStallMonitor disk;
+    final DiskHealthMonitor disk;
     final FeatureGate gate;
 
     PeriodicTasks(
@@ -56,7 +56,8 @@ final class PeriodicTasks {
                 environment.modules(),
                 command -> member.write(command, outcome -> {}));
         this.health = new HealthQueries(raft, clusterMembership, environment, electionNanos);
-        this.disk = new DiskStallMonitor(raft, journal::stalledNanos, core::step, electionNanos);
+        this.disk = new DiskHealthMonitor(
+                raft, journal, () -> member.store().fullDisks(), core::step, environment, electionNanos);
         this.states = new StateHashCheck(
                 raft,
                 environment,

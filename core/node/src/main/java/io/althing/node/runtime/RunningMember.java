@@ -47,6 +47,7 @@ public final class RunningMember implements Member, AutoCloseable {
     private final RaftLoop core;
     private final ReadService reads;
     private final WriteAuthorization authorization;
+    private volatile boolean isDisconnected;
 
     RunningMember(MemberOptions options, Environment environment, DataDirectory directory, Store store, Journal journal)
             throws MemberStartException {
@@ -137,6 +138,10 @@ public final class RunningMember implements Member, AutoCloseable {
     private void enqueue(List<Command> commands, boolean isDeferred, List<Consumer<Outcome<CommandResult>>> replies) {
         var admission = new WriteAdmission(
                 options.storageQuota(), store(), options.self().value());
+        if (isDisconnected) {
+            replies.forEach(reply -> reply.accept(new Outcome.Unavailable<>(Outcome.Reason.STOPPED, true)));
+            return;
+        }
         List<Command> all = new ArrayList<>(commands.size());
         for (Command command : commands) {
             if (admission.exceedsLimitOfUser(command)) {
@@ -191,6 +196,10 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public void awaitLinearizable(Consumer<Outcome<StoreView>> reply) {
+        if (isDisconnected) {
+            reply.accept(new Outcome.Unavailable<>(Outcome.Reason.STOPPED, true));
+            return;
+        }
         core.readIndexQueue.submit(deadlineNanos(), reply);
         core.wake();
     }
@@ -313,6 +322,14 @@ public final class RunningMember implements Member, AutoCloseable {
         reads.stop();
         components.stop();
         DataDirectory.release(directory.lock());
+    }
+
+    /// Stops taking part in the cluster, without any use of the disk. Use this method instead of
+    /// [#close] after a failure. The owner of the environment must then close threads and files.
+    public void disconnect() {
+        isDisconnected = true;
+        reads.stop();
+        components.disconnect();
     }
 
     /// Simulates a crash for tests: releases the data directory without flushing anything, so that

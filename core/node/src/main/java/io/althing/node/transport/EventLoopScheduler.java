@@ -8,7 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /// A scheduler on the network's event loop: handling a message and sending the response needs no
-/// change of threads. An exception in a task stops the process.
+/// change of threads. An exception in a task stops the member.
 final class EventLoopScheduler implements SerialScheduler {
     private final EventLoop loop;
     private final FatalErrorHandler fatalErrorHandler;
@@ -46,6 +46,8 @@ final class EventLoopScheduler implements SerialScheduler {
             try {
                 task.run();
             } catch (Throwable failure) {
+                // The task may have left Raft between two states, so no further task may run.
+                isClosed = true;
                 fatalErrorHandler.halt("the core thread failed: " + failure, failure);
             }
         };

@@ -39,6 +39,8 @@ public final class PeerMessageCodec {
     private static final int CLOCK_QUERY = 35;
     private static final int CLOCK_REPORT = 36;
     private static final int STATE_REPLY = 37;
+    private static final int DISK_QUERY = 38;
+    private static final int DISK_REPORT = 39;
 
     private PeerMessageCodec() {}
 
@@ -71,10 +73,19 @@ public final class PeerMessageCodec {
                 out.writeByte(STATE_REPLY).writeLong(index).writeLong(stateHash);
             case PeerMessage.ClockQuery query -> writeQuery(out.writeByte(CLOCK_QUERY), query);
             case PeerMessage.ClockReport report -> writeReport(out.writeByte(CLOCK_REPORT), report);
+            case PeerMessage.DiskQuery _ -> out.writeByte(DISK_QUERY);
+            case PeerMessage.DiskReport(var slowestNanos) ->
+                out.writeByte(DISK_REPORT).writeLong(slowestNanos);
             case PeerMessage.HealthQuery(var requestId) ->
                 out.writeByte(HEALTH_QUERY).writeLong(requestId);
             case PeerMessage.HealthReply(var requestId, var health) ->
                 writeHealth(out.writeByte(HEALTH_REPLY).writeLong(requestId), health);
+            case PeerMessage.SnapshotTransfer transfer -> encodeTransfer(transfer, out);
+        }
+    }
+
+    private static void encodeTransfer(PeerMessage.SnapshotTransfer message, ByteBuf out) {
+        switch (message) {
             case PeerMessage.SnapshotBegin begin -> encode(begin, out);
             case PeerMessage.SnapshotChunk chunk -> {
                 out.writeByte(SNAPSHOT_CHUNK).writeLong(chunk.transferId()).writeLong(chunk.sequence());
@@ -166,6 +177,8 @@ public final class PeerMessageCodec {
                         in.readLong(), new MemberId(in.readLong()), in.readLong(), snapshotStatus(in));
             case HEALTH_QUERY -> new PeerMessage.HealthQuery(in.readLong());
             case HEALTH_REPLY -> new PeerMessage.HealthReply(in.readLong(), readHealth(in));
+            case DISK_QUERY -> new PeerMessage.DiskQuery();
+            case DISK_REPORT -> new PeerMessage.DiskReport(in.readLong());
             case CLOCK_QUERY -> readQuery(in);
             case CLOCK_REPORT ->
                 new PeerMessage.ClockReport(

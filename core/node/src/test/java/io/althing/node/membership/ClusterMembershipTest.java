@@ -7,6 +7,7 @@ import io.althing.node.BootstrapInfo;
 import io.althing.node.LeaderInfo;
 import io.althing.node.MemberOptions;
 import io.althing.node.StorageQuota;
+import io.althing.node.environment.HandshakeRefusal;
 import io.althing.node.environment.KnownPeers;
 import io.althing.node.environment.PeerListener;
 import io.althing.node.environment.PeerMessage;
@@ -59,10 +60,13 @@ class ClusterMembershipTest {
     }
 
     private ClusterMembership founder() {
-        BootstrapInfo bootstrapInfo = BootstrapInfo.forNewCluster(LongStream.rangeClosed(1, 3)
+        return membership(BootstrapInfo.forNewCluster(LongStream.rangeClosed(1, 3)
                 .mapToObj(id ->
                         new MemberOptions.InitialMember(new MemberId(id), List.of("http://127.0.0.1:" + (1000 + id))))
-                .toList());
+                .toList()));
+    }
+
+    private ClusterMembership membership(BootstrapInfo bootstrapInfo) {
         MemberOptions options = new MemberOptions(
                 77,
                 SELF,
@@ -86,6 +90,19 @@ class ClusterMembershipTest {
                 List.of(),
                 null);
         return new ClusterMembership(options, bootstrapInfo, new UUID(0, 1), network, refusal -> {});
+    }
+
+    @Test
+    void theFlagsAreNotBlamedWhileAMemberIsReplacedAtItsAddress() {
+        List<String> urls = List.of("http://127.0.0.1:1002");
+        ClusterMembership successor = membership(BootstrapInfo.forExistingCluster(
+                List.of(new MemberOptions.InitialMember(SELF, urls), new MemberOptions.InitialMember(PEER, urls))));
+
+        assertThat(successor.refusalMessage(PEER, HandshakeRefusal.WRONG_MEMBER))
+                .contains("being replaced")
+                .doesNotContain("--initial-cluster");
+        assertThat(membership.refusalMessage(PEER, HandshakeRefusal.WRONG_MEMBER))
+                .contains("--initial-cluster");
     }
 
     @Test

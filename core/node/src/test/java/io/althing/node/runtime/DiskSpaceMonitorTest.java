@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.node.Outcome;
 import io.althing.node.maintenance.DiskSpaceMonitor;
 import io.althing.node.maintenance.DiskSpaceMonitor.DiskSpace;
+import io.althing.node.metrics.DiskHealth;
+import io.althing.node.metrics.DiskState;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.CommandResult;
@@ -70,6 +72,23 @@ class DiskSpaceMonitorTest {
         assertThat(cluster.awaitLeader()).isNotEqualTo(LOW_ON_SPACE);
         cluster.crash(LOW_ON_SPACE);
         assertThat(isPut(cluster)).isTrue();
+    }
+
+    @Test
+    void aMemberWithdrawsBeforeItsReserveIsUsedUpUnlessTheMajorityNeedsIt() {
+        VirtualCluster cluster = start(LOW_ON_SPACE);
+        DiskHealth disk = cluster.member(LOW_ON_SPACE).metrics().diskHealth;
+        freeBytes = 13 * MIB;
+        assertThat(becomes(cluster, true)).isTrue();
+        assertThat(disk.state).isEqualTo(DiskState.NEARLY_FULL);
+
+        freeBytes = 12 * MIB;
+        assertThat(becomes(cluster, true)).isTrue();
+        assertThat(disk.state).isEqualTo(DiskState.FULL);
+
+        cluster.crash(new MemberId(3));
+        assertThat(becomes(cluster, true)).isTrue();
+        assertThat(disk.state).isEqualTo(DiskState.NEARLY_FULL);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
 import io.althing.node.Outcome;
 import io.althing.node.StorageQuota;
+import io.althing.node.environment.Cancellable;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.FatalErrorHandler;
 import io.althing.node.environment.SerialScheduler;
@@ -32,6 +33,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Real members in a [VirtualEnvironment], with journals on disk and stores in memory.
@@ -67,6 +70,26 @@ final class VirtualCluster {
 
     /// Whether the test expects commands to fail with an exception.
     boolean isFailureExpected;
+
+    /// Returns how long a member's next batch of journal writes takes.
+    ToLongFunction<MemberId> journalDelayNanos = _ -> 0;
+
+    private record SlowScheduler(SerialScheduler real, LongSupplier delayNanos) implements SerialScheduler {
+        @Override
+        public void execute(Runnable task) {
+            real.schedule(delayNanos.getAsLong(), task);
+        }
+
+        @Override
+        public Cancellable schedule(long nanos, Runnable task) {
+            return real.schedule(nanos, task);
+        }
+
+        @Override
+        public void close() {
+            real.close();
+        }
+    }
 
     VirtualCluster(Path root, long seed, int members, long flushEntries) {
         this(root, seed, members, flushEntries, FeatureLevel.NEWEST);
@@ -118,7 +141,7 @@ final class VirtualCluster {
                 engines.get(id),
                 virtualEnvironment.network(id, memberRun),
                 scheduler,
-                scheduler,
+                new SlowScheduler(scheduler, () -> journalDelayNanos.applyAsLong(id)),
                 scheduler,
                 scheduler,
                 scheduler,

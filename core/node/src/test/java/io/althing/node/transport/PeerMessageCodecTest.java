@@ -105,6 +105,8 @@ class PeerMessageCodecTest {
                 new PeerMessage.KeepAliveReply(number(), random.nextBoolean(), numbers()),
                 new PeerMessage.LeaseQuery(number(), number()),
                 new PeerMessage.LeaseQueryReply(number(), random.nextBoolean(), number(), -1),
+                new PeerMessage.DiskQuery(),
+                new PeerMessage.DiskReport(3),
                 new PeerMessage.ClockQuery(1, -2),
                 new PeerMessage.ClockReport(new PeerMessage.ClockQuery(1, -2), 3, true, 1_700_000_000_000L, 5, 6),
                 new PeerMessage.StateHashReport(number(), number(), random.nextBoolean()),

@@ -4,7 +4,7 @@ import io.althing.store.data.UnreadableDataException;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/// The engine failed and its content is unknown: the process must stop.
+/// The engine failed and its content is unknown: the member must stop using it.
 public final class EngineFailure extends Error {
     private static final long serialVersionUID = 1L;
 
@@ -19,6 +19,12 @@ public final class EngineFailure extends Error {
         }
         Status status = getCause() instanceof RocksDBException e ? e.getStatus() : null;
         return status != null && (status.getCode() == Status.Code.Corruption || isFileMissing(status));
+    }
+
+    /// Returns whether the file system has rejected one of RocksDB's operations.
+    public boolean isInputOutputError() {
+        Status status = getCause() instanceof RocksDBException e ? e.getStatus() : null;
+        return status != null && status.getCode() == Status.Code.IOError;
     }
 
     private static boolean isFileMissing(Status status) {

@@ -31,6 +31,10 @@ public final class RocksDbDirectory implements EngineDirectory {
     private final Path ready;
     private final Path retired;
 
+    // What was opened last, for [#abandon]. The previous engine or copy was closed before that.
+    private volatile @Nullable RocksDbEngine lastEngine;
+    private volatile @Nullable DirectoryStaging lastStaging;
+
     public RocksDbDirectory(Path directory) {
         this.directory = directory;
         this.engine = directory.resolve("engine");
@@ -52,7 +56,9 @@ public final class RocksDbDirectory implements EngineDirectory {
             DurableFiles.deleteMatching(directory, "checkpoint-*");
             Files.createDirectories(engine);
             DurableFiles.sync(directory);
-            return RocksDbEngine.open(engine, directory);
+            RocksDbEngine opened = RocksDbEngine.open(engine, directory);
+            lastEngine = opened;
+            return opened;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot prepare " + directory + " for the store: " + e.getMessage(), e);
         }
@@ -63,9 +69,29 @@ public final class RocksDbDirectory implements EngineDirectory {
         try {
             DurableFiles.delete(staging);
             Files.createDirectories(staging);
-            return new DirectoryStaging();
+            DirectoryStaging created = new DirectoryStaging();
+            lastStaging = created;
+            return created;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create " + staging + ": " + e.getMessage(), e);
+        }
+    }
+
+    /// Closes the engine without a flush, and deletes the copies that were being sent or received,
+    /// because they may be what has filled the disk. No other thread may use a copy any more.
+    public void abandon() {
+        RocksDbEngine opened = lastEngine;
+        if (opened == null) {
+            return;
+        }
+        opened.crash();
+        try {
+            if (lastStaging instanceof DirectoryStaging received) {
+                received.close();
+            }
+            DurableFiles.deleteMatching(directory, "checkpoint-*");
+        } catch (IOException | UncheckedIOException _) {
+            // The next open deletes the copies.
         }
     }
 

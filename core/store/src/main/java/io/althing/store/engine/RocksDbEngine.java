@@ -60,7 +60,13 @@ final class RocksDbEngine implements Engine {
                     new ColumnFamilyDescriptor(column.name().getBytes(StandardCharsets.UTF_8), options.of(column)));
         }
         this.families = new ArrayList<>();
-        this.database = RocksDB.open(options.database, directory.toString(), descriptors, families);
+        try {
+            this.database = RocksDB.open(options.database, directory.toString(), descriptors, families);
+        } catch (RocksDBException e) {
+            options.close();
+            backgroundErrors.close();
+            throw e;
+        }
     }
 
     /// Opens or creates the engine in `directory`.
@@ -227,13 +233,21 @@ final class RocksDbEngine implements Engine {
         backgroundErrors.close();
     }
 
-    /// Simulates a crash: closes the engine without writing the data that is only in memory.
+    /// Closes the engine without writing the data that is only in memory, as a crash would. Does
+    /// nothing if the engine is already closed.
     void crash() {
+        try {
+            closeLock.enter();
+        } catch (EngineClosedException _) {
+            return;
+        }
         try {
             database.setDBOptions(
                     MutableDBOptions.builder().setAvoidFlushDuringShutdown(true).build());
-        } catch (RocksDBException e) {
-            throw new EngineFailure("cannot crash the store in " + directory, e);
+        } catch (RocksDBException _) {
+            // RocksDB could not save the option in a file, but it still uses the option.
+        } finally {
+            closeLock.leave();
         }
         close();
     }
@@ -243,7 +257,7 @@ final class RocksDbEngine implements Engine {
     }
 
     private static final class BackgroundErrors extends AbstractEventListener {
-        private volatile @Nullable String first;
+        private volatile @Nullable RocksDBException first;
 
         BackgroundErrors() {
             super(EnabledEventCallback.ON_BACKGROUND_ERROR);
@@ -252,14 +266,16 @@ final class RocksDbEngine implements Engine {
         @Override
         public void onBackgroundError(BackgroundErrorReason reason, Status error) {
             if (first == null) {
-                first = reason + ": " + error.getCodeString() + " " + error.getState();
+                first = new RocksDBException(
+                        reason + ": " + error.getCodeString() + " " + error.getState(),
+                        error.getCode() == Status.Code.IOError ? error : null);
             }
         }
 
         void check() throws RocksDBException {
-            String seen = first;
+            RocksDBException seen = first;
             if (seen != null) {
-                throw new RocksDBException(seen);
+                throw new RocksDBException(seen.getMessage(), seen.getStatus());
             }
         }
     }

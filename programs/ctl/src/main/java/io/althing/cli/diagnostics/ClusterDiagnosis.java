@@ -48,7 +48,8 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
 
     public List<Finding> findings() {
         List<Finding> all = new ArrayList<>();
-        members.forEach(memberReport -> all.add(answers(memberReport)));
+        members.forEach(
+                memberReport -> all.add(SpaceCheck.sickness(memberReport).orElseGet(() -> answers(memberReport))));
         all.add(leader());
         all.add(versions());
         all.addAll(FeatureLevelCheck.of(members));

@@ -50,7 +50,17 @@ final class MemberHttpClient implements AutoCloseable {
         return MetricsSample.read(send(endpoint, "/metrics", "", token(endpoint)));
     }
 
-    /// Returns the response of a path such as `/ui/cluster`, which docs/reference/console.md describes.
+    /// Reads the metrics that need no login. Returns no metrics if the member does not respond.
+    MetricsSample publicMetrics(String endpoint) {
+        try {
+            return MetricsSample.read(send(endpoint, "/metrics", "", ""));
+        } catch (IOException _) {
+            return MetricsSample.NONE;
+        }
+    }
+
+    /// Returns the response of a path such as `/ui/cluster`, which docs/reference/console.md
+    /// describes.
     ///
     /// @throws IOException if it cannot be read, for example from a member without the console
     JsonObject console(String endpoint, String path) throws IOException {

@@ -56,7 +56,10 @@ public record MemberReport(
         try (Althing althing = commonOptions.connectTo(endpoint)) {
             status = althing.maintenance().status().await();
         } catch (AlthingException e) {
-            return unreachable(name, endpoint, CommandFailure.explain(e));
+            // A member that has withdrawn because of its disk still reports that in its metrics.
+            MetricsSample remaining = memberHttpClient.publicMetrics(endpoint);
+            return new MemberReport(
+                    name, endpoint, Optional.empty(), CommandFailure.explain(e), remaining, Optional.empty(), 0, 0);
         }
         MetricsSample metricsSample;
         try {

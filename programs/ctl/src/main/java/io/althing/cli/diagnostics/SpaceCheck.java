@@ -7,13 +7,21 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 
 /// Checks whether a feature or a disk is full, or will be full soon. The members make the forecast,
-/// so one reading of their metrics is enough.
+/// so one reading of their metrics is enough. Also reports a member that has stepped aside because
+/// of its disk.
 final class SpaceCheck {
+    private static final String STATE_CHECK = "disk";
+    private static final String RETURNS =
+            "; the member then returns by itself. Its log has the cause in event=disk_sick";
+    private static final String FREE_SPACE = "free space on the disk, or enlarge it" + RETURNS;
+    private static final String CHECK_DISK = "check the disk and the kernel's log" + RETURNS;
+
     private static final String QUOTA_CHECK = "size";
     private static final String DISK_CHECK = "disk-space";
     private static final String ETCD = "etcd";
@@ -201,5 +209,31 @@ final class SpaceCheck {
                 ? left.toDays() + " days"
                 : left.toHours() >= 2 ? left.toHours() + " hours" : left.toMinutes() + " min";
         return "; at the present rate it is full in about " + time;
+    }
+
+    /// Returns the finding for a sick member; empty if the member reports no problem.
+    static Optional<Finding> sickness(MemberReport memberReport) {
+        return memberReport.metrics().with("althing_disk_state", "").entrySet().stream()
+                .filter(sample -> sample.getValue() > 0)
+                .map(sample -> MetricsSample.valueOf(sample.getKey(), "state"))
+                .filter(state -> !state.equals("ok"))
+                .findFirst()
+                .map(state -> ofState(memberReport.name(), state));
+    }
+
+    private static Finding ofState(String member, String state) {
+        return switch (state) {
+            case "nearly_full" ->
+                Finding.warning(STATE_CHECK, member, "it is not ready, because its disk is nearly full", FREE_SPACE);
+            case "slow" ->
+                Finding.warning(STATE_CHECK, member, "it is not ready, because its disk is very slow", CHECK_DISK);
+            case "full" ->
+                Finding.failed(STATE_CHECK, member, "it serves no clients, because its disk is full", FREE_SPACE);
+            case "hung" ->
+                Finding.failed(
+                        STATE_CHECK, member, "it serves no clients, because its disk does not respond", CHECK_DISK);
+            default ->
+                Finding.failed(STATE_CHECK, member, "it serves no clients, because its disk has failed", CHECK_DISK);
+        };
     }
 }

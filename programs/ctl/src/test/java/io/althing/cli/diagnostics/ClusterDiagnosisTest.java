@@ -98,6 +98,17 @@ class ClusterDiagnosisTest {
     }
 
     @Test
+    void aMemberThatHasSteppedAsideIsReportedWithTheStateOfItsDisk() {
+        String lag = "althing_apply_lag_entries 3";
+        String slow = "althing_disk_state{state=\"full\"} 0\nalthing_disk_state{state=\"slow\"} 1";
+        assertOnly(Finding.Grade.WARNING, "disk", "very slow", withMetrics(lag, slow));
+
+        MetricsSample full = MetricsSample.read("althing_disk_state{state=\"full\"} 1");
+        var withdrawn = new MemberReport("m3", "-", Optional.empty(), "closed", full, Optional.empty(), 0, 0);
+        assertOnly(Finding.Grade.FAILED, "disk", "its disk is full", findings(report(1), report(2), withdrawn));
+    }
+
+    @Test
     void aCommandThatFailedOrHangsIsReported() {
         String lag = "althing_apply_lag_entries 3";
         String failed = "althing_apply_failures_total 2\nalthing_apply_last_failure_index 70";

@@ -108,6 +108,19 @@ final class InitialPeers implements AutoCloseable {
         return firstResponse(where -> call.ask(where, request, each));
     }
 
+    /// Returns whether a member responds at one of its peer URLs.
+    boolean responds(List<String> urls, Duration timeout) {
+        for (String url : urls) {
+            try {
+                call.ask(Peer.Endpoint.of(url), timeout);
+                return true;
+            } catch (IOException _) {
+                // Try the next URL.
+            }
+        }
+        return false;
+    }
+
     private ClusterInfo firstResponse(PeerRequest peerRequest) throws IOException {
         IOException last = noOtherMember();
         for (Map.Entry<String, List<String>> each : config.initialCluster().entrySet()) {

@@ -1,6 +1,7 @@
 package io.althing.server.bootstrap;
 
 import io.althing.journal.disk.LocalDisk;
+import io.althing.journal.disk.TrackedDisk;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
 import io.althing.node.environment.Environment;
@@ -37,6 +38,8 @@ public final class MemberRuntime implements AutoCloseable {
     private final ExecutorService readers;
     private final NettyPeerNetwork network;
     private final @Nullable NettyPeerTls tls;
+    private final TrackedDisk disk = new TrackedDisk(new LocalDisk());
+    private final RocksDbDirectory engines;
     private final Environment environment;
 
     private MemberRuntime(
@@ -49,6 +52,7 @@ public final class MemberRuntime implements AutoCloseable {
             UnaryOperator<Environment> change) {
         this.network = network;
         this.tls = tls;
+        this.engines = new RocksDbDirectory(options.directory().resolve("store"));
         this.readers = Executors.newFixedThreadPool(
                 READERS,
                 Thread.ofPlatform()
@@ -60,8 +64,8 @@ public final class MemberRuntime implements AutoCloseable {
                 System::nanoTime,
                 System::currentTimeMillis,
                 random,
-                new LocalDisk(),
-                new RocksDbDirectory(options.directory().resolve("store")),
+                disk,
+                engines,
                 network,
                 network.scheduler(fatalErrorHandler),
                 scheduler("journal", config, fatalErrorHandler),
@@ -129,6 +133,23 @@ public final class MemberRuntime implements AutoCloseable {
 
     public Environment environment() {
         return environment;
+    }
+
+    /// Stops all threads, and then closes the member's files and releases its directory without
+    /// writing to them. The files are then as after a crash of the process. Blocks as long as a
+    /// thread waits for the disk.
+    public void abandon() {
+        close();
+        try {
+            for (SingleThreadScheduler scheduler : schedulers) {
+                scheduler.awaitTermination();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while stopping", e);
+        }
+        engines.abandon();
+        disk.abandon();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.althing.server.listener;
 
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.node.metrics.DiskState;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpRouter;
@@ -37,8 +38,8 @@ final class HttpPages {
     private static final List<String> READY_CHECKS =
             List.of("data_corruption", "serializable_read", "linearizable_read", "non_learner");
     private static final RangeQuery PROBE = RangeQuery.of(KeyRange.single(Bytes.utf8("health")));
-    private static final String JSON = "application/json";
-    private static final String TEXT = "text/plain; charset=utf-8";
+    static final String JSON = "application/json";
+    static final String TEXT = "text/plain; charset=utf-8";
 
     /// A page ready to be sent.
     record Page(HttpResponseStatus status, String contentType, String body) {}
@@ -195,9 +196,12 @@ final class HttpPages {
         boolean isHealthy = reason.isEmpty();
         etcdMetrics.countHealthCheck(isHealthy);
         return new Page(
-                isHealthy ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
-                JSON,
-                "{\"health\":\"" + isHealthy + "\",\"reason\":\"" + reason + "\"}");
+                isHealthy ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE, JSON, healthJson(reason));
+    }
+
+    /// Returns the body of `/health`. An empty reason means that the member is healthy.
+    static String healthJson(String reason) {
+        return "{\"health\":\"" + reason.isEmpty() + "\",\"reason\":\"" + reason + "\"}";
     }
 
     private void probe(QueryStringDecoder request, String root, List<String> all, Consumer<Page> reply) {
@@ -212,7 +216,11 @@ final class HttpPages {
         }
         names.removeAll(request.parameters().getOrDefault("exclude", List.of()));
         boolean isVerbose = request.parameters().containsKey("verbose");
-        if (names.contains("linearizable_read")) {
+        if (names.containsAll(READY_CHECKS) && member.metrics().diskHealth.state != DiskState.OK) {
+            // Skip the reads, because they may wait for the disk, and the probe fails anyway.
+            names.remove("linearizable_read");
+            reply.accept(probePage(root, names, "", isVerbose));
+        } else if (names.contains("linearizable_read")) {
             linearizableRead(failure -> reply.accept(probePage(root, names, failure, isVerbose)));
         } else if (names.contains("serializable_read")) {
             afterLocalRead(() -> reply.accept(probePage(root, names, "", isVerbose)));
@@ -261,9 +269,8 @@ final class HttpPages {
         if (!member.isCaughtUp()) {
             return "this member has not caught up since its start";
         }
-        return member.store().fullDisks().mustStepAside(member.status().memberId())
-                ? "this member's disk is nearly full: see event=disk_full"
-                : applyFailure();
+        DiskState disk = member.metrics().diskHealth.state;
+        return disk == DiskState.OK ? applyFailure() : disk.whyNotReady();
     }
 
     /// Returns an error text if the apply thread is stuck, and otherwise an empty string. A test

@@ -4,6 +4,7 @@ import io.althing.node.ClockStatus;
 import io.althing.node.Member;
 import io.althing.node.maintenance.DiskSpaceMonitor;
 import io.althing.node.metrics.ApplyHealth;
+import io.althing.node.metrics.DiskState;
 import io.althing.node.metrics.ElectionMetrics;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.metrics.PeerTransferMetrics;
@@ -71,6 +72,7 @@ public final class AlthingMetrics implements MetricsSource {
         member(out, member.status(), member.store());
         featureLevels(out, member.store().membership());
         apply(out, nodeMetrics.applyHealth);
+        diskState(out, nodeMetrics.diskHealth.state);
         clocks(out, member.clockStatus());
         queues(out, nodeMetrics);
         budgets(out, nodeMetrics);
@@ -85,6 +87,14 @@ public final class AlthingMetrics implements MetricsSource {
         copies(out, nodeMetrics.snapshotTransfers);
         watches(out, member.watches());
         process(out);
+    }
+
+    /// Writes the state of the disk, which is the only metric of a member that has withdrawn.
+    public static void diskState(PrometheusText out, DiskState state) {
+        out.gauge("althing_disk_state", "1 for the current state of this member's disk.");
+        for (DiskState each : DiskState.values()) {
+            out.sample(each == state ? 1 : 0, "state", each.label());
+        }
     }
 
     private static void apply(PrometheusText out, ApplyHealth health) {

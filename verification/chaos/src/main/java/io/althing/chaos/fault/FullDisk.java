@@ -2,18 +2,19 @@ package io.althing.chaos.fault;
 
 import io.althing.chaos.cluster.LoopDeviceDisk;
 import io.althing.chaos.cluster.MemberProcess;
+import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
 
-/// A fault that fills a member's disk. The member may keep running or stop. If it stops, it is
-/// restarted after the space has been freed.
+/// A fault that fills a member's disk. The member may withdraw, but it must not exit, and it must
+/// return by itself after the space has been freed.
 final class FullDisk implements Fault {
-    private static final Duration ON_ITS_WAY_OUT = Duration.ofSeconds(2);
+    private static final Duration RETURN_MAX = Duration.ofSeconds(90);
 
     private final MemberProcess victim;
     private final LoopDeviceDisk disk;
-    private boolean hasStopped;
+    private boolean hasWithdrawn;
 
     FullDisk(MemberProcess victim, LoopDeviceDisk disk) {
         this.victim = victim;
@@ -37,15 +38,19 @@ final class FullDisk implements Fault {
 
     @Override
     public void end() throws IOException {
+        hasWithdrawn = victim.client.raftView().isEmpty();
         disk.freeSpace();
-        // A member that noticed the full disk may be stopping right now, so wait for it. A member that needed no
-        // space keeps running.
-        hasStopped = victim.exitsWithin(ON_ITS_WAY_OUT);
-        victim.start();
+        boolean hasReturned = Polling.isTrueWithin(RETURN_MAX, () -> {
+            victim.client.reconnect();
+            return victim.client.metric("etcd_server_has_leader") >= 0;
+        });
+        if (!hasReturned) {
+            throw new IOException(victim.name() + " has not returned after its disk was full:\n" + victim.logTail(20));
+        }
     }
 
     @Override
     public String outcome() {
-        return hasStopped ? "it stopped by itself" : "it continued";
+        return hasWithdrawn ? "it withdrew, and returned by itself" : "it continued";
     }
 }

@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.util.Set;
 
 /// Writes to a member's disk succeed and syncs fail. The page cache then differs from the disk, so
-/// the member must stop.
+/// the member must withdraw.
 final class SyncFailure implements Fault {
     private final MemberProcess victim;
     private final LoopDeviceDisk disk;
-    private boolean hasStopped;
+    private boolean hasWithdrawn;
 
     SyncFailure(MemberProcess victim, LoopDeviceDisk disk) {
         this.victim = victim;
@@ -34,7 +34,8 @@ final class SyncFailure implements Fault {
 
     @Override
     public void end() throws IOException {
-        hasStopped = !victim.isAlive();
+        hasWithdrawn = victim.client.raftView().isEmpty();
+        // Kill the process, because the file system can only be repaired by mounting it again.
         victim.kill();
         disk.restoreSyncs();
         disk.remount();
@@ -43,6 +44,6 @@ final class SyncFailure implements Fault {
 
     @Override
     public String outcome() {
-        return hasStopped ? "it stopped by itself" : "it continued";
+        return hasWithdrawn ? "it withdrew" : "it continued";
     }
 }

@@ -1,5 +1,7 @@
 package io.althing.simulation.cluster;
 
+import io.althing.node.CorruptDataException;
+import io.althing.node.DiskFailure;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
 import io.althing.node.environment.Environment;
@@ -337,8 +339,10 @@ public final class SimMember {
                 // The member stops because its peers have rejected it.
                 outOfOrder = halted.getMessage();
                 stop("stops: " + halted.getMessage());
-            } else if (disk.hasFailed()) {
-                // Halting is the correct reaction, because after a failed sync the content of the disk is unknown.
+            } else if (disk.hasFailed()
+                    && (DiskFailure.isCauseOf(failure) || CorruptDataException.isCauseOf(failure))) {
+                // A real member closes its files without another write, and opens them again. For the files, that is
+                // the same as a crash of the process.
                 crash(CrashPolicy.PROCESS);
             } else {
                 throw new AssertionError("member " + id + " failed: " + failure, failure);
