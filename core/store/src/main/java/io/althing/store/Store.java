@@ -388,11 +388,9 @@ public final class Store implements StoreView, AutoCloseable {
 
     @Override
     public Authorizer authorizer() {
+        var permissions = new PublishedPermissions(modules, this);
         return Authorizer.of(
-                auth(),
-                this::leaseKeys,
-                id -> lease(id) instanceof Lease found ? found.owner() : "",
-                new PublishedPermissions(modules, this));
+                auth(), this::leaseKeys, id -> lease(id) instanceof Lease found ? found.owner() : "", permissions);
     }
 
     @Override
@@ -438,10 +436,10 @@ public final class Store implements StoreView, AutoCloseable {
 
     @Override
     public StoreSize size() {
-        PublishedState now = publishedState;
-        long ownBytes = MetaRows.State.BYTES + now.applied().configuration().length;
-        return new StoreSize(
-                now.keys().size(), liveBytes(), usage().ofClients().totalBytes() + ownBytes, engine.sizeBytes());
+        long inUseBytes = usage().ofClients().totalBytes()
+                + MetaRows.State.BYTES
+                + applied().configuration().length;
+        return new StoreSize(publishedState.keys().size(), liveBytes(), inUseBytes, engine.sizeBytes());
     }
 
     PublishedState publishedState() {

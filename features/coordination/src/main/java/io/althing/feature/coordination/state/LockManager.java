@@ -198,7 +198,7 @@ final class LockManager {
         for (ResourceId resource = changed.poll(); resource != null; resource = changed.poll()) {
             var next = firstOwner(resource) instanceof OwnerId who ? WAITS.get(keys, who) : null;
             if (next != null && canGrant(next.ask(), true)) {
-                // The holds count against the limit of the user who waited, whoever has made room for them.
+                // The holds count against the limit of the user who waited, not of the user who released.
                 keys.runOnAccount(keys.accountOf(WAITS.bytesOf(next.ask().ownerId())), () -> {
                     dequeue(next);
                     grant(next.ask());
