@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-@AlthingTest(flags = "--auth-token-ttl=1")
+@AlthingTest(flags = {"--auth-token-ttl=1", "--bcrypt-cost=4"})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LoginTest {
     private static final AlthingOptions ROOT = AlthingOptions.defaults().login("root", "r00t");

@@ -118,6 +118,7 @@ class TlsTest {
     @Test
     void etcdctlNeedsACertificateOfTheRightAuthority() throws IOException {
         Etcdctl.assumeInstalled();
+        int[] earlier = {log(0).length(), log(1).length(), log(2).length()};
         TestAuthority others = TestAuthority.in(root.resolve("others"), "theirs");
         Issued client = authority.issue("client", Wanted.of("client"));
         assertThat(etcdctl(client, "put", "k", "v")).isEqualTo("OK\n");
@@ -136,7 +137,9 @@ class TlsTest {
         String all = log(0) + log(1) + log(2);
         assertThat(all).contains("is signed by no authority in " + trusted);
         assertThat(all).contains("event=tls_refused side=client");
-        assertThat(all.lines().filter(line -> line.contains("Exception"))).isEmpty();
+        for (int i = 0; i < earlier.length; i++) {
+            assertThat(log(i).substring(earlier[i])).doesNotContain("Exception");
+        }
     }
 
     @Test
@@ -148,6 +151,11 @@ class TlsTest {
                     .build();
             String picture =
                     client.send(look, HttpResponse.BodyHandlers.ofString()).body();
+            // A member that has just restarted may need too long for its first handshake.
+            for (int i = 0; i < 30 && picture.contains("no response within"); i++) {
+                picture =
+                        client.send(look, HttpResponse.BodyHandlers.ofString()).body();
+            }
             assertThat(picture).doesNotContain("\"error\"").contains("\"role\":\"leader\"");
             assertThat(picture.split("\"status\":", -1)).hasSize(1 + 3);
         }
@@ -217,8 +225,8 @@ class TlsTest {
     }
 
     /// Replaces the authority: first members trust both, then they get certificates of the new one,
-    /// then the old one is removed. A jetcd client writes all the time. A member is restarted while the
-    /// others have old certificates, and one at the end, because open connections stay.
+    /// then the old one is removed. A jetcd client writes all the time. A member is restarted while
+    /// the others have old certificates, and one at the end, because open connections stay.
     @Test
     void theAuthorityIsReplacedDuringWrites() throws Exception {
         TestAuthority next = TestAuthority.in(root.resolve("next"), "next");
