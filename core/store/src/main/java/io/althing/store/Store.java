@@ -215,8 +215,7 @@ public final class Store implements StoreView, AutoCloseable {
     /// Deletes a bounded number of compacted versions, and returns whether more are left. Call it
     /// on the apply thread, when all applied entries are published.
     public boolean compactStep() {
-        long compactedRevision = compactionTask.highestRevision(publishedState.compacted());
-        if (storeIndex.checkpointRevision() < compactedRevision) {
+        if (storeIndex.checkpointRevision() < compactionTask.highestRevision(publishedState.compacted())) {
             // A start reads the changes after the last checkpoint, so none of them may be deleted.
             checkpointIndex();
         }
@@ -436,9 +435,8 @@ public final class Store implements StoreView, AutoCloseable {
 
     @Override
     public StoreSize size() {
-        long inUseBytes = usage().ofClients().totalBytes()
-                + MetaRows.State.BYTES
-                + applied().configuration().length;
+        long ownBytes = MetaRows.State.BYTES + applied().configuration().length;
+        long inUseBytes = usage().ofClients().totalBytes() + ownBytes;
         return new StoreSize(publishedState.keys().size(), liveBytes(), inUseBytes, engine.sizeBytes());
     }
 
