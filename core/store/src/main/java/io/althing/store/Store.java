@@ -215,7 +215,8 @@ public final class Store implements StoreView, AutoCloseable {
     /// Deletes a bounded number of compacted versions, and returns whether more are left. Call it
     /// on the apply thread, when all applied entries are published.
     public boolean compactStep() {
-        if (storeIndex.checkpointRevision() < compactionTask.highestRevision(publishedState.compacted())) {
+        long compactedRevision = compactionTask.highestRevision(publishedState.compacted());
+        if (storeIndex.checkpointRevision() < compactedRevision) {
             // A start reads the changes after the last checkpoint, so none of them may be deleted.
             checkpointIndex();
         }
