@@ -99,6 +99,11 @@ public interface Member {
     /// permissions, may be older than what it has shown to clients before the restart.
     boolean isCaughtUp();
 
+    /// Returns the notes that survive a crash; empty for a member without a data directory.
+    default Optional<CrashNotes> crashNotes() {
+        return Optional.empty();
+    }
+
     /// Returns this member's own applied state, which may be stale but is always consistent.
     StoreView store();
 

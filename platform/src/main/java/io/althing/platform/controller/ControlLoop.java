@@ -165,7 +165,10 @@ final class ControlLoop {
         counts.failures.increment();
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (!(cause instanceof RequestException || cause instanceof IOException || cause instanceof TimeoutException)) {
+        if (!(cause instanceof RequestException
+                || cause instanceof IOException
+                || cause instanceof TimeoutException
+                || cause instanceof ObjectHaltedException)) {
             environment.onDefect().accept(spec.name(), cause);
         } else if (failures >= SILENT_FAILURES && Integer.bitCount(failures) == 1) {
             LOG.log(

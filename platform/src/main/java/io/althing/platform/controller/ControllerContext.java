@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /// Gives one [Controller] its access to the state, the clock, timers and other threads. A
@@ -162,6 +163,19 @@ public final class ControllerContext implements Executor {
 
     private long revision() {
         return member().store().revision();
+    }
+
+    /// Runs the computation for one object whose size or content a user has chosen, and protects
+    /// the cluster from a crash loop. If the computation has killed or hung members twice, no
+    /// member runs it again until the version changes; see [CrashGuard]. Only the call of `work` is
+    /// protected, and not what it leaves to futures. Calls cannot be nested.
+    ///
+    /// @param name names the controller and the object, such as `endpoints/services/shop/web`
+    /// @param version a number that changes with the object, such as its revision
+    /// @throws ObjectHaltedException instead of running the work. Catch it, and continue with the
+    ///     other objects
+    public <T> T workOn(String name, long version, Supplier<T> work) {
+        return environment.crashGuard() instanceof CrashGuard guard ? guard.run(name, version, work) : work.get();
     }
 
     /// Requests a call of [Controller#reconcile] soon. May be called from any thread.

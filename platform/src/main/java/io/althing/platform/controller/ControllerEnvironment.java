@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// The dependencies through which controllers reach the outside world. The simulator supplies
 /// deterministic replacements.
@@ -16,6 +17,7 @@ import java.util.random.RandomGenerator;
 /// @param provided returns the object of a type, for [ControllerContext#provided]
 /// @param onDefect is called with a controller's name and an exception that indicates a bug, as
 ///     opposed to a failed request, an I/O error or a timeout
+/// @param crashGuard protects [ControllerContext#workOn]; null to run that work unprotected
 public record ControllerEnvironment(
         Member member,
         SerialScheduler scheduler,
@@ -23,4 +25,17 @@ public record ControllerEnvironment(
         RandomGenerator random,
         Executor blocking,
         Function<Class<?>, Object> provided,
-        BiConsumer<String, Throwable> onDefect) {}
+        BiConsumer<String, Throwable> onDefect,
+        @Nullable CrashGuard crashGuard) {
+    /// Creates an environment without a [CrashGuard], as the simulator needs it.
+    public ControllerEnvironment(
+            Member member,
+            SerialScheduler scheduler,
+            MonotonicClock clock,
+            RandomGenerator random,
+            Executor blocking,
+            Function<Class<?>, Object> provided,
+            BiConsumer<String, Throwable> onDefect) {
+        this(member, scheduler, clock, random, blocking, provided, onDefect, null);
+    }
+}

@@ -23,7 +23,7 @@ public final class MemberControllers implements MetricsSource, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MemberControllers.class.getName());
     private static final long CLOSE_SECONDS_MAX = 5;
 
-    private record Running(String feature, ControllerGroup group, SerialScheduler scheduler) {}
+    private record Running(String feature, ControllerGroup group, SerialScheduler scheduler, CrashGuard guard) {}
 
     private final Member member;
     private final Function<Class<?>, Object> provided;
@@ -45,6 +45,7 @@ public final class MemberControllers implements MetricsSource, AutoCloseable {
     private void pollTerm() {
         Member.MemberStatus status = member.status();
         running.forEach(each -> each.group.pollTerm(status));
+        running.forEach(each -> each.guard.tick(System.nanoTime()));
     }
 
     /// Starts the controllers of a feature. They run until [#stop] or [#close] is called.
@@ -55,9 +56,17 @@ public final class MemberControllers implements MetricsSource, AutoCloseable {
         var scheduler = new SingleThreadScheduler(
                 feature + "-" + member.status().name(),
                 (reason, cause) -> logDefect(feature, new IllegalStateException(reason, cause)));
+        var guard = new CrashGuard(member, feature, member.crashNotes().orElse(null), System.nanoTime());
         var environment = new ControllerEnvironment(
-                member, scheduler, System::nanoTime, new SplittableRandom(), blocking, provided, this::logDefect);
-        running.add(new Running(feature, ControllerGroup.startPolled(environment, specs), scheduler));
+                member,
+                scheduler,
+                System::nanoTime,
+                new SplittableRandom(),
+                blocking,
+                provided,
+                this::logDefect,
+                guard);
+        running.add(new Running(feature, ControllerGroup.startPolled(environment, specs), scheduler, guard));
     }
 
     private synchronized void logDefect(String controller, Throwable failure) {

@@ -1,5 +1,6 @@
 package io.althing.node.metrics;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Metrics of the failures that occurred while this member applied the log, since its start.
@@ -13,4 +14,7 @@ public final class ApplyHealth {
 
     /// Whether the apply thread has been busy with one step for longer than a request may take.
     public volatile boolean isStuck;
+
+    /// The number of features whose controllers hang in their work on an object.
+    public final AtomicInteger stuckControllers = new AtomicInteger();
 }

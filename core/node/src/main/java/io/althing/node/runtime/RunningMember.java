@@ -4,6 +4,7 @@ import io.althing.journal.Journal;
 import io.althing.node.ClockStatus;
 import io.althing.node.ClusterHealth;
 import io.althing.node.CommittedLog;
+import io.althing.node.CrashNotes;
 import io.althing.node.Member;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
@@ -289,6 +290,11 @@ public final class RunningMember implements Member, AutoCloseable {
                 components.logRetention,
                 this::store,
                 components.clusterClock);
+    }
+
+    @Override
+    public Optional<CrashNotes> crashNotes() {
+        return Optional.of(new CrashNotes(environment.disk(), options.directory()));
     }
 
     @Override

@@ -251,7 +251,7 @@ final class HttpPages {
                     case "linearizable_read" -> readFailure;
                     // The liveness probe passes before the member has caught up, because a restart does not help a
                     // member that waits for a quorum.
-                    case "serializable_read" -> root.equals(LIVE) ? applyFailure() : whyNotReady();
+                    case "serializable_read" -> root.equals(LIVE) ? whyNotAlive() : whyNotReady();
                     case "data_corruption" ->
                         member.store().alarms().stream()
                                 .filter(memberAlarm -> memberAlarm.kind() == MemberAlarm.Kind.CORRUPT)
@@ -271,6 +271,13 @@ final class HttpPages {
         }
         DiskState disk = member.metrics().diskHealth.state;
         return disk == DiskState.OK ? applyFailure() : disk.whyNotReady();
+    }
+
+    /// Returns why only a restart or an operator can help this member, or an empty string.
+    private String whyNotAlive() {
+        return member.metrics().applyHealth.stuckControllers.get() > 0
+                ? "a controller is stuck: see event=controller_stuck"
+                : applyFailure();
     }
 
     /// Returns an error text if the apply thread is stuck, and otherwise an empty string. A test

@@ -2,6 +2,9 @@ package io.althing.acceptance.failure;
 
 import io.althing.node.membership.FeatureGate;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.controller.Controller;
+import io.althing.platform.controller.ControllerSpec;
+import io.althing.platform.controller.ObjectHaltedException;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.Features;
 import io.althing.platform.feature.RunningFeature;
@@ -12,6 +15,8 @@ import io.althing.store.data.Bytes;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.Workspace;
 import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +24,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /// A plug-in with the defects that cannot be contained, and with one that can.
 public final class HaltingFeature implements Feature, StateMachineModule {
-    /// The property with the path of a file. A member that finds it sends a request between two puts.
+    /// The property with the path of a file. A member that finds it sends a request between two
+    /// puts.
     static final String TRIGGER = "halting.trigger";
 
     /// The end of such a lease throws an exception, uses all memory, or never ends.
@@ -53,6 +59,22 @@ public final class HaltingFeature implements Feature, StateMachineModule {
         };
         var _ = Executors.newSingleThreadScheduledExecutor().scheduleWithFixedDelay(send, 0, 50, TimeUnit.MILLISECONDS);
         return new RunningFeature() {};
+    }
+
+    /// The controller uses all memory for the object `greedy` while a file of that name is beside
+    /// the trigger. It puts the key `halted` if it must leave that object alone.
+    @Override
+    public List<ControllerSpec> controllers() {
+        return List.of(ControllerSpec.atLeader("halting", context -> _ -> {
+            try {
+                if (Files.exists(Path.of(System.getProperty(TRIGGER)).resolveSibling("greedy"))) {
+                    context.workOn("halting/greedy", 1, () -> List.of(new byte[1 << 30]));
+                }
+            } catch (ObjectHaltedException _) {
+                context.member().write(put("halted"), _ -> {});
+            }
+            return Controller.next(100);
+        }));
     }
 
     /// The cluster refuses the request until all members have said that they have this plug-in.

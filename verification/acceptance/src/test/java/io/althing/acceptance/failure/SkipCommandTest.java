@@ -123,4 +123,24 @@ class SkipCommandTest {
             http.shutdownNow();
         }
     }
+
+    @Test
+    @Tag("thorough")
+    void aControllerLeavesAnObjectAloneThatHasTwiceExhaustedTheMemory() throws Exception {
+        try (TestCluster cluster = cluster(1).startAll()) {
+            Files.createFile(root.resolve("greedy"));
+            ChildProgram.awaitExit(cluster.process(0));
+            cluster.restart(0);
+            ChildProgram.awaitExit(cluster.process(0));
+            cluster.startAll();
+
+            try (Client client = Client.builder().endpoints(cluster.url(0)).build()) {
+                Polling.await(
+                        "the controller goes on",
+                        () -> client.getKVClient().get(bytes("halted")).join().getCount() == 1);
+            }
+            assertThat(Files.readString(cluster.log(0)))
+                    .contains("event=controller_interrupted work=\"halting/greedy\" crashes=2");
+        }
+    }
 }

@@ -8,6 +8,7 @@ import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.ObjectKey;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.controller.ObjectHaltedException;
 import io.althing.platform.error.RequestException;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +88,7 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
             for (int i = 0; i < STARTS_MAX && work.take(nowMillis) instanceof ObjectKey key; i++) {
                 each.counts.reconciles.increment();
                 var _ = completedFuture(key)
-                        .thenCompose(each.reconciler::reconcile)
+                        .thenCompose(_ -> reconcile(each, key))
                         .whenCompleteAsync((_, failure) -> ended(each, key, failure), platform);
             }
             each.counts.waiting = work.waiting();
@@ -95,6 +96,14 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
         }
         metrics.cachedObjects = cache.size();
         return Controller.next(Controller.until(dueMillis, nowMillis));
+    }
+
+    private CompletionStage<?> reconcile(Running each, ObjectKey key) {
+        String kind = key.group().isEmpty() ? key.plural() : key.plural() + "." + key.group();
+        return platform.workOn(
+                String.join("/", each.name, kind, key.namespace(), key.name()),
+                each.context.stored().revision(key),
+                () -> each.reconciler.reconcile(key));
     }
 
     private void ended(Running each, ObjectKey key, @Nullable Throwable failure) {
@@ -105,9 +114,10 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
         }
         each.counts.failures.add(WriteFailures.isRace(failure) ? 0 : 1);
         Throwable cause = WriteFailures.cause(failure);
-        if (cause instanceof ObjectLookup.TooManyObjectsException) {
+        if (cause instanceof ObjectLookup.TooManyObjectsException || cause instanceof ObjectHaltedException) {
             if (each.context.stored().metadata(key) instanceof ObjectNode object) {
-                each.context.warning(object, "TooManyObjects", WriteFailures.message(cause));
+                String reason = cause instanceof ObjectHaltedException ? "ReconcileHalted" : "TooManyObjects";
+                each.context.warning(object, reason, WriteFailures.message(cause));
             }
         } else if (!(cause instanceof ApiStatusException
                 || cause instanceof RequestException

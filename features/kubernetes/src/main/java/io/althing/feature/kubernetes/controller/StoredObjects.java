@@ -88,6 +88,13 @@ public final class StoredObjects implements ObjectLookup {
         return readObject(key, row -> ObjectFeed.parse(ObjectFeed.versionOf(row), false));
     }
 
+    /// Returns the revision of an object's last change, or 0 if the object does not exist.
+    long revision(ObjectKey key) {
+        var slice = OBJECTS.where(key.group(), key.plural(), key.namespace(), key.name());
+        return read(keys -> Optional.ofNullable(slice.first(keys)).map(Row::modRevision))
+                .orElse(0L);
+    }
+
     /// Finds the row of an object. Its value is read from the disk only if `parse` needs it.
     private @Nullable ObjectNode readObject(ObjectKey key, Function<Row<StoredKey, StoredObject>, ObjectNode> parse) {
         var slice = OBJECTS.where(key.group(), key.plural(), key.namespace(), key.name());

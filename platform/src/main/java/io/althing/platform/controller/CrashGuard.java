@@ -1,0 +1,282 @@
+package io.althing.platform.controller;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.althing.node.CrashNotes;
+import io.althing.node.Member;
+import io.althing.node.Outcome;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
+import io.althing.store.command.RangeQuery;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.store.data.KeyValue;
+import io.althing.store.data.Limit;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the controllers of one feature away from an object whose processing kills or hangs
+/// members.
+///
+/// Before the work on an object, the guard writes a [CrashNotes] note. If the next start finds that
+/// note, it counts a *crash* in the key `althing/crashes/CONTROLLER/OBJECT MEMBER`, so that all
+/// members know it. One crash proves little, because the process may have been killed for another
+/// reason. After two, the object is *halted* until it changes. Work that ends deletes the keys.
+///
+/// The controllers' thread calls [#run], and another thread calls [#tick].
+public final class CrashGuard {
+    private static final System.Logger LOG = System.getLogger(CrashGuard.class.getName());
+    private static final String PREFIX = "althing/crashes/";
+    private static final Pattern VALUE = Pattern.compile("version=(-?\\d{1,18}) crashes=(\\d{1,6})");
+
+    @Limit(
+            of = "crashes of members while a controller works on one object",
+            beyond = "all members leave the object alone until it changes")
+    private static final int CRASHES_MAX = 2;
+
+    static final long STUCK_NANOS = 60_000_000_000L;
+
+    /// The most time that one tick counts, so that a pause of the process does not look like stuck
+    /// work. It is also the pause between two attempts to write a key.
+    static final long TICK_NANOS_MAX = 1_000_000_000L;
+
+    private static final int UNREPORTED_MAX = 1_000;
+
+    /// The note has two places: one for the running work, and one for the last crash that is not in
+    /// its key yet. Each has the length of the name, a version, a number of crashes and the name.
+    private static final int PLACE_BYTES = 4 << 10;
+
+    private static final int NAME_AT = Integer.BYTES + Long.BYTES + Integer.BYTES;
+    private static final int NAME_CHARACTERS_MAX = 1_000;
+    private static final int RUNNING = 0;
+    private static final int UNREPORTED = PLACE_BYTES;
+
+    /// @param crashes how often the work has crashed at this member
+    private record Work(String name, long version, int crashes) {}
+
+    private final Member member;
+    private final String feature;
+    private final @Nullable CrashNotes notes;
+
+    // The lock of this object guards all following fields.
+    private final Map<String, Work> unreported = new LinkedHashMap<>();
+    private @Nullable ByteBuffer note;
+    private @Nullable Work running;
+    private long runningNanos;
+    private boolean isStuck;
+    private boolean isReporting;
+    private long tickNanos;
+    private long reportNanos;
+
+    CrashGuard(Member member, String feature, @Nullable CrashNotes notes, long nowNanos) {
+        this.member = member;
+        this.feature = feature;
+        this.notes = notes;
+        this.tickNanos = nowNanos;
+        this.reportNanos = nowNanos;
+        try {
+            if (notes != null && notes.exists(feature)) {
+                recover();
+            }
+        } catch (IOException e) {
+            cannotNote(e);
+        }
+    }
+
+    private synchronized void recover() {
+        if (read(UNREPORTED) instanceof Work earlier) {
+            unreported.put(earlier.name, earlier);
+        }
+        if (read(RUNNING) instanceof Work work) {
+            crashed(work, 1, "controller_interrupted", "the last run ended during this work");
+            write(RUNNING, null);
+        }
+    }
+
+    /// See [ControllerContext#workOn].
+    <T> T run(String name, long version, Supplier<T> task) {
+        var work = new Work(name.substring(0, Math.min(name.length(), NAME_CHARACTERS_MAX)), version, 0);
+        Map<Bytes, Work> known = crashesOf(work.name);
+        int crashes = known.values().stream().mapToInt(Work::crashes).sum();
+        if (crashes >= CRASHES_MAX && known.values().stream().anyMatch(each -> each.version == version)) {
+            throw new ObjectHaltedException(work.name, crashes);
+        }
+        begin(work);
+        boolean hasCrashed = false;
+        try {
+            return task.get();
+        } catch (VirtualMachineError e) {
+            hasCrashed = true;
+            crashed(
+                    work,
+                    1,
+                    "controller_crashed",
+                    "this work has thrown " + e.getClass().getSimpleName());
+            throw e;
+        } finally {
+            boolean wasStuck = end();
+            if (!hasCrashed && (wasStuck || !known.isEmpty())) {
+                forget(work.name);
+            }
+        }
+    }
+
+    private synchronized void begin(Work work) {
+        if (running != null) {
+            throw new IllegalStateException("the work " + work.name + " begins inside the work " + running.name);
+        }
+        running = work;
+        runningNanos = 0;
+        write(RUNNING, work);
+    }
+
+    /// Returns whether the work was reported as stuck.
+    private synchronized boolean end() {
+        running = null;
+        write(RUNNING, null);
+        boolean wasStuck = isStuck;
+        if (wasStuck) {
+            isStuck = false;
+            member.metrics().applyHealth.stuckControllers.decrementAndGet();
+        }
+        return wasStuck;
+    }
+
+    private synchronized void forget(String name) {
+        unreported.remove(name);
+        write(UNREPORTED, unreported.values().stream().findFirst().orElse(null));
+        member.write(new Command.DeleteRange(keysOf(name), false).onBehalfOf(ControllerContext.MEMBER), _ -> {});
+    }
+
+    private synchronized void crashed(Work work, int count, String event, String what) {
+        Map<Bytes, Work> known = crashesOf(work.name);
+        int own = count + (known.get(ownKey(work.name)) instanceof Work earlier ? earlier.crashes : 0);
+        int all = count + known.values().stream().mapToInt(Work::crashes).sum();
+        if (unreported.size() < UNREPORTED_MAX) {
+            unreported.put(work.name, new Work(work.name, work.version, own));
+            write(UNREPORTED, unreported.get(work.name));
+        }
+        LOG.log(
+                Level.ERROR,
+                "event=" + event + " work=\"" + work.name.replaceAll("[\\p{Cntrl}\"]", "?") + "\" crashes=" + all
+                        + " note=\"" + what + "; " + (all < CRASHES_MAX ? "after another crash, " : "")
+                        + "all members leave the object alone until it changes (docs/operate/troubleshooting.md)\"");
+    }
+
+    /// Returns the crashes of a work at all members, by their keys.
+    private Map<Bytes, Work> crashesOf(String name) {
+        Map<Bytes, Work> known = new LinkedHashMap<>();
+        // Look here first. A crash leaves this map only after it is in its key.
+        Work own = unreportedOf(name);
+        for (KeyValue pair :
+                member.store().rangeUnchecked(RangeQuery.of(keysOf(name))).pairs()) {
+            Matcher parts = VALUE.matcher(pair.value().toString());
+            if (parts.matches()) {
+                known.put(pair.key(), new Work(name, Long.parseLong(parts.group(1)), Integer.parseInt(parts.group(2))));
+            }
+        }
+        if (own != null) {
+            known.put(ownKey(name), own);
+        }
+        return known;
+    }
+
+    private synchronized @Nullable Work unreportedOf(String name) {
+        return unreported.get(name);
+    }
+
+    private static KeyRange keysOf(String name) {
+        return KeyRange.prefix(Bytes.utf8(keyPrefix(name)));
+    }
+
+    private Bytes ownKey(String name) {
+        return Bytes.utf8(keyPrefix(name) + Long.toHexString(member.status().memberId()));
+    }
+
+    private static String keyPrefix(String name) {
+        return PREFIX + name.replace("%", "%25").replace(" ", "%20") + " ";
+    }
+
+    /// Detects work that hangs, and writes this member's crashes to their keys.
+    synchronized void tick(long nowNanos) {
+        runningNanos += Math.min(nowNanos - tickNanos, TICK_NANOS_MAX);
+        tickNanos = nowNanos;
+        if (running != null && !isStuck && runningNanos >= STUCK_NANOS) {
+            isStuck = true;
+            member.metrics().applyHealth.stuckControllers.incrementAndGet();
+            crashed(running, CRASHES_MAX, "controller_stuck", "this work does not end, so restart this member");
+        }
+        if (!unreported.isEmpty() && !isReporting && nowNanos - reportNanos >= 0) {
+            Work work = unreported.values().iterator().next();
+            isReporting = true;
+            Bytes value = Bytes.utf8("version=" + work.version + " crashes=" + work.crashes);
+            member.write(
+                    new Command.Put(ownKey(work.name), value, 0, false, false, false)
+                            .onBehalfOf(ControllerContext.MEMBER),
+                    outcome -> reported(work, outcome));
+        }
+    }
+
+    private synchronized void reported(Work work, Outcome<CommandResult> outcome) {
+        isReporting = false;
+        if (outcome instanceof Outcome.Answered<CommandResult>(CommandResult.Put _)) {
+            unreported.remove(work.name, work);
+            write(UNREPORTED, unreported.values().stream().findFirst().orElse(null));
+        } else {
+            reportNanos = tickNanos + TICK_NANOS_MAX;
+        }
+    }
+
+    private ByteBuffer note() {
+        if (note == null) {
+            try {
+                note = notes == null ? ByteBuffer.allocate(2 * PLACE_BYTES) : notes.open(feature, 2 * PLACE_BYTES);
+            } catch (IOException e) {
+                cannotNote(e);
+                note = ByteBuffer.allocate(2 * PLACE_BYTES);
+            }
+        }
+        return note;
+    }
+
+    private void cannotNote(IOException failure) {
+        LOG.log(
+                Level.WARNING,
+                "event=crash_note_failed feature={0} reason=\"{1}\" note=\"until its next start, this member cannot"
+                        + " recognise an object that kills it; check the data directory\"",
+                feature,
+                failure.getMessage());
+    }
+
+    private void write(int place, @Nullable Work work) {
+        // The length is written last, so that a crash leaves either a whole note or none.
+        note().putInt(place, 0);
+        if (work != null) {
+            byte[] name = work.name.getBytes(UTF_8);
+            note().putLong(place + Integer.BYTES, work.version)
+                    .putInt(place + Integer.BYTES + Long.BYTES, work.crashes)
+                    .put(place + NAME_AT, name)
+                    .putInt(place, name.length);
+        }
+    }
+
+    private @Nullable Work read(int place) {
+        int length = note().getInt(place);
+        if (length <= 0 || length > PLACE_BYTES - NAME_AT) {
+            return null;
+        }
+        byte[] name = new byte[length];
+        note().get(place + NAME_AT, name);
+        return new Work(
+                new String(name, UTF_8),
+                note().getLong(place + Integer.BYTES),
+                note().getInt(place + Integer.BYTES + Long.BYTES));
+    }
+}
