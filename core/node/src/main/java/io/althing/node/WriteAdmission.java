@@ -29,6 +29,9 @@ public record WriteAdmission(StorageQuota quota, StoreView store, long memberId)
     @Limit(of = "percentage of a feature's quota up to which existing items may grow a little")
     private static final int OVERFULL_PERCENT = 125;
 
+    @Limit(of = "percentage of a feature's quota up to which sessions, consumer groups and started work may add data")
+    private static final int RESERVE_PERCENT = 110;
+
     /// Returns the commands that must precede a write: one that raises the alarm if its puts would
     /// exceed the quota, or those that clear the alarm if there is space again. Usually the list is
     /// empty.
@@ -79,7 +82,7 @@ public record WriteAdmission(StorageQuota quota, StoreView store, long memberId)
 
     private Command limited(Command command, String user) {
         return switch (command) {
-            case Command.ModuleRequest request when request.takesSpace() -> request.limitedBy(limitOf(request, user));
+            case Command.ModuleRequest request -> request.limitedBy(limitOf(request, user));
             case Command.Batch(var commands) ->
                 new Command.Batch(
                         commands.stream().map(each -> limited(each, user)).toList());
@@ -95,9 +98,16 @@ public record WriteAdmission(StorageQuota quota, StoreView store, long memberId)
         KeyspaceUsage usage = store.usage().of(request.module());
         long bytesMax = quota.bytesMax(usage);
         long usedBytes = StorageQuota.countedBytes(usage);
-        if (bytesMax > 0 && usedBytes >= bytesMax) {
-            boolean isOverfull = 100.0 * usedBytes / bytesMax > OVERFULL_PERCENT;
-            return isOverfull ? GrowthLimit.FEATURE_OVERFULL : GrowthLimit.FEATURE_FULL;
+        double percent = bytesMax > 0 ? 100.0 * usedBytes / bytesMax : 0;
+        if (percent > RESERVE_PERCENT) {
+            boolean isOverfull = percent > OVERFULL_PERCENT && request.takesSpace();
+            return isOverfull ? GrowthLimit.FEATURE_OVERFULL : GrowthLimit.RESERVE_FULL;
+        }
+        if (!request.takesSpace()) {
+            return GrowthLimit.NONE;
+        }
+        if (percent >= 100) {
+            return GrowthLimit.FEATURE_FULL;
         }
         if (isFull(user)) {
             return GrowthLimit.USER_FULL;

@@ -129,6 +129,7 @@ class WriteAdmissionTest {
         assertThat(limitFor(quota, more)).isEqualTo(GrowthLimit.FEATURE_FULL);
         assertThat(limitFor(quota, new Command.Authenticated("ann", new Command.Batch(List.of(put("a", 1), more)))))
                 .isEqualTo(GrowthLimit.FEATURE_FULL);
+        assertThat(limitFor(new StorageQuota(8_600), more)).isEqualTo(GrowthLimit.RESERVE_FULL);
         assertThat(limitFor(new StorageQuota(7_000), more)).isEqualTo(GrowthLimit.FEATURE_OVERFULL);
         assertThat(limitFor(new StorageQuota(10_000, Map.of("first", -1L), Long.MAX_VALUE), more))
                 .isEqualTo(GrowthLimit.NONE);

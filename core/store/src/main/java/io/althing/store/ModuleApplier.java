@@ -84,6 +84,7 @@ final class ModuleApplier implements ModulePermissions {
                 && !pendingState.alarms().isEmpty()
                 && new FullDisks(pendingState.alarms(), pendingState.membership()).refusesNewData();
         GrowthLimit limit = areDisksFull ? GrowthLimit.FEATURE_FULL : moduleRequest.growthLimit();
+        workspace.beginRequest();
         if (limit == GrowthLimit.NONE) {
             var response = workspace.module.apply(moduleRequest, workspace);
             return new CommandResult.ModuleResult(pendingState.readRevision(), response);
@@ -93,9 +94,15 @@ final class ModuleApplier implements ModulePermissions {
         int rowsBefore = workspace.keyspace.keys().size();
         int leasesBefore = pendingState.leases().count();
         var response = workspace.module.apply(moduleRequest, workspace);
+        boolean isExempt = workspace.usesReserve
+                ? limit == GrowthLimit.FEATURE_FULL && !areDisksFull
+                : !moduleRequest.takesSpace();
+        if (isExempt || response.isRefusal() && workspace.keyspace.liveBytes() == bytesBefore) {
+            return new CommandResult.ModuleResult(pendingState.readRevision(), response);
+        }
         var refusal = limit.refusal(
-                workspace.keyspace.liveBytes() - bytesBefore,
-                workspace.keyspace.keys().size() - rowsBefore,
+                workspace.keyspace.liveBytes() - bytesBefore - workspace.uncountedBytes,
+                workspace.keyspace.keys().size() - rowsBefore - workspace.uncountedRows,
                 pendingState.leases().count() - leasesBefore);
         if (refusal == null) {
             return new CommandResult.ModuleResult(pendingState.readRevision(), response);

@@ -25,6 +25,14 @@ final class ModuleWorkspace implements Workspace {
     private final PendingState pendingState;
     private final ModuleApplier moduleApplier;
 
+    /// Whether the current request has called [#useQuotaReserve].
+    boolean usesReserve;
+
+    /// The bytes and rows that [#runOutsideQuota] has added in the current request.
+    long uncountedBytes;
+
+    long uncountedRows;
+
     ModuleWorkspace(
             StateMachineModule module,
             PendingKeyspace keyspace,
@@ -185,6 +193,26 @@ final class ModuleWorkspace implements Workspace {
     @Override
     public boolean isAccountFull(long account) {
         return pendingState.accounts().isFull(account, pendingState.auth());
+    }
+
+    @Override
+    public void useQuotaReserve() {
+        usesReserve = true;
+    }
+
+    @Override
+    public void runOutsideQuota(Runnable work) {
+        long countedBytes = keyspace.liveBytes() - uncountedBytes;
+        long countedRows = keyspace.keys().size() - uncountedRows;
+        work.run();
+        uncountedBytes = keyspace.liveBytes() - countedBytes;
+        uncountedRows = keyspace.keys().size() - countedRows;
+    }
+
+    void beginRequest() {
+        usesReserve = false;
+        uncountedBytes = 0;
+        uncountedRows = 0;
     }
 
     @Override

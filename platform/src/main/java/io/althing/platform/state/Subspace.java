@@ -199,6 +199,16 @@ public final class Subspace {
         }
 
         @Override
+        public void useQuotaReserve() {
+            workspace.useQuotaReserve();
+        }
+
+        @Override
+        public void runOutsideQuota(Runnable work) {
+            workspace.runOutsideQuota(work);
+        }
+
+        @Override
         public <T> T onAccount(long account, Supplier<T> work) {
             return workspace.onAccount(account, work);
         }

@@ -59,10 +59,7 @@ class AccessMatrixTest {
             "zookeeper");
 
     private SecuredCluster cluster;
-    private GrpcWire grpc;
-    private GrpcWire rocketMq;
-    private NacosWire nacos;
-    private ZooKeeperWire zooKeeper;
+    private Wires wires;
     private List<DeclaredRoute> routes;
 
     private final Map<String, String> variables = new HashMap<>();
@@ -89,10 +86,7 @@ class AccessMatrixTest {
     @BeforeEach
     void start() throws IOException {
         cluster = new SecuredCluster();
-        grpc = new GrpcWire(cluster, cluster.clientPort());
-        rocketMq = new GrpcWire(cluster, cluster.grpcPort("rocketmq"));
-        nacos = new NacosWire(cluster);
-        zooKeeper = new ZooKeeperWire(cluster.port("zookeeper"));
+        wires = new Wires(cluster);
         routes = cluster.members.server(0).routes();
         variables.put(
                 "member",
@@ -106,10 +100,7 @@ class AccessMatrixTest {
 
     @AfterEach
     void stop() throws IOException {
-        zooKeeper.close();
-        nacos.close();
-        rocketMq.close();
-        grpc.close();
+        wires.close();
         cluster.close();
     }
 
@@ -141,7 +132,7 @@ class AccessMatrixTest {
 
     /// The instances of a silent connection would expire later, during another client's request.
     private void endNacosRegistrations() {
-        nacos.close();
+        wires.nacos.close();
         Polling.await(
                 "the lease of Nacos' connection ends",
                 Duration.ofMinutes(2),
@@ -167,8 +158,8 @@ class AccessMatrixTest {
     private void run(String protocol, String line) throws Exception {
         Matcher parts = LINE.matcher(line);
         assertThat(parts.matches()).isTrue();
-        String request = expand(parts.group(3));
-        Wire wire = wire(protocol, request);
+        String request = Wires.expand(parts.group(3), variables);
+        Wire wire = wires.of(protocol, request);
         String kind = parts.group(1) == null ? "" : parts.group(1);
         // The ports of Kubernetes and Apollo have paths that others have, too.
         List<DeclaredRoute> own = routes.stream()
@@ -195,7 +186,7 @@ class AccessMatrixTest {
                 fault(step, Client.ANONYMOUS, "fails although the protocol admits it", anonymous.text());
             }
             cluster.admit(protocol, "");
-            zooKeeper.disconnect(Client.ANONYMOUS);
+            wires.zooKeeper.disconnect(Client.ANONYMOUS);
         }
     }
 
@@ -255,44 +246,15 @@ class AccessMatrixTest {
     }
 
     private void prepare(Step step, Client client) throws IOException {
-        if (!step.wire.equals(zooKeeper)) {
+        if (!step.wire.equals(wires.zooKeeper)) {
             // The member would close it while it is idle.
-            zooKeeper.disconnect(Client.ANONYMOUS);
+            wires.zooKeeper.disconnect(Client.ANONYMOUS);
         }
         if (!step.wire.hasLogin()) {
             cluster.admit(step.protocol, client.role());
-        } else if (step.wire.equals(zooKeeper)) {
-            zooKeeper.connect(client);
+        } else if (step.wire.equals(wires.zooKeeper)) {
+            wires.zooKeeper.connect(client);
         }
-    }
-
-    private Wire wire(String protocol, String request) {
-        if (request.matches("(GET|PUT|POST|PATCH|DELETE|LOCK|UNLOCK) /(?!hidden).*")) {
-            boolean hasOwnPort =
-                    Set.of("consul", "apollo", "nacos", "kubernetes").contains(protocol)
-                            && !request.contains(" /kubernetes/");
-            return new HttpWire(cluster, hasOwnPort ? cluster.port(protocol) : cluster.clientPort());
-        }
-        return switch (protocol) {
-            case "rocketmq" -> request.startsWith("classic ") ? new ClassicWire(cluster) : rocketMq;
-            case "nacos" -> nacos;
-            case "seata" -> new SeataWire(cluster.port("seata"));
-            case "redis" -> new RedisWire(cluster.port("redis"));
-            case "dns" -> new DnsWire(cluster.dnsPort);
-            case "zookeeper" ->
-                request.matches("[a-z]{4}") ? new ZooKeeperWire.Words(cluster.port("zookeeper")) : zooKeeper;
-            default -> grpc;
-        };
-    }
-
-    private String expand(String request) {
-        String filled = Pattern.compile("\\$(\\w+)")
-                .matcher(request)
-                .replaceAll(name -> Matcher.quoteReplacement(variables.get(name.group(1))));
-        return Pattern.compile("<([^>]*)>")
-                .matcher(filled)
-                .replaceAll(text ->
-                        '"' + Base64.getEncoder().encodeToString(text.group(1).getBytes(UTF_8)) + '"');
     }
 
     /// Returns the markers of a reply that its request does not have.

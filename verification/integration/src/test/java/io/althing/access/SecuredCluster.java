@@ -57,13 +57,14 @@ final class SecuredCluster implements AutoCloseable {
     final TestCluster members;
     private final Map<Client, String> tokens = new EnumMap<>(Client.class);
 
-    SecuredCluster() throws IOException {
+    SecuredCluster(String... flags) throws IOException {
         members = TestCluster.inJvm(
                         1,
                         "--bcrypt-cost=4",
                         "--zookeeper-four-letter-words=*",
                         // Their writes would look like those of a refused request.
                         "--kubernetes-controllers=none")
+                .withFlags(flags)
                 .withProtocols("zookeeper,consul,dns,kubernetes,apollo,nacos,seata,redis,rocketmq,terraform".split(","))
                 .startAll();
         nacosGrpcPort = members.protocolPort(0, "nacos-grpc-listen-urls");

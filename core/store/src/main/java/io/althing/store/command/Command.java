@@ -176,7 +176,7 @@ public sealed interface Command
     /// @param names the names that the request affects. By default, the caller needs write
     ///     permission for the keys with these names
     /// @param takesSpace whether the request may be refused for lack of space. If false, it is
-    ///     applied even if it adds data
+    ///     applied even if it adds data, unless it uses the reserve of its feature's quota
     /// @param request the encoded request, which the store does not interpret. It refers to `names`
     ///     by position
     /// @param growthLimit how much the request may add, as decided by the member that proposes it

@@ -15,14 +15,18 @@ import org.jspecify.annotations.Nullable;
 public enum GrowthLimit {
     /// The request may add any amount.
     NONE,
-    /// The feature has reached its quota. The request may add no row, and only a few bytes.
+    /// The feature has reached its quota. The request may add no row, and only a few bytes, unless
+    /// it uses the reserve: see [io.althing.store.module.Workspace#useQuotaReserve].
     FEATURE_FULL,
     /// The feature is far above its quota. The request may add nothing.
     FEATURE_OVERFULL,
     /// The user has too many old versions. The request may add no row, and only a few bytes.
     USER_FULL,
     /// The heap for leases is full. The request may add no lease.
-    LEASES_FULL;
+    LEASES_FULL,
+    /// The feature has also used up the reserve above its quota. The request may add no row, and
+    /// only a few bytes.
+    RESERVE_FULL;
 
     /// A renewal stores a later time or a higher number, whose encoding can be a little longer.
     @Limit(of = "growth of existing items by one write while a feature is at its quota", unit = Limit.Unit.BYTES)
@@ -34,7 +38,7 @@ public enum GrowthLimit {
         boolean hasGrown = bytes > SLACK_BYTES || bytes > 0 && rows > 0;
         return switch (this) {
             case NONE -> null;
-            case FEATURE_FULL -> hasGrown ? Failure.FEATURE_FULL : null;
+            case FEATURE_FULL, RESERVE_FULL -> hasGrown ? Failure.FEATURE_FULL : null;
             case FEATURE_OVERFULL -> bytes > 0 ? Failure.FEATURE_FULL : null;
             case USER_FULL -> hasGrown ? Failure.STORED_BYTES_LIMIT : null;
             case LEASES_FULL -> leases > 0 ? Failure.TOO_MANY_LEASES : null;

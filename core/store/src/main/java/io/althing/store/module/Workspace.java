@@ -112,6 +112,19 @@ public interface Workspace extends KeyspaceView {
         });
     }
 
+    /// Lets the current request add data while its feature is at most a tenth above its quota, and
+    /// has it refused if it adds data beyond that. This is for two kinds of requests:
+    ///
+    /// - A request that takes space, but finishes or repairs something, such as the rollback of a
+    ///   configuration. It would otherwise be refused at the quota.
+    /// - A request that normally takes no space, but has turned out to create something, such as a
+    ///   consumer group. It would otherwise never be refused, so a leak would have no end.
+    void useQuotaReserve();
+
+    /// Runs `work`, and does not count its rows as growth when the feature is full. Use this only
+    /// for rows whose number and size something else limits, such as one small row for each lease.
+    void runOutsideQuota(Runnable work);
+
     /// Returns the users and roles, including the changes of the current command.
     AuthState auth();
 

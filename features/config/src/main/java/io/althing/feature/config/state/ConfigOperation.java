@@ -28,7 +28,7 @@ public sealed interface ConfigOperation {
     record RollBack(NamespaceId namespace, long release, long ifRelease) implements ConfigOperation {}
 
     /// Removes the namespace's current release and its canaries, so that it has no file. Its
-    /// history is kept.
+    /// history is kept, as far as the settings say.
     record Remove(NamespaceId namespace, long ifRelease) implements ConfigOperation {}
 
     /// Creates a draft or replaces its file. Earlier reviews of the draft are discarded.

@@ -39,7 +39,11 @@ final class ConfigWriter {
     void execute(ConfigOperation operation) {
         switch (operation) {
             case ConfigOperation.Publish publish -> releases.publish(publish);
-            case ConfigOperation.RollBack rollBack -> releases.rollBack(rollBack);
+            case ConfigOperation.RollBack rollBack -> {
+                // A bad release must be revocable while the feature is full.
+                keys.useQuotaReserve();
+                releases.rollBack(rollBack);
+            }
             case ConfigOperation.Remove remove -> releases.remove(remove);
             case ConfigOperation.SaveDraft save -> drafts.save(save);
             case ConfigOperation.DeleteDraft delete -> drafts.delete(delete);
@@ -48,7 +52,10 @@ final class ConfigWriter {
             case ConfigOperation.StartCanary start -> canaries.start(start);
             case ConfigOperation.ChangeCanaryRule change -> canaries.changeRule(change);
             case ConfigOperation.EndCanary end -> canaries.end(end);
-            case ConfigOperation.Report report -> canaries.report(report);
+            case ConfigOperation.Report report -> {
+                keys.useQuotaReserve();
+                canaries.report(report);
+            }
             case ConfigOperation.PutSettings put -> putSettings(put);
             case ConfigOperation.PutDataKey(var id, var key, var ifRevision) -> {
                 var dataKey = DataKeyId.of(id, key.number());
@@ -60,6 +67,8 @@ final class ConfigWriter {
     }
 
     private void putSettings(ConfigOperation.PutSettings put) {
+        // A limit on the history is the way to free space.
+        keys.useQuotaReserve();
         var id = put.namespace().inCluster(NamespaceId.DEFAULT);
         ConfigRefusal.checkRevision(id, reader.settingsRevision(id), put.ifRevision());
         String owner = reader.publicOwner(id);

@@ -65,6 +65,7 @@ final class ReleaseWriter {
 
         add(id, ReleaseKind.REMOVAL, 0, new NamespaceFile(FileFormat.TEXT, ""), List.of(), note);
         CURRENT.put(keys, id, CurrentReleases.NONE);
+        deleteOldReleases(id, CurrentReleases.NONE);
     }
 
     private void checkRelease(NamespaceId id, long ifRelease) {

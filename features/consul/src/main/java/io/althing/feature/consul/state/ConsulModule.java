@@ -82,6 +82,8 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
         if (session.lease() == 0 || keys.hasLease(session.lease()) || SESSIONS.contains(keys, session.id())) {
             throw Reason.SESSION_EXISTS.because("the id of the session or of its lease is taken: try again");
         }
+        // A successor needs a new session to take over a lock, also while the feature is full.
+        keys.useQuotaReserve();
         keys.grantLease(session.lease(), session.leaseTtl());
         SESSIONS.put(keys, session.id(), session, session.lease());
         LAST_CHANGES.add(keys, Change.SESSIONS);

@@ -40,14 +40,18 @@ public final class CoordinationModule extends TypedStateMachine<CoordinationRequ
         return switch (request) {
             case CoordinationRequest.DescribeSession(var session, var delay, var label, var user) -> {
                 Rejections.requireSession(keys, session);
-                SESSIONS.put(keys, session, new SessionDescription(delay, label, user));
+                // Other features need sessions too. The limit for leases bounds these rows.
+                keys.runOutsideQuota(() -> SESSIONS.put(keys, session, new SessionDescription(delay, label, user)));
                 yield new CoordinationResponse.Done();
             }
             case CoordinationRequest.Acquire operation -> lockManager.acquire(operation);
             case CoordinationRequest.Release operation -> lockManager.release(operation);
             case CoordinationRequest.Cancel operation -> lockManager.cancel(operation);
             case CoordinationRequest.Proclaim operation -> lockManager.proclaim(operation);
-            case CoordinationRequest.ResizeSemaphore(var semaphore) -> lockManager.resize(semaphore);
+            case CoordinationRequest.ResizeSemaphore(var semaphore) -> {
+                keys.useQuotaReserve();
+                yield lockManager.resize(semaphore);
+            }
             case CoordinationRequest.ForceRelease operation -> lockManager.forceRelease(operation);
             case CoordinationRequest.ChangeCounter operation -> Counters.change(operation, keys);
             case CoordinationRequest.TakePermits operation -> RateLimits.take(operation, keys.timeMillis(), keys);

@@ -48,6 +48,11 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
 
     private static final int EXPIRIES_PER_OPERATION = 200;
 
+    private static final String LEASE_GROUP = "coordination.k8s.io";
+
+    /// An existing Lease may grow to this size while the feature is full.
+    private static final int SMALL_LEASE_BYTES_MAX = 4 << 10;
+
     private ObjectState() {
         super(
                 NUMBER,
@@ -116,7 +121,10 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
         long expiryMillis = put.lifeMillis() == 0 ? 0 : keys.timeAfter(put.lifeMillis());
         var object =
                 new StoredObject(put.content(), put.user(), keys.calendarMillis(), previous, deletion, expiryMillis);
-        if (put.condition().term() == 0) {
+        if (put.condition().term() == 0 && old != null && isSmallLease(put)) {
+            // A new holder adds its managed fields. It must be able to take over while the feature is full.
+            keys.runOutsideQuota(() -> OBJECTS.put(keys, key, object));
+        } else if (put.condition().term() == 0) {
             OBJECTS.put(keys, key, object);
         } else {
             StoredKey payer = old == null && put.owner() != null ? put.owner() : key;
@@ -129,6 +137,10 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
                 put.content().links());
         mark(key, !held.equals(claims), keys);
         return new ObjectOutcome.Applied(keys.nextRevision());
+    }
+
+    private static boolean isSmallLease(Put put) {
+        return put.key().group().equals(LEASE_GROUP) && put.content().json().length() <= SMALL_LEASE_BYTES_MAX;
     }
 
     private static boolean mayCreate(StoredKey key, KeyspaceView keys) {
@@ -184,7 +196,7 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
     /// operators.
     @Override
     protected WorkClass workClassOf(ObjectOperation operation) {
-        return operation instanceof Put put && put.key().group().equals("coordination.k8s.io")
+        return operation instanceof Put put && put.key().group().equals(LEASE_GROUP)
                 ? WorkClass.LIVENESS
                 : WorkClass.ORDINARY;
     }

@@ -65,6 +65,9 @@ final class OffsetWriter {
     }
 
     private void createGroup(String name) {
+        if (!MessagingTables.GROUPS.contains(keys, name)) {
+            keys.useQuotaReserve();
+        }
         new IdleGroups(keys).createOrUse(ConsumerGroup.classic(name));
     }
 
@@ -143,6 +146,8 @@ final class OffsetWriter {
     }
 
     private void sendBack(SendBack back) {
+        // The consumer cannot get past the message until it is sent back.
+        keys.useQuotaReserve();
         createGroup(back.group());
         var message = back.message().withRetries(back.retries()).asDeadLetter(back.topic());
         var retries = retries(back.group());

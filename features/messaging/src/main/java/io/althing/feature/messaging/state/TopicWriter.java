@@ -53,6 +53,9 @@ final class TopicWriter {
         if (existing != null && (isNew || existing.topic().queues() != topic.queues())) {
             throw MessagingRefusal.exists(topic.name());
         }
+        if (existing == null && !isNew) {
+            keys.useQuotaReserve();
+        }
         TOPICS.put(keys, topic.name(), new TopicEntry(topic, false));
         if (existing != null
                 && (existing.topic().retentionMillis() != topic.retentionMillis()
@@ -137,6 +140,7 @@ final class TopicWriter {
         if (existing != null) {
             return existing;
         }
+        keys.useQuotaReserve();
         var created = ConsumerGroup.of(name, topic.type() == TopicType.ORDERED);
         new IdleGroups(keys).createOrUse(created);
         return created;
@@ -151,6 +155,7 @@ final class TopicWriter {
         if (existing != null) {
             return existing;
         }
+        keys.useQuotaReserve();
         var created = new StoredSubscription("", generation, Collections.nCopies(topic.queues(), 0L), 0);
         SUBSCRIPTIONS.put(keys, new SubscriptionKey(topic.name(), group.name()), created);
         return created;

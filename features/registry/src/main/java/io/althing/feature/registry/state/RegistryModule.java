@@ -1,5 +1,6 @@
 package io.althing.feature.registry.state;
 
+import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.platform.state.Refusal;
 import io.althing.platform.state.RefusalException;
 import io.althing.platform.state.TypedStateMachine;
@@ -35,6 +36,9 @@ public final class RegistryModule extends TypedStateMachine<RegistryRequest> {
         if (operations.size() > RegistryRequest.OPERATIONS_MAX) {
             return new RegistryResponse.Refused(RegistryResponse.Reason.TOO_LARGE, RegistryRequest.OPERATIONS_MAX, "");
         }
+        if (isAboutHealthOrMember(request)) {
+            keys.useQuotaReserve();
+        }
         var writer = new RegistryWriter(keys, hasTimers);
         for (int i = 0; i < operations.size(); i++) {
             try {
@@ -46,6 +50,16 @@ public final class RegistryModule extends TypedStateMachine<RegistryRequest> {
         }
         writer.finish();
         return new RegistryResponse.Done(keys.revision());
+    }
+
+    /// Returns whether a request only puts checks, as the first report of a failure does, or
+    /// registers a member, without whose node Consul's clients cannot create sessions.
+    private static boolean isAboutHealthOrMember(RegistryRequest request) {
+        List<RegistryOperation> operations = request.operations();
+        return !operations.isEmpty() && operations.stream().allMatch(RegistryOperation.PutCheck.class::isInstance)
+                || operations.stream()
+                        .anyMatch(each -> each instanceof RegistryOperation.PutCheck put
+                                && put.check().id().name().equals(MemberCheck.NAME));
     }
 
     @Override

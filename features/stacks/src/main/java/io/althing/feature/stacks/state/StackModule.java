@@ -54,6 +54,10 @@ public final class StackModule extends TypedStateMachine<StackOperation> {
     }
 
     private static StackResult execute(String name, String user, StackChange change, Workspace keys) {
+        if (isProgressOfApply(change) && LOCKS.contains(keys, name)) {
+            // An apply that is running has created resources, which would be lost if it could not record them.
+            keys.useQuotaReserve();
+        }
         var locks = new StateLockWriter(keys, name, user);
         var versions = new StateVersionWriter(keys, name, user);
         var runs = new StackRunWriter(keys, name, user);
@@ -82,6 +86,14 @@ public final class StackModule extends TypedStateMachine<StackOperation> {
             case StackChange.ReviewPlan review -> new StackResult.Changed(runs.review(review));
             case StackChange.ReportDrift report -> done(() -> runs.reportDrift(report));
         };
+    }
+
+    private static boolean isProgressOfApply(StackChange change) {
+        return change instanceof StackChange.CreateKey
+                || change instanceof StackChange.PutChunk
+                || change instanceof StackChange.WriteState
+                || change instanceof StackChange.AppendJournal
+                || change instanceof StackChange.ReportRun;
     }
 
     private static StackResult done(Runnable change) {

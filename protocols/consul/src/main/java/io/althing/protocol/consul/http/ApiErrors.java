@@ -29,6 +29,9 @@ final class ApiErrors {
     static CommandResult resultOf(Outcome<CommandResult> outcome) {
         return switch (valueOf(outcome)) {
             case CommandResult.Failed(var _, var failure) -> throw of(failure);
+            case CommandResult.Batch batch
+            when batch.isRefusal() && batch.commandResults().getFirst() instanceof CommandResult.Failed failed ->
+                throw of(failed.failure());
             case CommandResult.ModuleResult(var _, ModuleRejection(var text)) -> throw new ApiException(500, text);
             case CommandResult result -> result;
         };
@@ -63,7 +66,8 @@ final class ApiErrors {
         return switch (failure) {
             case UNAUTHENTICATED, PERMISSION_DENIED -> ApiException.permissionDenied();
             case STORED_BYTES_LIMIT -> new ApiException(429, RequestErrors.STORED_BYTES_LIMIT);
-            case FEATURE_FULL -> new ApiException(500, RequestErrors.FEATURE_FULL);
+            case TOO_MANY_LEASES -> of(RequestErrors.of(failure));
+            case FEATURE_FULL -> new ApiException(429, RequestErrors.FEATURE_FULL);
             case NO_SPACE -> new ApiException(500, "the database is full: delete data, or raise its quota");
             case INTERNAL_ERROR -> new ApiException(500, RequestErrors.APPLY_FAILED);
             case STEP_LIMIT, READ_LIMIT, WRITE_LIMIT, LEASE_FULL -> new ApiException(413, failure.budgetText());

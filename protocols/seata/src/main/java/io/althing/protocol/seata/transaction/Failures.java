@@ -33,7 +33,11 @@ final class Failures {
     static boolean isTemporary(Throwable failure) {
         var code = RequestErrors.kindOf(failure);
         return code == ErrorKind.UNAVAILABLE
-                || code == ErrorKind.RESOURCE_EXHAUSTED && reason(failure).isEmpty();
+                || code == ErrorKind.RESOURCE_EXHAUSTED && reason(failure).isEmpty() && !isOutOfSpace(failure);
+    }
+
+    private static boolean isOutOfSpace(Throwable failure) {
+        return cause(failure) instanceof RequestException error && RequestErrors.isOutOfSpace(error);
     }
 
     /// Returns whether the response reports a general failure, such as `BeginFailed`. Failures with
@@ -60,7 +64,7 @@ final class Failures {
         response.setResultCode(ResultCode.Failed);
         response.setTransactionExceptionCode(code(reason(failure), otherwise));
         response.setMsg(
-                isTemporary(failure)
+                isTemporary(failure) || isOutOfSpace(failure)
                         ? RequestErrors.plainText(failure)
                         : text(cause(failure)).replace("INVALID_ARGUMENT: althing: ", ""));
         return response;

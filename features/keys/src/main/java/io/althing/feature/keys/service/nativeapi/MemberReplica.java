@@ -18,7 +18,6 @@ import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.read.Consistency;
@@ -138,10 +137,11 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
         KeyspaceUsage usage = member.store().usage().of(KeysModule.MACHINE.number());
         long quotaBytes = member.quota().bytesMax(usage);
         if (quotaBytes > 0 && usage.liveBytes() > (double) quotaBytes * quotaPercentMax / 100) {
-            throw new RequestException(
+            throw RequestErrors.withReason(
                     ErrorKind.RESOURCE_EXHAUSTED,
                     "the sharded keys are far above their quota, and the request had no effect: delete keys,"
-                            + " run 'ctl shards clean-up', or raise --feature-quota-bytes");
+                            + " run 'ctl shards clean-up', or raise --feature-quota-bytes",
+                    CommandResult.Failure.FEATURE_FULL.name());
         }
     }
 

@@ -104,18 +104,25 @@ final class EvalCommands {
             throw new CommandException("ERR another script has the same SHA-1: change a character of this one");
         }
         LuaScript script = compile(run, source, stored != null);
-        if (stored == null) {
-            if (SCRIPTS.all().count(run.keys()) >= SCRIPTS_MAX) {
-                SCRIPTS.delete(
-                        run.workspace(),
-                        SCRIPT_AGES.all().keys(run.keys(), 1).getFirst().sha());
-            }
-            SCRIPTS.put(
-                    run.workspace(),
-                    sha,
-                    new RedisTables.Script(source, run.workspace().nextRevision()));
+        if (stored == null && source.length() <= KEPT_SOURCE_BYTES_MAX) {
+            // The first run of a script that renews or releases a lock must succeed while the feature is full.
+            run.workspace().runOutsideQuota(() -> store(run, sha, source));
+        } else if (stored == null) {
+            store(run, sha, source);
         }
         return script;
+    }
+
+    private static void store(RedisExecution run, String sha, Bytes source) {
+        if (SCRIPTS.all().count(run.keys()) >= SCRIPTS_MAX) {
+            SCRIPTS.delete(
+                    run.workspace(),
+                    SCRIPT_AGES.all().keys(run.keys(), 1).getFirst().sha());
+        }
+        SCRIPTS.put(
+                run.workspace(),
+                sha,
+                new RedisTables.Script(source, run.workspace().nextRevision()));
     }
 
     private static LuaScript compile(RedisExecution run, Bytes source, boolean isStored) {

@@ -109,7 +109,8 @@ final class ExpiryCommands {
         if (deadline <= run.workspace().timeMillis()) {
             run.database.remove(key, value);
         } else {
-            run.database.put(key, value.withExpiry(deadline));
+            // As in Redis, a key can get an expiry while the memory is full. That adds one row to an index at most.
+            run.workspace().runOutsideQuota(() -> run.database.put(key, value.withExpiry(deadline)));
         }
     }
 

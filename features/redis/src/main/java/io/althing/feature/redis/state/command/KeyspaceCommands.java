@@ -72,7 +72,8 @@ final class KeyspaceCommands {
         return OK;
     }
 
-    /// Publishes a message, and counts its receivers among the subscribers that the operation lists.
+    /// Publishes a message, and counts its receivers among the subscribers that the operation
+    /// lists.
     private static RedisReply publish(RedisExecution run, RedisWords words) {
         if (!run.rights.allows(RedisRights.CHANNELS, words.get(1), true)) {
             throw RedisExecution.denied("a channel", "WRITE", RedisRights.CHANNELS + "NAME");
@@ -97,9 +98,14 @@ final class KeyspaceCommands {
     }
 
     private static RedisReply deleteAll(RedisExecution run, RedisWords words) {
-        return integer(words.from(1).stream()
+        long deleted = words.from(1).stream()
                 .filter(name -> delete(run, run.database.key(name)))
-                .count());
+                .count();
+        if (deleted > 0 && run.isInScript) {
+            // A script that releases a lock may store a marker too, as Redisson's does.
+            run.workspace().useQuotaReserve();
+        }
+        return integer(deleted);
     }
 
     private static RedisReply countExisting(RedisExecution run, RedisWords words) {

@@ -177,10 +177,13 @@ public final class RedisDatabase {
     public void publish(Bytes channel, Bytes payload) {
         requireAtMost(channel.length(), NAME_BYTES_MAX, "bytes in the name of a channel");
         requireAtMost(payload.length(), STRING_BYTES_MAX, "bytes in a message");
-        if (messages == 0) {
-            MESSAGES.all().after(0).delete(workspace(), Integer.MAX_VALUE);
-        }
-        MESSAGES.put(workspace(), messages++, new RedisTables.Published(channel, payload));
+        // Only the messages of the latest operation are stored, so they cannot pile up.
+        workspace().runOutsideQuota(() -> {
+            if (messages == 0) {
+                MESSAGES.all().after(0).delete(workspace(), Integer.MAX_VALUE);
+            }
+            MESSAGES.put(workspace(), messages++, new RedisTables.Published(channel, payload));
+        });
     }
 
     /// Returns the milliseconds until a key expires. If the cluster is still holding back a jump of

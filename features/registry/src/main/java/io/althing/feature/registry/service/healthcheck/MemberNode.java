@@ -17,6 +17,7 @@ import io.althing.node.Member.MemberView;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.controller.ControllerSpec;
+import io.althing.platform.error.RequestErrors;
 import java.net.URI;
 import java.util.Collections;
 import java.util.List;
@@ -78,7 +79,9 @@ public final class MemberNode implements Controller {
             // Ignore a failure and retry: a new cluster refuses the request until all members have reported which
             // state machines they support.
             return context.write(RegistryModule.MACHINE, new RegistryRequest(missing))
-                    .handle((_, _) -> RETRY_MILLIS);
+                    .handle((_, failure) -> failure != null && RequestErrors.isOutOfSpace(RequestErrors.of(failure))
+                            ? REPEAT_MILLIS
+                            : RETRY_MILLIS);
         }
         Check check = registry.check(new CheckId(node.name(), MemberCheck.NAME));
         if (check == null || check.health() == Health.CRITICAL) {
