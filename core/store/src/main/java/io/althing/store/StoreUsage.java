@@ -52,10 +52,13 @@ public final class StoreUsage {
         return modules.all();
     }
 
-    /// Returns the size of the old versions, in all keyspaces, that are charged to the user with
+    /// Returns the size of the old versions that are charged to the user with
     /// this [io.althing.store.auth.User#account].
     public long oldBytesOfAccount(long account) {
-        return oldVersions.bytesOfAccount(account);
+        return oldVersions.bytesOfAccount(
+                account,
+                keyspace -> !(modules.find(keyspace) instanceof StateMachineModule module)
+                        || module.history().isChargedToUsers());
     }
 
     private KeyspaceUsage of(KeyspaceState keyspace, String name) {

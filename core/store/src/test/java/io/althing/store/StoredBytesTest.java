@@ -13,12 +13,17 @@ import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.KeyOperation;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.index.StoreOptions;
+import io.althing.store.module.HistoryPolicy;
 import io.althing.store.module.ScriptModule;
+import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
+import io.althing.store.module.Workspace;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -204,6 +209,42 @@ class StoredBytesTest {
                         .isEqualTo(expected);
             }
         }
+    }
+
+    @Test
+    void aHistoryThatIsLongerThanTheDefaultIsNotChargedToUsers() {
+        StateMachineModule keeping = new StateMachineModule() {
+            @Override
+            public int number() {
+                return FIRST.number();
+            }
+
+            @Override
+            public String name() {
+                return "keeping";
+            }
+
+            @Override
+            public HistoryPolicy history() {
+                return new HistoryPolicy(Duration.ofDays(1), 1 << 20);
+            }
+
+            @Override
+            public ModuleResponse apply(Command.ModuleRequest request, Workspace keys) {
+                return FIRST.apply(request, keys);
+            }
+        };
+        for (ScriptModule module : List.of(FIRST, FIRST, SECOND, SECOND)) {
+            assertThat(as("ann", module.request("put a 1"))).isNull();
+        }
+        long ofBoth = store.usage().oldBytesOfAccount(User.account("ann"));
+        store.flush();
+        store.close();
+        store = Store.open(home.open(), StateMachineModules.of(keeping, SECOND), StoreOptions.TINY);
+
+        assertThat(store.usage().oldBytesOfAccount(User.account("ann")))
+                .isPositive()
+                .isEqualTo(ofBoth / 2);
     }
 
     private void disturb(int choice) {

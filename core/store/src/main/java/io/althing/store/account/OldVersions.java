@@ -7,9 +7,11 @@ import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.IntPredicate;
 
 /// Counts the bytes of the old versions that are still on this member's disk, by keyspace and by
 /// user. Only the apply thread changes the counts, and any thread may read them.
@@ -23,11 +25,17 @@ public final class OldVersions {
     private static final byte KEYSPACE_ROW = 'O';
     private static final byte ACCOUNT_ROW = 'U';
 
+    /// The old versions of one user in one keyspace.
+    private record Share(long account, int keyspace) {
+        static final Comparator<Share> ORDER =
+                Comparator.comparingLong(Share::account).thenComparingInt(Share::keyspace);
+    }
+
     private final AtomicLongArray addedBytes = new AtomicLongArray(KeyspaceId.MAX + 1);
     private final AtomicLongArray removedBytes = new AtomicLongArray(KeyspaceId.MAX + 1);
-    private final ConcurrentSkipListMap<Long, Long> bytesByAccount = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<Share, Long> bytesByShare = new ConcurrentSkipListMap<>(Share.ORDER);
     private final BitSet changedKeyspaces = new BitSet();
-    private final TreeSet<Long> changedAccounts = new TreeSet<>();
+    private final TreeSet<Share> changedShares = new TreeSet<>(Share.ORDER);
 
     /// Loads the counts that [#writeTo] has stored.
     public OldVersions(Engine engine) {
@@ -40,8 +48,8 @@ public final class OldVersions {
         }
         try (var rows = engine.scan(Column.META, new byte[] {ACCOUNT_ROW}, new byte[] {ACCOUNT_ROW + 1})) {
             while (rows.next()) {
-                long account = new ByteReader(rows.key(), 1, 1 + Long.BYTES).readLong();
-                bytesByAccount.put(account, new ByteReader(rows.value()).readVarint());
+                var key = new ByteReader(rows.key(), 1, rows.key().length);
+                bytesByShare.put(new Share(key.readLong(), key.readByte()), new ByteReader(rows.value()).readVarint());
             }
         }
     }
@@ -64,8 +72,9 @@ public final class OldVersions {
         totals.addAndGet(keyspace, bytes);
         changedKeyspaces.set(keyspace);
         if (version.account() != 0) {
-            bytesByAccount.merge(version.account(), sign * bytes, (was, by) -> was + by == 0 ? null : was + by);
-            changedAccounts.add(version.account());
+            var share = new Share(version.account(), keyspace);
+            bytesByShare.merge(share, sign * bytes, (was, by) -> was + by == 0 ? null : was + by);
+            changedShares.add(share);
         }
     }
 
@@ -77,10 +86,13 @@ public final class OldVersions {
             var row = new ByteWriter(20).writeVarint(addedBytes.get(number)).writeVarint(removedBytes.get(number));
             batch.put(Column.META, new byte[] {KEYSPACE_ROW, (byte) number}, row.toByteArray());
         }
-        for (long account : changedAccounts) {
-            byte[] key =
-                    new ByteWriter(9).writeByte(ACCOUNT_ROW).writeLong(account).toByteArray();
-            long bytes = bytesOfAccount(account);
+        for (Share share : changedShares) {
+            byte[] key = new ByteWriter(10)
+                    .writeByte(ACCOUNT_ROW)
+                    .writeLong(share.account)
+                    .writeByte(share.keyspace)
+                    .toByteArray();
+            long bytes = bytesByShare.getOrDefault(share, 0L);
             if (bytes == 0) {
                 batch.delete(Column.META, key);
             } else {
@@ -89,7 +101,7 @@ public final class OldVersions {
             }
         }
         changedKeyspaces.clear();
-        changedAccounts.clear();
+        changedShares.clear();
     }
 
     public long bytesOfKeyspace(int keyspace) {
@@ -103,7 +115,14 @@ public final class OldVersions {
         return addedBytes.get(keyspace);
     }
 
-    public long bytesOfAccount(long account) {
-        return bytesByAccount.getOrDefault(account, 0L);
+    /// Returns the bytes of a user's old versions in the keyspaces that `isIncluded` accepts.
+    public long bytesOfAccount(long account, IntPredicate isIncluded) {
+        long sum = 0;
+        for (var entry : bytesByShare
+                .subMap(new Share(account, 0), new Share(account, KeyspaceId.MAX + 1))
+                .entrySet()) {
+            sum += isIncluded.test(entry.getKey().keyspace) ? entry.getValue() : 0;
+        }
+        return sum;
     }
 }

@@ -18,4 +18,10 @@ public record HistoryPolicy(Duration retention, long bytesMax) {
     private static final long DEFAULT_BYTES_MAX = 64 << 20;
 
     public static final HistoryPolicy DEFAULT = new HistoryPolicy(DEFAULT_RETENTION, DEFAULT_BYTES_MAX);
+
+    /// Returns whether the old versions count for the limits of the users who wrote them. A longer
+    /// history than the default does not: a user cannot shorten it, and would be refused for days.
+    public boolean isChargedToUsers() {
+        return retention.compareTo(DEFAULT_RETENTION) <= 0;
+    }
 }
