@@ -15,8 +15,14 @@ import org.jspecify.annotations.Nullable;
 /// Only entries that were already in the journal at the start are recorded. A command that kills
 /// the process every time is among them after the first restart, and new writes never pay for this
 /// file.
+///
+/// The file has a second place, for the step in which the last runs have ended and their number.
 public final class ReplayTrail {
     private static final int BYTES = 2 * Long.BYTES + 3 * Integer.BYTES;
+    private static final int ENDED_RUNS_AT = 2 * BYTES;
+
+    /// One run proves little, because the process may have been killed for another reason.
+    private static final int ENDED_RUNS_MAX = 2;
 
     private final ByteBuffer file;
     private final long lastIndex;
@@ -28,17 +34,31 @@ public final class ReplayTrail {
     public ReplayTrail(Disk disk, Path directory, long lastIndex) throws MemberStartException {
         Path path = directory.resolve("applying");
         try {
-            this.file = disk.map(path, BYTES);
+            this.file = disk.map(path, ENDED_RUNS_AT + Integer.BYTES);
         } catch (IOException e) {
             throw new MemberStartException("cannot use " + path + ": " + e.getMessage(), e);
         }
         this.lastIndex = lastIndex;
+        if (unfinished() instanceof ApplyStep step) {
+            file.putInt(ENDED_RUNS_AT, step.equals(read(BYTES)) ? file.getInt(ENDED_RUNS_AT) + 1 : 1);
+            file.put(BYTES, file, 0, BYTES);
+        }
+    }
+
+    /// Returns the step in which so many runs have ended that it must not be tried again; null if
+    /// there is none.
+    public @Nullable ApplyStep fatal() {
+        return file.getInt(ENDED_RUNS_AT) >= ENDED_RUNS_MAX ? read(BYTES) : null;
     }
 
     /// Returns the command, or part of a command, whose application began but never finished; null
     /// if there is none.
     public @Nullable ApplyStep unfinished() {
-        long index = file.rewind().getLong();
+        return read(0);
+    }
+
+    private @Nullable ApplyStep read(int place) {
+        long index = file.position(place).getLong();
         return index == 0 ? null : new ApplyStep(index, file.getInt(), file.getInt(), file.getInt(), file.getLong());
     }
 

@@ -90,6 +90,11 @@ public final class SkippedCommands {
                 && step.position() < batch.commands().size();
     }
 
+    /// Returns whether a step is skipped, alone or with its whole command.
+    public boolean covers(ApplyStep step) {
+        return steps.contains(step) || steps.contains(step.endOfLease(0, 0));
+    }
+
     /// Returns the entry with a [SkipMarks] mark on each command that the operator wants skipped.
     /// Thread-safe.
     public LogEntry mark(LogEntry logEntry) {

@@ -131,7 +131,11 @@ final class ApplyMonitor implements ApplySupervisor {
         if (!DiskFailure.isCauseOf(failure)) {
             advise("apply_halted", thrownIn, "this command stops the member");
         }
-        workEnded();
+        // Let the next start count an overflow of the stack or the heap. Other failures, such as those of
+        // the disk or of a missing plug-in, are not the fault of the command.
+        if (!(failure instanceof StackOverflowError || failure instanceof OutOfMemoryError)) {
+            workEnded();
+        }
     }
 
     /// Remembers the step in which an exception was first seen, which is the innermost one.

@@ -1,6 +1,8 @@
 package io.althing.node.runtime;
 
 import io.althing.journal.Journal;
+import io.althing.node.ApplyStep;
+import io.althing.node.FatalCommandException;
 import io.althing.node.LeaderInfo;
 import io.althing.node.Member;
 import io.althing.node.MemberOptions;
@@ -77,7 +79,7 @@ final class MemberComponents {
         long incarnation = environment.random().nextLong();
         var skipped = SkippedCommands.open(
                 environment.disk(), options, journal, store.applied().index());
-        this.applyMonitor = newApplyMonitor();
+        this.applyMonitor = newApplyMonitor(skipped);
         RecoveredState recovered = StartupRecovery.recovered(journal, store);
         Raft raft = newRaft(recovered);
         this.clusterClock = newClusterClock(raft);
@@ -151,8 +153,13 @@ final class MemberComponents {
                 this::nameOf);
     }
 
-    private ApplyMonitor newApplyMonitor() throws MemberStartException {
+    private ApplyMonitor newApplyMonitor(SkippedCommands skipped) throws MemberStartException {
         var trail = new ReplayTrail(environment.disk(), options.directory(), journal.lastIndex());
+        if (trail.fatal() instanceof ApplyStep step
+                && step.index() > store.applied().index()
+                && !skipped.covers(step)) {
+            throw new FatalCommandException(step);
+        }
         return new ApplyMonitor(environment, trail, options.requestTimeoutNanos());
     }
 

@@ -102,8 +102,12 @@ public final class AlthingMetrics implements MetricsSource {
                 .sample(health.failures.get());
         out.gauge("althing_apply_last_failure_index", "Log index of the last failed command; 0 for none.")
                 .sample(health.lastFailureIndex);
+        applyStuck(out, health.isStuck);
+    }
+
+    public static void applyStuck(PrometheusText out, boolean isStuck) {
         out.gauge("althing_apply_stuck", "1 while the apply thread does not finish one step.")
-                .sample(health.isStuck ? 1 : 0);
+                .sample(isStuck ? 1 : 0);
     }
 
     private void member(PrometheusText out, Member.MemberStatus status, StoreView store) {

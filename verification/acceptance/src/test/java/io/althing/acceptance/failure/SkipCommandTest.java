@@ -56,6 +56,14 @@ class SkipCommandTest {
         }
     }
 
+    /// Returns the status and the text of `/livez`, or an empty string if there is no response.
+    private static String liveness(TestCluster cluster, HttpClient http) {
+        var live = HttpRequest.newBuilder(URI.create(cluster.url(0) + "/livez")).build();
+        return http.sendAsync(live, HttpResponse.BodyHandlers.ofString())
+                .handle((response, failure) -> failure == null ? response.statusCode() + " " + response.body() : "")
+                .join();
+    }
+
     private static void grantAndRevoke(TestCluster cluster, HttpClient http, long lease) throws Exception {
         var body = HttpRequest.BodyPublishers.ofString("{\"ID\":" + lease + ",\"TTL\":600}");
         var request = HttpRequest.newBuilder().POST(body);
@@ -105,9 +113,13 @@ class SkipCommandTest {
                 cluster.restart(0);
                 ChildProgram.awaitExit(cluster.process(0));
             }
-            cluster.withEnvironment(
-                    "ALTHING_SKIP_COMMAND",
-                    advice(cluster, 0, "apply_interrupted").orElseThrow());
+            String step = advice(cluster, 0, "apply_interrupted").orElseThrow();
+            cluster.restart(0);
+            Polling.await(
+                    "a member that stays up", () -> liveness(cluster, http).startsWith("503 "));
+            assertThat(liveness(cluster, http)).contains("--skip-command=" + step);
+            cluster.kill(0);
+            cluster.withEnvironment("ALTHING_SKIP_COMMAND", step);
             cluster.startAll();
             assertThat(cluster.metric(0, "althing_leases")).isZero();
 
@@ -141,6 +153,23 @@ class SkipCommandTest {
             }
             assertThat(Files.readString(cluster.log(0)))
                     .contains("event=controller_interrupted work=\"halting/greedy\" crashes=2");
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aMemberStaysUpAfterACommandHasOverflowedItsStackAtTwoRestarts() throws Exception {
+        try (TestCluster cluster = cluster(1).startAll();
+                HttpClient http = HttpClient.newHttpClient()) {
+            Files.createFile(root.resolve("trigger"));
+            for (int restart = 0; restart < 3; restart++) {
+                assertThat(ChildProgram.awaitExit(cluster.process(0))).isEqualTo(HALTED);
+                cluster.restart(0);
+            }
+            Polling.await(
+                    "a member that stays up", () -> liveness(cluster, http).startsWith("503 "));
+            assertThat(advice(cluster, 0, "apply_halted")).isPresent();
+            assertThat(Files.readString(cluster.log(0))).contains("event=apply_held");
         }
     }
 }
