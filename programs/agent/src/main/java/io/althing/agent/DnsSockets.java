@@ -7,6 +7,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class DnsSockets implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(DnsSockets.class.getName());
     private static final int QUERY_BYTES_MAX = 4_096;
+    private static final int BIND_ATTEMPTS_MAX = 20;
     private static final int IDLE_MILLIS = 10_000;
 
     /// The limit for concurrent UDP queries, and separately for TCP connections. Further queries
@@ -43,10 +45,29 @@ final class DnsSockets implements AutoCloseable {
         this.recursors = recursors;
         this.responder = responder;
         this.sourceLimits = sourceLimits;
-        this.udp = new DatagramSocket(address);
-        this.tcp = new ServerSocket(udp.getLocalPort(), 0, address.getAddress());
+        SocketPair sockets = bind(address);
+        this.udp = sockets.udp;
+        this.tcp = sockets.tcp;
         listeners.start("dns-udp", this::receive);
         listeners.start("dns-tcp", this::accept);
+    }
+
+    private record SocketPair(DatagramSocket udp, ServerSocket tcp) {}
+
+    /// Binds both sockets to the same port. For port 0, the operating system chooses a port that is
+    /// free for UDP. That port may be in use for TCP, and this method then tries another one.
+    private static SocketPair bind(InetSocketAddress address) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            var datagrams = new DatagramSocket(address);
+            try {
+                return new SocketPair(datagrams, new ServerSocket(datagrams.getLocalPort(), 0, address.getAddress()));
+            } catch (BindException e) {
+                datagrams.close();
+                if (address.getPort() != 0 || attempt == BIND_ATTEMPTS_MAX) {
+                    throw e;
+                }
+            }
+        }
     }
 
     int port() {
