@@ -13,7 +13,8 @@ public final class MemberMetrics {
 
     /// Returns the sum of a metric over all members.
     ///
-    /// @param counter the name of the metric, with its labels if it has any
+    /// @param counter the name of the metric, with the labels of one series, or without labels for
+    ///     the sum of all its series
     public static double sum(List<String> endpoints, String counter) throws IOException {
         double sum = 0;
         try (HttpClient http = HttpClient.newHttpClient()) {
@@ -32,9 +33,9 @@ public final class MemberMetrics {
 
     private static double value(String page, String counter) throws IOException {
         return page.lines()
-                .filter(line -> line.startsWith(counter + " "))
-                .findFirst()
-                .map(line -> Double.parseDouble(line.substring(counter.length())))
+                .filter(line -> line.startsWith(counter + " ") || line.startsWith(counter + "{"))
+                .map(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .reduce(Double::sum)
                 .orElseThrow(() -> new IOException("no " + counter + " on the metrics page of a member"));
     }
 }

@@ -26,7 +26,7 @@ public final class SizingTrial implements Trial {
     /// The memory and disk usage of the first member, in bytes.
     ///
     /// @param heap the heap in use after a full garbage collection
-    /// @param quota the size that counts against `--quota-backend-bytes`
+    /// @param quota the current data of all features, which counts against their quotas
     /// @param disk the size of the store's files, without the journal
     private record Footprint(double heap, double quota, double disk, double resident) {
         static Footprint of(BenchCluster benchCluster) throws IOException {
@@ -37,7 +37,7 @@ public final class SizingTrial implements Trial {
             }
             return new Footprint(
                     benchCluster.liveHeapBytes(0),
-                    MemberMetrics.sum(first, "etcd_mvcc_db_total_size_in_use_in_bytes"),
+                    MemberMetrics.sum(first, "althing_feature_stored_bytes"),
                     MemberMetrics.sum(first, "etcd_mvcc_db_total_size_in_bytes"),
                     benchCluster.usage(0).residentBytes());
         }
