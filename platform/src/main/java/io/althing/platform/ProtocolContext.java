@@ -119,7 +119,10 @@ public final class ProtocolContext implements AutoCloseable {
                 1,
                 TimeUnit.SECONDS);
         this.userMeters = new UserMeters(
-                () -> member.store().auth(), account -> member.store().account(account), System::nanoTime);
+                () -> member.store().auth(),
+                account -> member.store().account(account),
+                member.metrics().refusedPutsByUser,
+                System::nanoTime);
         long sampleMillis = UserMeters.SAMPLE_PERIOD.toMillis();
         Background.scheduleWithFixedDelay(
                 timers, userMeters::sample, sampleMillis, sampleMillis, TimeUnit.MILLISECONDS);

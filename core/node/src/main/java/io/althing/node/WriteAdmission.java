@@ -12,6 +12,7 @@ import io.althing.store.command.RangeQuery;
 import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.data.Limit;
 import java.util.List;
+import java.util.Map;
 
 /// Checks writes against the quotas before a member proposes them. Each member checks the writes of
 /// its own clients against its own state, so concurrent writes may slightly exceed a quota.
@@ -68,11 +69,15 @@ public record WriteAdmission(StorageQuota quota, StoreView store, long memberId)
     /// Returns whether a write must be refused, because it puts keys for a user who has too many
     /// old versions. Even an overwrite is refused, because its old version stays until a
     /// compaction.
-    public boolean exceedsLimitOfUser(Command command) {
+    ///
+    /// @param refusalsByUser the counts to which a refusal is added
+    public boolean exceedsLimitOfUser(Command command, Map<String, Long> refusalsByUser) {
         Command asked = command instanceof Command.Audited audited ? audited.command() : command;
-        return asked instanceof Command.Authenticated(var user, var _, var plain)
-                && isFull(user)
-                && putBytes(plain) > 0;
+        if (asked instanceof Command.Authenticated(var user, var _, var plain) && isFull(user) && putBytes(plain) > 0) {
+            refusalsByUser.merge(user, 1L, Long::sum);
+            return true;
+        }
+        return false;
     }
 
     /// Returns the command with the growth limit that each of its requests to a module needs.

@@ -17,6 +17,7 @@ import io.althing.store.module.ScriptModule;
 import io.althing.store.module.StateMachineModules;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class WriteAdmissionTest {
@@ -161,17 +162,19 @@ class WriteAdmissionTest {
         apply(new AuthChange.Enable(Bytes.utf8("key")));
         var admission = new WriteAdmission(StorageQuota.NONE, store, SELF);
         var overwrite = new Command.Authenticated("ann", put("a", 100_000));
+        var refusals = new TreeMap<String, Long>();
         int accepted = 0;
-        for (; !admission.exceedsLimitOfUser(overwrite) && accepted < 100; accepted++) {
+        for (; !admission.exceedsLimitOfUser(overwrite, refusals) && accepted < 100; accepted++) {
             apply(overwrite);
         }
 
         assertThat(accepted).as("twice the limit, and 1 MiB").isEqualTo(15);
         assertThat(limitFor(StorageQuota.NONE, new Command.Authenticated("ann", FIRST.request("put b 1"))))
                 .isEqualTo(GrowthLimit.USER_FULL);
-        assertThat(admission.exceedsLimitOfUser(new Command.Authenticated("bob", put("a", 1))))
+        assertThat(admission.exceedsLimitOfUser(new Command.Authenticated("bob", put("a", 1)), refusals))
                 .isFalse();
         compact();
-        assertThat(admission.exceedsLimitOfUser(overwrite)).isFalse();
+        assertThat(admission.exceedsLimitOfUser(overwrite, refusals)).isFalse();
+        assertThat(refusals).containsExactly(Map.entry("ann", 1L));
     }
 }

@@ -108,6 +108,9 @@ final class ModuleApplier implements ModulePermissions {
             return new CommandResult.ModuleResult(pendingState.readRevision(), response);
         }
         savepoint.run();
+        if (refusal == CommandResult.Failure.STORED_BYTES_LIMIT && !user.isEmpty()) {
+            pendingState.accounts().countRefusal(User.account(user));
+        }
         return new CommandResult.Failed(
                 pendingState.revision(), areDisksFull ? CommandResult.Failure.NO_SPACE : refusal);
     }

@@ -12,6 +12,7 @@ import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
+import io.althing.store.command.GrowthLimit;
 import io.althing.store.command.KeyOperation;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
@@ -90,6 +91,13 @@ class StoredBytesTest {
 
     private static Command.DeleteRange deleteOf(String key) {
         return new Command.DeleteRange(single(key), false);
+    }
+
+    @Test
+    void aRefusalBecauseOfOldVersionsIsCountedForTheUser() {
+        assertThat(as("ann", FIRST.request("put a 1").limitedBy(GrowthLimit.USER_FULL)))
+                .isEqualTo(Failure.STORED_BYTES_LIMIT);
+        assertThat(store.account(User.account("ann")).refusals).isEqualTo(1);
     }
 
     @Test

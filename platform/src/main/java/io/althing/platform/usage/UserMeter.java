@@ -113,7 +113,8 @@ final class UserMeter {
 
     Totals totals() {
         var refusals = new HashMap<>(refused);
-        refusals.put(UserLimit.STORED_BYTES, all.accounts.apply(account).refusals);
+        refusals.put(
+                UserLimit.STORED_BYTES, all.accounts.apply(account).refusals + all.refusedPuts.getOrDefault(name, 0L));
         return new Totals(all.nanoTime(), requests.sum(), bytes.sum(), Map.copyOf(delayed), refusals);
     }
 

@@ -29,6 +29,7 @@ public final class UserMeters {
 
     final Supplier<AuthState> auth;
     final LongFunction<AccountEntry> accounts;
+    final Map<String, Long> refusedPuts;
 
     /// The meters of the connections whose requests a gateway has forwarded, by their ids.
     final Map<String, ClientMeter> forwarded = new ConcurrentHashMap<>();
@@ -37,7 +38,13 @@ public final class UserMeters {
     private final Map<String, UserMeter> users = new ConcurrentHashMap<>();
 
     /// @param accounts returns the store's totals for an account, such as its stored bytes
-    public UserMeters(Supplier<AuthState> auth, LongFunction<AccountEntry> accounts, LongSupplier nanoTime) {
+    /// @param refusedPuts see [io.althing.node.metrics.NodeMetrics#refusedPutsByUser]
+    public UserMeters(
+            Supplier<AuthState> auth,
+            LongFunction<AccountEntry> accounts,
+            Map<String, Long> refusedPuts,
+            LongSupplier nanoTime) {
+        this.refusedPuts = refusedPuts;
         this.auth = auth;
         this.accounts = accounts;
         this.nanoTime = nanoTime;
@@ -90,6 +97,7 @@ public final class UserMeters {
         AuthState now = auth.get();
         users.values()
                 .removeIf(user -> now.user(user.name) == null && user.connections.get() + user.watches.get() == 0);
+        refusedPuts.keySet().removeIf(name -> now.user(name) == null);
         all().forEach(UserMeter::sample);
     }
 

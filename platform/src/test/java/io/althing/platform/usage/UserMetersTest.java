@@ -12,6 +12,8 @@ import io.althing.store.auth.User;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
 import io.althing.store.data.Bytes;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,8 +26,9 @@ class UserMetersTest {
     private AuthState auth =
             AuthState.OFF.enabled(Bytes.utf8("key")).with(user("ann")).with(user("bob"));
     private long now = -5 * SECOND;
+    private final Map<String, Long> refusedPuts = new HashMap<>();
     private final UserMeters meters = new UserMeters(
-            () -> auth, account -> AccountEntry.find(new PendingAccounts().publish(), account), () -> now);
+            () -> auth, account -> AccountEntry.find(new PendingAccounts().publish(), account), refusedPuts, () -> now);
     private final ClientMeter connection = meters.connect();
 
     private static User user(String name) {
@@ -44,6 +47,15 @@ class UserMetersTest {
 
     private LimitUse use(UserLimit limit) {
         return meters.recentUse().getFirst().getValue().get(limit.ordinal());
+    }
+
+    @Test
+    void putsThatTheMemberRefusedCountUntilTheirUserIsDeleted() {
+        request(ANN);
+        refusedPuts.putAll(Map.of("ann", 3L, "deleted", 1L));
+        assertThat(use(UserLimit.STORED_BYTES).refused()).isEqualTo(3);
+        meters.sample();
+        assertThat(refusedPuts).containsOnlyKeys("ann");
     }
 
     @Test

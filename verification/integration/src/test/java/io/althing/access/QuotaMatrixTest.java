@@ -113,6 +113,10 @@ class QuotaMatrixTest {
                 repeatUntilRefused(lastRepeated);
                 check(line, send(line), false);
             }
+            case "soon" -> {
+                Polling.isTrueWithin(Duration.ofSeconds(30), () -> isExpected(line, send(line)));
+                check(line, send(line), true);
+            }
             case "fill", "leak" -> repeatUntilRefused(line);
             case "each" -> filled.forEach(number -> check(line, send(line, number), true));
             default -> assertThat(line.kind).isEqualTo("new");
@@ -160,15 +164,18 @@ class QuotaMatrixTest {
 
     private void check(Line line, Wire.Reply reply, boolean mustSucceed) {
         Matcher captured = Pattern.compile(line.pattern).matcher(reply.text());
-        boolean isExpected = Pattern.compile(line.expected, Pattern.DOTALL)
-                .matcher(reply.text())
-                .find();
-        if (reply.isOk() != mustSucceed || !isExpected || !captured.find()) {
+        if (reply.isOk() != mustSucceed || !isExpected(line, reply) || !captured.find()) {
             faults.add("in the turn of %s, `%s %s` has the reply %.330s%n"
                     .formatted(fullFeature, line.kind, line.request, reply.text()));
         } else if (!line.variable.isEmpty()) {
             variables.put(line.variable, captured.group(1));
         }
+    }
+
+    private static boolean isExpected(Line line, Wire.Reply reply) {
+        return Pattern.compile(line.expected, Pattern.DOTALL)
+                .matcher(reply.text())
+                .find();
     }
 
     private static Map<String, List<Line>> features() throws IOException {

@@ -25,6 +25,10 @@ public final class NodeMetrics {
     /// The size of the journal's files, measured at the start and after each flush of the store.
     public final AtomicLong journalFileBytes = new AtomicLong();
 
+    /// How many puts this member has refused because of old versions, by user. These puts never
+    /// reach the store, which counts the other refusals. The meters of users drop deleted users.
+    public final Map<String, Long> refusedPutsByUser = new ConcurrentHashMap<>();
+
     /// The time until each feature reaches its quota, by name. Only growing features have an entry.
     public final Map<String, Long> featureSecondsUntilFull = new ConcurrentHashMap<>();
 

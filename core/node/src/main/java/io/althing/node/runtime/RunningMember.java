@@ -145,7 +145,7 @@ public final class RunningMember implements Member, AutoCloseable {
         }
         List<Command> all = new ArrayList<>(commands.size());
         for (Command command : commands) {
-            if (admission.exceedsLimitOfUser(command)) {
+            if (admission.exceedsLimitOfUser(command, metrics().refusedPutsByUser)) {
                 var refused = new CommandResult.Failed(store().revision(), CommandResult.Failure.STORED_BYTES_LIMIT);
                 replies.forEach(reply -> reply.accept(new Outcome.Answered<>(refused)));
                 return;

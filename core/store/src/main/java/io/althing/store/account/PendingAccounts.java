@@ -105,7 +105,7 @@ public final class PendingAccounts {
         return AccountEntry.find(accounts.current(), account);
     }
 
-    void countRefusal(long account) {
+    public void countRefusal(long account) {
         var before = get(account);
         accounts.put(new AccountEntry(account, before.storedBytes, before.refusals + 1, before.leases));
     }

@@ -11,6 +11,7 @@ import io.althing.api.v1.InstanceHealth;
 import io.althing.api.v1.InstanceId;
 import io.althing.api.v1.InstanceState;
 import io.althing.api.v1.ListInstancesRequest;
+import io.althing.api.v1.ListNodesRequest;
 import io.althing.api.v1.ListServicesRequest;
 import io.althing.api.v1.RegisterInstanceRequest;
 import io.althing.api.v1.RegisterInstanceResponse;
@@ -106,6 +107,22 @@ class ServicesServiceTest {
                                 .setHost("10.0.0.1")
                                 .setPort(80))
                         .build());
+    }
+
+    /// The node is charged to no user, so a user could otherwise fill the registry beyond its
+    /// limit.
+    @Test
+    void aRefusedRegistrationLeavesNoSharedNode() {
+        var request = RegisterInstanceRequest.newBuilder()
+                .setInstance(Instance.newBuilder()
+                        .setId(InstanceId.newBuilder().setName("a"))
+                        .setService("orders")
+                        .setHost("10.0.0.1"))
+                .setLease(4711)
+                .build();
+        assertThatThrownBy(() -> services().register(request)).hasMessageContaining("lease");
+        assertThat(services().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList())
+                .isEmpty();
     }
 
     @Test

@@ -54,6 +54,10 @@ final class KvWriter {
 
     KvEntry unlock(KvOperation operation, KvEntry before) {
         ConsulModule.usableLeaseOf(operation.session(), keys);
+        if (operation.value().length() > before.value().length()) {
+            // A release is applied while the feature is full, so its value would otherwise escape the quota.
+            keys.useQuotaReserve();
+        }
         return put(operation, before.lockIndex(), null, 0, before);
     }
 

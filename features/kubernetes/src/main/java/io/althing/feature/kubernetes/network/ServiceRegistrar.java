@@ -19,6 +19,7 @@ import io.althing.feature.registry.state.RegistryResponse;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.KubernetesNames;
 import io.althing.feature.registry.state.model.Node;
+import io.althing.platform.error.RequestErrors;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -100,6 +101,20 @@ public final class ServiceRegistrar implements ObjectReconciler {
         if (changes.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
+        return write(key, changes).exceptionallyCompose(failure -> {
+            List<RegistryOperation> removals = changes.stream()
+                    .filter(RegistryOperation.DeleteInstance.class::isInstance)
+                    .toList();
+            // A full registry refuses the new endpoints, but must not keep those that are gone. The failure is still
+            // reported, so that the new endpoints are retried.
+            return removals.isEmpty() || !RequestErrors.isOutOfSpace(RequestErrors.of(failure))
+                    ? CompletableFuture.failedFuture(failure)
+                    : write(key, removals).thenCompose(_ -> CompletableFuture.failedFuture(failure));
+        });
+    }
+
+    /// Writes as many changes as fit into one request, and enqueues the Service again for the rest.
+    private CompletionStage<Void> write(ObjectKey key, List<RegistryOperation> changes) {
         var request = new RegistryRequest(changes.subList(0, Math.min(changes.size(), CHANGES_MAX)));
         return context.platform().write(RegistryModule.MACHINE, request).thenAccept(response -> {
             if (response instanceof RegistryResponse.Refused refused

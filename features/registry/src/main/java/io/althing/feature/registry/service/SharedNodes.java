@@ -35,7 +35,22 @@ public final class SharedNodes {
             }
             var create = RegistryRequest.of(new RegistryOperation.PutNode(Node.shared(node), RegistryOperation.ANY));
             return registry.write(ControllerContext.MEMBER, create, RegistryResponse.class)
-                    .thenCompose(_ -> write(registry, caller, node, request, creations - 1));
+                    .thenCompose(_ ->
+                            deleteNodeIfRefused(registry, node, write(registry, caller, node, request, creations - 1)));
         });
+    }
+
+    /// Deletes a new node again if its first instance is refused. The node is charged to no user,
+    /// so a user who has reached its limit could otherwise fill the registry with empty nodes.
+    private static CompletableFuture<RegistryResponse> deleteNodeIfRefused(
+            StateAccess<RegistryRequest> registry, String node, CompletableFuture<RegistryResponse> written) {
+        var delete = RegistryRequest.of(
+                new RegistryOperation.DeleteNode(node, RegistryOperation.DeleteNode.IF_EMPTY_SHARED));
+        return written.handle((response, failure) -> failure != null || response.isRefusal())
+                .thenCompose(isRefused -> isRefused
+                        ? registry.write(ControllerContext.MEMBER, delete, RegistryResponse.class)
+                                .handle((_, _) -> true)
+                                .thenCompose(_ -> written)
+                        : written);
     }
 }

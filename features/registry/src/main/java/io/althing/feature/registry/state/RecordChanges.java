@@ -38,7 +38,7 @@ final class RecordChanges {
     private final ChangeRevisions revisions;
     private final CheckWriter checks;
 
-    /// The nodes from which instances were removed since the last [#deleteEmptySharedNodes].
+    /// The nodes that may have become empty since the last [#deleteEmptySharedNodes].
     private final TreeSet<String> leftNodes = new TreeSet<>();
 
     /// @param hasTimers whether checks get timers; false for the copy of another cluster's registry
@@ -97,8 +97,13 @@ final class RecordChanges {
         if (instance != null) {
             CHECKS.where(id.node(), id.name()).rows(keys, ALL).forEach(this::deleteCheck);
             instances.delete(instance.value());
-            leftNodes.add(id.node());
+            mayBeEmpty(id.node());
         }
+    }
+
+    /// Lets the next [#deleteEmptySharedNodes] examine a node.
+    void mayBeEmpty(String node) {
+        leftNodes.add(node);
     }
 
     /// Deletes the [Node#shared] nodes that have lost their last instance. A node is kept if a

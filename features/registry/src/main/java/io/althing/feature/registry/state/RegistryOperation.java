@@ -19,7 +19,11 @@ public sealed interface RegistryOperation {
     record PutNode(Node node, long ifRevision) implements RegistryOperation {}
 
     /// Removes a node with its instances and checks.
-    record DeleteNode(String node, long ifRevision) implements RegistryOperation {}
+    record DeleteNode(String node, long ifRevision) implements RegistryOperation {
+        /// A condition with which only an empty [Node#shared] node is removed. For any other node,
+        /// the operation succeeds and has no effect.
+        public static final long IF_EMPTY_SHARED = -2;
+    }
 
     /// Registers an instance, or replaces its description. The node must exist. An operator's
     /// [OverrideState] can take precedence over `state`.

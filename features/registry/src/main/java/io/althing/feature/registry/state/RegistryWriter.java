@@ -46,6 +46,8 @@ final class RegistryWriter {
                 checkRevision(() -> view.node(node.name()), ifRevision, node.name());
                 changes.putNode(node);
             }
+            case RegistryOperation.DeleteNode(var name, var ifRevision)
+            when ifRevision == RegistryOperation.DeleteNode.IF_EMPTY_SHARED -> changes.mayBeEmpty(name);
             case RegistryOperation.DeleteNode(var name, var ifRevision) -> {
                 node(name);
                 checkRevision(() -> view.node(name), ifRevision, name);

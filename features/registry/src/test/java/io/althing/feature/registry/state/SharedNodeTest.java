@@ -34,6 +34,13 @@ class SharedNodeTest {
     }
 
     @Test
+    void theCleanUpAfterARefusalKeepsANodeThatAnotherInstanceUses() {
+        registry.done(SHARED, put("web", FIRST, 0));
+        registry.done(new RegistryOperation.DeleteNode(NODE, RegistryOperation.DeleteNode.IF_EMPTY_SHARED));
+        assertThat(registry.find(FIRST)).isNotNull();
+    }
+
+    @Test
     void oneRequestCanReplaceItsOnlyInstance() {
         registry.done(SHARED, put("web", FIRST, 0));
         registry.done(DELETE_FIRST, put("web", SECOND, 0));

@@ -12,6 +12,7 @@ import io.althing.feature.registry.state.datacenter.DatacentersModule;
 import io.althing.feature.registry.state.datacenter.DatacentersView;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.OwnState;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +62,8 @@ final class CopyWriter {
     ///
     /// @param before the stored state that the operations are based on
     /// @return false if the cluster cannot write now, or if `before` is outdated because another
-    ///     leader has changed the copy. The caller must then read the state again
+    ///     leader has changed the copy. The caller must then read the state again. The future fails
+    ///     if this cluster has no space for the operations
     CompletableFuture<Boolean> write(
             Registered<Datacenter> before, Datacenter after, List<RegistryOperation> operations) {
         return write(before.value(), before.changeRevision(), after, operations);
@@ -90,7 +92,12 @@ final class CopyWriter {
     /// Writes one log entry, and returns its revision or [#FAILED].
     private CompletableFuture<Long> writePart(Datacenter datacenter, long ifRevision, List<RegistryOperation> part) {
         return context.write(DatacentersModule.MACHINE, new DatacenterRequest.Update(datacenter, ifRevision, part))
-                .handle((response, _) -> response)
+                .handle((response, failure) -> {
+                    if (failure != null && RequestErrors.isOutOfSpace(RequestErrors.of(failure))) {
+                        throw RequestErrors.of(failure);
+                    }
+                    return response;
+                })
                 .thenCompose(response -> {
                     if (!(response instanceof RegistryResponse.Refused(var reason, var operation, var name))
                             || part.isEmpty()

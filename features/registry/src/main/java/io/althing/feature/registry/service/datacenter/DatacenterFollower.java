@@ -10,6 +10,8 @@ import io.althing.feature.registry.state.datacenter.Datacenter;
 import io.althing.feature.registry.state.datacenter.RegistryExport;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.store.data.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -99,7 +101,8 @@ final class DatacenterFollower {
                     return context.offload(() -> new Reading(response, entries(response), tookNanos));
                 })
                 .handle((reading, failure) -> failure == null ? follow(known, reading) : failed(known, failure))
-                .thenCompose(Function.identity());
+                .thenCompose(Function.identity())
+                .exceptionallyCompose(this::reportIfOutOfSpace);
     }
 
     private CompletionStage<Long> follow(Registered<Datacenter> known, Reading reading) {
@@ -153,20 +156,28 @@ final class DatacenterFollower {
     }
 
     private CompletionStage<Long> failed(Registered<Datacenter> known, Throwable failure) {
+        // Unwrap the failure, which the intermediate stages have wrapped.
+        Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+        return report(known, "datacenter_unreachable", String.valueOf(cause.getMessage()));
+    }
+
+    private CompletionStage<Long> reportIfOutOfSpace(Throwable failure) {
+        if (!(failure.getCause() instanceof RequestException error) || !RequestErrors.isOutOfSpace(error)) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        String problem = "this cluster has no space for the copy (feature `datacenters`): " + error.getMessage();
+        return report(writer.find(name), "datacenter_copy_full", problem);
+    }
+
+    /// Logs and stores why the copy is not current, at most once in [#PROBLEM_MILLIS].
+    private CompletionStage<Long> report(Registered<Datacenter> known, String event, String problem) {
         Datacenter before = known.value();
         long now = context.nowMillis();
         if (!before.problem().isEmpty() && now - problemMillis <= PROBLEM_MILLIS) {
             return Controller.next(RETRY_MILLIS);
         }
         problemMillis = now;
-        // Unwrap the failure, which the intermediate stages have wrapped.
-        String problem = String.valueOf(
-                Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
-        LOG.log(
-                System.Logger.Level.WARNING,
-                "event=datacenter_unreachable datacenter={0} problem=\"{1}\"",
-                name,
-                problem);
+        LOG.log(System.Logger.Level.WARNING, "event={0} datacenter={1} problem=\"{2}\"", event, name, problem);
         String text = problem.substring(0, Math.min(problem.length(), PROBLEM_LENGTH_MAX));
         return writer.write(known, before.withProblem(text), List.of()).thenApply(_ -> RETRY_MILLIS);
     }

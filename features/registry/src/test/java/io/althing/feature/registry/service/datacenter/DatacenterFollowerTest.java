@@ -18,6 +18,8 @@ import io.althing.platform.TestOptions;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.controller.ControllerSpec;
+import io.althing.store.cluster.MemberAlarm;
+import io.althing.store.command.Command;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -119,6 +121,20 @@ class DatacenterFollowerTest {
         follower.step();
         assertThat(nodes("paged")).containsExactly("kept", "new");
         assertThat(find("paged").revision()).isEqualTo(9);
+    }
+
+    @Test
+    void aCopyThatDoesNotFitIsReportedUntilThereIsSpace() {
+        var follower = follower("large", _ -> response("large", "n1").build());
+        var full = new MemberAlarm(SoloMember.ID, MemberAlarm.Kind.DISK_FULL);
+        member.write(new Command.RaiseAlarm(full), _ -> {});
+        follower.step();
+        assertThat(find("large").problem()).contains("has no space for the copy", "space exceeded");
+
+        member.write(new Command.ClearAlarm(full), _ -> {});
+        follower.step();
+        assertThat(find("large").problem()).isEmpty();
+        assertThat(nodes("large")).containsExactly("n1");
     }
 
     /// So that the source can send a new list when they change.
