@@ -53,6 +53,9 @@ public final class DiskSpaceMonitor {
     /// The compacted revision when the store's files were last defragmented.
     private long defragmentedRevision;
 
+    /// The result of [#compactedBytes] when the store's files were last defragmented.
+    private long defragmentedBytes;
+
     /// The file systems that the member writes to.
     public interface Volumes {
         /// Returns the free and the total space of each file system.
@@ -77,6 +80,12 @@ public final class DiskSpaceMonitor {
 
         boolean isFreed() {
             return freeBytes >= 2 * reserveBytes();
+        }
+
+        /// Returns how much space must be freed to end the alarm, but at least a quarter of the
+        /// reserve, so that defragmentations stay rare.
+        long missingBytes() {
+            return Math.max(reserveBytes() / 4, 2 * reserveBytes() - freeBytes);
         }
 
         /// Returns whether so little is free that the member should stop writing if it can.
@@ -138,11 +147,32 @@ public final class DiskSpaceMonitor {
             all.forEach(diskSpace ->
                     log(System.Logger.Level.INFO, "disk_space_freed", diskSpace, "the disk has enough space again"));
             member.write(new Command.ClearAlarm(own), outcome -> {});
-        } else if (isRaised && defragmentedRevision < store.compactedRevision() && store.isCompactionDone()) {
+        } else if (isRaised && isDefragmentationDue(store, all)) {
             // Defragment explicitly, because the engine frees the space by itself only while new data is written.
             defragmentedRevision = store.compactedRevision();
+            defragmentedBytes = compactedBytes(store);
             store.defragment();
         }
+    }
+
+    /// A defragmentation rewrites all files of the store. It follows each compaction of etcd's
+    /// keys. The other features are compacted up to once a second, so their compactions cause a
+    /// defragmentation only if new data is refused and they have freed enough to end the alarm.
+    private boolean isDefragmentationDue(StoreView store, List<DiskSpace> all) {
+        if (defragmentedRevision < store.compactedRevision()) {
+            return store.isCompactionDone();
+        }
+        long freedBytes = compactedBytes(store) - defragmentedBytes;
+        return lowDirectories.contains(DATA)
+                && store.fullDisks().refusesNewData()
+                && all.stream().anyMatch(disk -> disk.directory().equals(DATA) && freedBytes >= disk.missingBytes());
+    }
+
+    /// Returns the size of all old versions that compactions have ever deleted.
+    private static long compactedBytes(StoreView store) {
+        return store.usage().all().stream()
+                .mapToLong(usage -> usage.everSupersededBytes() - usage.oldBytes())
+                .sum();
     }
 
     /// Reports whether the member should withdraw before its disk fills up completely. It stays

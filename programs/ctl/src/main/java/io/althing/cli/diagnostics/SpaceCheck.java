@@ -44,7 +44,9 @@ final class SpaceCheck {
     /// The free space that even a small store should have for its growth.
     private static final long GROWTH_BYTES = 2L << 30;
 
-    private static final String COMPACT = "delete old versions with `ctl compact REVISION`, and start the members with"
+    private static final String COMPACT_COMMAND =
+            "`ctl compact REVISION` (`ctl endpoint status -o json` shows the current revision)";
+    private static final String COMPACT = "delete old versions with " + COMPACT_COMMAND + ", and start the members with"
             + " --auto-compaction-retention 1h, or with a shorter time if the flag is already set";
 
     /// The use of one feature's quota, as one member reports it.
@@ -106,7 +108,7 @@ final class SpaceCheck {
         } else if (old > used / 2) {
             advice = "old versions are the cause: " + COMPACT;
         } else {
-            advice = "delete keys and then run `ctl compact REVISION`, or raise --quota-backend-bytes";
+            advice = "delete keys and then run " + COMPACT_COMMAND + ", or raise --quota-backend-bytes";
         }
         return new Finding(
                 use.grade(),
