@@ -8,9 +8,11 @@ import com.google.protobuf.WireFormat;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
 import io.althing.store.data.Limit;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.InflaterInputStream;
 
 /// Protects against requests that are small on the wire but huge in memory. A few bytes can
 /// decompress to megabytes, and two bytes can parse to an object. This class counts the growth
@@ -46,6 +48,17 @@ public final class Expansion {
                 throw refusal("has more than " + INFLATED_BYTES_MAX + " bytes when it is decompressed");
             }
             return plain;
+        }
+    }
+
+    /// Decompresses zlib data that has a limit of its own, such as the body of one message.
+    /// Authorise the request first.
+    ///
+    /// @param bytesMax the maximum number of bytes to return; the rest is not decompressed
+    /// @throws IOException if the data is not valid zlib
+    public static byte[] inflate(byte[] compressed, int bytesMax) throws IOException {
+        try (var in = new InflaterInputStream(new ByteArrayInputStream(compressed))) {
+            return in.readNBytes(bytesMax);
         }
     }
 

@@ -42,6 +42,11 @@ public interface ReadPermission {
         return (authorizer, caller) -> authorizer.checkWrite(caller, KeyRange.single(key));
     }
 
+    /// Returns a permission that requires write access to at least one key of a range.
+    static ReadPermission toWritePartOf(KeyRange range) {
+        return (authorizer, caller) -> authorizer.checkWritePartOf(caller, range);
+    }
+
     default ReadPermission and(ReadPermission other) {
         return (authorizer, caller) ->
                 check(authorizer, caller) instanceof Failure failure ? failure : other.check(authorizer, caller);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -16,6 +17,7 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.elements.ClassesShouldConjunction;
 import com.tngtech.archunit.lang.syntax.elements.GivenClassesConjunction;
+import io.althing.platform.expansion.YamlText;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.Features;
 import java.time.Clock;
@@ -525,6 +527,53 @@ class ArchitectureRulesTest {
                         access -> access.getTarget().getFullName().startsWith("java.util.regex.Pattern.compile(")
                                 && !access.getOrigin().getName().equals("<clinit>")))
                 .because("a client's expression can backtrack for years: see Regex"));
+    }
+
+    private static GivenClassesConjunction noClassesOfMembers() {
+        return noClasses()
+                .that()
+                .resideInAnyPackage(
+                        "io.althing.platform..",
+                        "io.althing.feature..",
+                        "io.althing.protocol..",
+                        "io.althing.server..");
+    }
+
+    @Test
+    void membersReadTheYamlOfClientsThroughYamlText() {
+        check(noClassesOfMembers()
+                .and()
+                // These read files of the operator.
+                .haveNameNotMatching(".*\\.(SettingsFile|DatacenterOptions)")
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "YAML is parsed without YamlText", ArchitectureRulesTest::parsesYamlDirectly))
+                .because("the parser can expand a short text until it fills the heap"));
+    }
+
+    private static boolean parsesYamlDirectly(JavaAccess<?> access) {
+        String owner = access.getTargetOwner().getName();
+        if (owner.matches("org\\.snakeyaml\\..*\\.(Load|Parse|Compose)|io\\.althing\\..*\\.(DocumentItems|YamlValues)")) {
+            return true;
+        }
+        boolean takesText = owner.endsWith(".scanner.StreamReader")
+                || owner.endsWith(".NacosArchive") && access.getName().equals("unpack");
+        return takesText
+                && access.getOriginOwner().getAccessesFromSelf().stream()
+                        .noneMatch(other -> other.getOrigin().equals(access.getOrigin())
+                                && other.getTargetOwner().isEquivalentTo(YamlText.class));
+    }
+
+    @Test
+    void membersDecompressTheDataOfClientsInOnePlace() {
+        check(noClassesOfMembers()
+                .and()
+                // StackCipher reads only what a member has compressed.
+                .haveNameNotMatching(".*\\.(Expansion|StackCipher)")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("java\\.util\\.(zip|jar)\\.(Inflater.*|.*(GZIP|Zip|Jar)(InputStream|File))")
+                .because("a few bytes can decompress to gigabytes: see Expansion, and NacosArchive for ZIP files"));
     }
 
     @Test

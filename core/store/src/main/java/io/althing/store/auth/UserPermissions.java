@@ -61,6 +61,11 @@ public final class UserPermissions {
         return isRoot || ranges.reads().overlaps(range);
     }
 
+    /// Whether at least one key of the range may be written. The range must not be empty.
+    public boolean mayWritePartOf(KeyRange range) {
+        return isRoot || ranges.writes().overlaps(range);
+    }
+
     /// Whether every key of the range may be written.
     public boolean mayWrite(KeyRange range) {
         return isRoot || ranges.writes().includes(range);

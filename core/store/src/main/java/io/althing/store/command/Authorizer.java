@@ -81,6 +81,11 @@ public final class Authorizer {
         return authorize(caller, userPermissions -> userPermissions.mayReadPartOf(range));
     }
 
+    /// Checks that the caller may write at least one key of the range. The range must not be empty.
+    public @Nullable Failure checkWritePartOf(Caller caller, KeyRange range) {
+        return authorize(caller, userPermissions -> userPermissions.mayWritePartOf(range));
+    }
+
     /// Checks that the caller may execute an operation on the keys of clients.
     public @Nullable Failure check(Caller caller, KeyOperation keyOperation) {
         return authorize(caller, userPermissions -> allows(caller, userPermissions, keyOperation));

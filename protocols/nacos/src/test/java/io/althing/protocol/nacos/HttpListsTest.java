@@ -4,6 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.client.nacos.NacosArchive;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.RangePermission.Access;
+import io.althing.store.command.AuthChange;
+import io.althing.store.command.Command;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -105,10 +111,14 @@ class HttpListsTest {
     }
 
     private static String upload(String query, byte[] archive) {
+        return upload(NACOS, query, archive);
+    }
+
+    private static String upload(HttpFixture nacos, String query, byte[] archive) {
         String form = "--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a.zip\"\r\n\r\n"
                 + new String(archive, StandardCharsets.ISO_8859_1) + "\r\n--b--\r\n";
         byte[] body = form.getBytes(StandardCharsets.ISO_8859_1);
-        var response = NACOS.exchange(
+        var response = nacos.exchange(
                         "POST", "/v1/cs/configs?import=true&" + query, "multipart/form-data; boundary=b", body)
                 .join();
         return response.statusCode() + " " + new String(response.body(), UTF_8);
@@ -146,6 +156,46 @@ class HttpListsTest {
         assertThat(uploadDescription("{g: &g long, metadata: [{group: *g, dataId: a}]}"))
                 .startsWith("400 ")
                 .contains("has an alias");
+    }
+
+    @Test
+    void aLongTagPrefixIsRefusedBeforeItIsCopiedIntoEachNode() throws IOException {
+        String yaml = "%TAG !e! tag:" + "x".repeat(200_000) + "\n---\nmetadata: [" + "!e!a b,".repeat(20_000) + "]";
+        assertThat(uploadDescription(yaml)).startsWith("400 ").contains("%TAG directive");
+    }
+
+    @Test
+    void anArchiveIsUnpackedOnlyForUsersWhoMayWriteSomeConfiguration() {
+        try (var nacos = new HttpFixture()) {
+            KeyRange files = KeyRange.prefix(Bytes.utf8("config/default/g/"));
+            for (Command change : List.<Command>of(
+                    new AuthChange.AddUser("root", ""),
+                    new AuthChange.GrantRole("root", "root"),
+                    new AuthChange.AddUser("reader", ""),
+                    new AuthChange.AddRole("reader"),
+                    new AuthChange.GrantRole("reader", "reader"),
+                    new AuthChange.GrantPermission("reader", new RangePermission(Access.READ, files)),
+                    new AuthChange.AddUser("writer", ""),
+                    new AuthChange.AddRole("writer"),
+                    new AuthChange.GrantRole("writer", "writer"),
+                    new AuthChange.GrantPermission("writer", new RangePermission(Access.READ_WRITE, files)),
+                    new AuthChange.Enable(Bytes.utf8("key")))) {
+                var applied = new CompletableFuture<Object>();
+                nacos.member.write(change, applied::complete);
+                applied.join();
+            }
+            byte[] damaged = {1, 2, 3};
+            nacos.certificateUser = "reader";
+            assertThat(upload(nacos, "namespace=a", damaged)).startsWith("403 ");
+            nacos.certificateUser = "writer";
+            assertThat(upload(nacos, "namespace=a", damaged)).startsWith("400 ").contains("no complete ZIP");
+            assertThat(upload(nacos, "namespace=a", archiveOfGroup("g"))).contains("\"succCount\":1");
+            assertThat(upload(nacos, "namespace=a", archiveOfGroup("other"))).startsWith("403 ");
+        }
+    }
+
+    private static byte[] archiveOfGroup(String group) {
+        return NacosArchive.pack(List.of(new NacosArchive.Entry(group, "a", "1", "", "", "")));
     }
 
     private static String uploadDescription(String yaml) throws IOException {

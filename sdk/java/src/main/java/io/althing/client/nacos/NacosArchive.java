@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.Reader;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -72,10 +75,19 @@ public final class NacosArchive {
     /// @param bytesMax the maximum total size of the extracted files
     /// @throws IllegalArgumentException if the archive is damaged, too large, or not a Nacos export
     public static List<Entry> unpack(byte[] archive, int bytesMax) {
+        return unpack(archive, bytesMax, StringReader::new);
+    }
+
+    /// Works like [#unpack(byte[], int)], but lets the caller limit the work of the YAML parser. Use
+    /// this for an archive from an untrusted source.
+    ///
+    /// @param yamlReader returns the reader from which the parser gets the given text. The function
+    ///     and the reader may throw an unchecked exception to reject the archive
+    public static List<Entry> unpack(byte[] archive, int bytesMax, Function<String, Reader> yamlReader) {
         Map<String, String> texts = texts(archive, bytesMax);
         String metadata = texts.remove(METADATA);
         String firstMetadata = texts.remove(FIRST_METADATA);
-        Map<String, Map<?, ?>> described = metadata == null ? Map.of() : descriptions(metadata);
+        Map<String, Map<?, ?>> described = metadata == null ? Map.of() : descriptions(metadata, yamlReader);
         Map<String, String> apps = new HashMap<>();
         Objects.requireNonNullElse(firstMetadata, "")
                 .lines()
@@ -147,7 +159,7 @@ public final class NacosArchive {
         return texts;
     }
 
-    private static Map<String, Map<?, ?>> descriptions(String yaml) {
+    private static Map<String, Map<?, ?>> descriptions(String yaml, Function<String, Reader> yamlReader) {
         Object root;
         try {
             var settings = LoadSettings.builder()
@@ -159,8 +171,8 @@ public final class NacosArchive {
                     .build();
             // Some versions of Nacos begin the YAML with a tag that names a Java class. Remove that tag.
             String plain = yaml.replaceFirst("^!!\\S+", "");
-            checkSize(new Parse(settings).parseString(plain));
-            root = new Load(settings).loadFromString(plain);
+            checkSize(new Parse(settings).parseReader(yamlReader.apply(plain)));
+            root = new Load(settings).loadFromReader(yamlReader.apply(plain));
         } catch (YamlEngineException e) {
             throw refusal(METADATA + " is no valid YAML");
         }

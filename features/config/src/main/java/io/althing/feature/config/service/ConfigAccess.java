@@ -165,6 +165,14 @@ public final class ConfigAccess {
         state.require(caller, ReadPermission.toWrite(ConfigPermission.RELEASES.key(namespace)));
     }
 
+    /// Checks that the caller may release at least one namespace of an organisation now. Call this
+    /// before expensive work that reveals which namespaces a request changes.
+    ///
+    /// @throws RequestException if the caller lacks the permission
+    public void requireAnyRelease(Caller caller, String organisation) {
+        state.require(caller, ReadPermission.toWritePartOf(ConfigPermission.RELEASES.allOf(organisation)));
+    }
+
     /// Counts the entries in this member's own state. May block.
     public ConfigTotals totals() {
         return state.readNow(keys -> new ConfigReader(keys).totals());

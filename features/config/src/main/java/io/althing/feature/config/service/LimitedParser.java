@@ -1,5 +1,6 @@
 package io.althing.feature.config.service;
 
+import io.althing.platform.expansion.YamlText;
 import io.althing.platform.program.ProgramException;
 import io.althing.store.data.Limit;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -30,7 +31,8 @@ final class LimitedParser implements Parser {
     /// Returns a composer for the documents in a text. It throws a [ProgramException] when a limit
     /// is exceeded.
     static Composer composer(String text, LoadSettings settings) {
-        return new Composer(settings, new LimitedParser(new ParserImpl(settings, new StreamReader(settings, text))));
+        var reader = new StreamReader(settings, new YamlText(text));
+        return new Composer(settings, new LimitedParser(new ParserImpl(settings, reader)));
     }
 
     @Override

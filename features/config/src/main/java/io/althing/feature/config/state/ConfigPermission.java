@@ -39,7 +39,7 @@ public enum ConfigPermission {
 
     /// Returns the range of this permission's keys for all namespaces whose paths begin with these
     /// names.
-    KeyRange allOf(String... names) {
+    public KeyRange allOf(String... names) {
         return KeyRange.prefix(Bytes.utf8(prefix + String.join("/", names) + "/"));
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.feature.config.state.model.FileFormat;
 import io.althing.feature.config.state.model.NamespaceFile;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -45,6 +46,16 @@ class SyntaxCheckTest {
         assertThat(problem(YAML, aliases.toString())).isEmpty();
         assertThat(problem(YAML, "[".repeat(1 << 20))).isNotEmpty();
         assertThat(problem(JSON, "[".repeat(1 << 20))).isNotEmpty();
+    }
+
+    @Test
+    void aLongTagPrefixIsRefusedBeforeItIsCopiedIntoEachNode() {
+        assertThat(problem(YAML, "%TAG !e! tag:example.com,2000:\n---\na: !e!b c")).isEmpty();
+        assertThat(problem(YAML, "a: no %TAG " + "x".repeat(1_000))).isEmpty();
+        for (String before : List.of("", "\uFEFF", "a: b\n...\n", "%YAML 1.2\r")) {
+            assertThat(problem(YAML, before + "%TAG !e! tag:" + "x".repeat(1_000) + "\n---\n[!e!a b]"))
+                    .contains("%TAG directive");
+        }
     }
 
     @Test

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.platform.expansion.YamlText;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -54,7 +55,7 @@ final class YamlBody {
                 .setBufferSize(BUFFER_CHARACTERS)
                 .build();
         try {
-            var parser = new ParserImpl(settings, new StreamReader(settings, text));
+            var parser = new ParserImpl(settings, new StreamReader(settings, new YamlText(text)));
             parser.next();
             if (parser.next().getEventId() != Event.ID.DocumentStart) {
                 throw invalid("it is empty");

@@ -61,6 +61,10 @@ class RequestBodiesTest {
         assertThat(refusal(() -> yaml(text.toString()))).startsWith("413");
         assertThat(refusal(() -> yaml("a: &a [*a]"))).startsWith("400");
         assertThat(refusal(() -> yaml("[".repeat(10_000)))).contains("nested");
+        assertThat(refusal(() -> RequestBodies.yaml(
+                        ("%TAG !e! tag:" + "x".repeat(1_000) + "\n---\na: !e!b c").getBytes(UTF_8), _ -> {})))
+                .startsWith("400")
+                .contains("%TAG directive");
     }
 
     @Test

@@ -107,6 +107,13 @@ public final class NacosConfigs {
         access.requireWatch(caller);
     }
 
+    /// Checks that the caller may publish at least one file.
+    ///
+    /// @throws RequestException if the caller lacks the permission
+    public void requirePublisher(Caller caller) {
+        access.requireAnyRelease(caller, organisation);
+    }
+
     /// Checks, without writing, that the caller may publish the file and that the file is
     /// well-formed. Throws the error that [#publish] would fail with otherwise.
     public void check(Caller caller, NamespaceId namespace, Publication publication) {

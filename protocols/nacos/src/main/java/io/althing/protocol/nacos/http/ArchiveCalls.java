@@ -7,6 +7,7 @@ import io.althing.feature.config.state.model.Release;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
+import io.althing.platform.expansion.YamlText;
 import io.althing.platform.read.ReadQueue;
 import io.althing.protocol.nacos.config.ConfigCatalog;
 import io.althing.protocol.nacos.config.NacosConfigFile;
@@ -82,6 +83,11 @@ final class ArchiveCalls {
     }
 
     CompletableFuture<NacosHttpResponse> importFiles(NacosHttpRequest call, Caller caller) {
+        if (call.upload().isEmpty()) {
+            throw new IllegalArgumentException("send the archive as the part \"file\" of a form: curl -F file=@FILE");
+        }
+        // The names of the files are known only after unpacking, so first check that the caller may write any file.
+        configs.requirePublisher(caller);
         return limited(() -> importNow(call, caller));
     }
 
@@ -136,11 +142,8 @@ final class ArchiveCalls {
     }
 
     private Map<NamespaceId, Publication> unpack(NacosHttpRequest call, Caller caller, String tenant) {
-        if (call.upload().isEmpty()) {
-            throw new IllegalArgumentException("send the archive as the part \"file\" of a form: curl -F file=@FILE");
-        }
         Map<NamespaceId, Publication> files = new LinkedHashMap<>();
-        for (var each : NacosArchive.unpack(call.upload().array(), UNPACKED_BYTES_MAX)) {
+        for (var each : NacosArchive.unpack(call.upload().array(), UNPACKED_BYTES_MAX, YamlText::new)) {
             NamespaceId id = configs.namespace(tenant, each.group(), each.dataId());
             var file = new Publication(each.content(), each.type(), each.app(), "", "", "", "", each.description());
             configs.check(caller, id, file);

@@ -8,7 +8,6 @@ import io.althing.store.data.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
@@ -22,7 +21,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
-import java.util.zip.InflaterInputStream;
 
 /// Converts messages between the wire format of classic clients and the stored [Message].
 public final class ClassicMessages {
@@ -109,8 +107,8 @@ public final class ClassicMessages {
             throw RemotingResult.BAD_MESSAGE.because("bodies in LZ4 or zstd are not supported: use the producer's"
                     + " default, rocketmq.message.compressType=ZLIB");
         }
-        try (var in = new InflaterInputStream(new ByteArrayInputStream(body.array()))) {
-            byte[] plain = in.readNBytes(Message.LARGE_BODY_BYTES_MAX + 1);
+        try {
+            byte[] plain = Expansion.inflate(body.array(), Message.LARGE_BODY_BYTES_MAX + 1);
             if (plain.length > Message.LARGE_BODY_BYTES_MAX) {
                 throw RemotingResult.BAD_MESSAGE.because("the body of a message can have "
                         + Message.LARGE_BODY_BYTES_MAX + " bytes when it is decompressed");

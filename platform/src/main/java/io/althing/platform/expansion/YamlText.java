@@ -1,0 +1,55 @@
+package io.althing.platform.expansion;
+
+import io.althing.platform.program.ProgramException;
+import io.althing.store.data.Limit;
+import java.io.Reader;
+
+/// The reader through which a member passes a client's YAML to the parser. It rejects text that the
+/// parser itself would expand, where the caller's limits on values cannot see it. The caller must
+/// still limit the number of nodes, their depth and the aliases. Not thread-safe.
+public final class YamlText extends Reader {
+    /// The parser copies the prefix of a `%TAG` directive into each node that uses its handle. With
+    /// this limit, a copy is smaller than the node itself.
+    @Limit(of = "line of a %TAG directive in YAML", unit = Limit.Unit.CHARACTERS)
+    private static final int TAG_LINE_MAX = 128;
+
+    private static final String TAG = "%TAG";
+
+    /// The characters after which a directive can begin: the line breaks of YAML 1.1 and 1.2, and
+    /// the byte order mark.
+    private static final String BEFORE_DIRECTIVE = "\n\r\u0085\u2028\u2029\uFEFF";
+
+    private final String text;
+    private int position;
+
+    /// @throws ProgramException if the text has a `%TAG` directive that is too long
+    public YamlText(String text) {
+        for (int at = text.indexOf(TAG); at >= 0; at = text.indexOf(TAG, at + 1)) {
+            boolean isDirective = at == 0 || BEFORE_DIRECTIVE.indexOf(text.charAt(at - 1)) >= 0;
+            if (isDirective && isLongLine(text, at)) {
+                throw new ProgramException("the YAML has a %TAG directive of more than " + TAG_LINE_MAX
+                        + " characters: shorten its prefix, or remove the directive");
+            }
+        }
+        this.text = text;
+    }
+
+    private static boolean isLongLine(String text, int start) {
+        int end = start + TAG_LINE_MAX + 1;
+        return end <= text.length() && text.indexOf('\n', start, end) < 0 && text.indexOf('\r', start, end) < 0;
+    }
+
+    @Override
+    public int read(char[] buffer, int offset, int length) {
+        if (length > 0 && position == text.length()) {
+            return -1;
+        }
+        int count = Math.min(length, text.length() - position);
+        text.getChars(position, position + count, buffer, offset);
+        position += count;
+        return count;
+    }
+
+    @Override
+    public void close() {}
+}
