@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
+import io.althing.platform.scope.WorkScope;
 import io.althing.store.data.Limit;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -41,6 +42,7 @@ public final class Expansion {
     /// @param bytesMax the maximum number of bytes to return; the rest is not decompressed
     /// @throws IOException if the data is not valid GZIP
     public byte[] gunzip(InputStream compressed, int bytesMax) throws IOException {
+        WorkScope.checkpoint();
         try (var in = new GZIPInputStream(compressed)) {
             byte[] plain = in.readNBytes(Math.min(bytesMax, INFLATED_BYTES_MAX - inflatedBytes + 1));
             inflatedBytes += plain.length;
@@ -57,6 +59,7 @@ public final class Expansion {
     /// @param bytesMax the maximum number of bytes to return; the rest is not decompressed
     /// @throws IOException if the data is not valid zlib
     public static byte[] inflate(byte[] compressed, int bytesMax) throws IOException {
+        WorkScope.checkpoint();
         try (var in = new InflaterInputStream(new ByteArrayInputStream(compressed))) {
             return in.readNBytes(bytesMax);
         }
@@ -77,6 +80,7 @@ public final class Expansion {
     /// Counts the elements of a JSON text, and checks its depth. Call this before parsing. It does
     /// not report syntax errors.
     public void countJson(CharSequence json) {
+        WorkScope.checkpoint();
         int depth = 0;
         char last = ',';
         int i = 0;

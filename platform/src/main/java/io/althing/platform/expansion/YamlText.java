@@ -1,12 +1,14 @@
 package io.althing.platform.expansion;
 
 import io.althing.platform.program.ProgramException;
+import io.althing.platform.scope.WorkScope;
 import io.althing.store.data.Limit;
 import java.io.Reader;
 
 /// The reader through which a member passes a client's YAML to the parser. It rejects text that the
 /// parser itself would expand, where the caller's limits on values cannot see it. The caller must
-/// still limit the number of nodes, their depth and the aliases. Not thread-safe.
+/// still limit the number of nodes, their depth and the aliases. Each read is a checkpoint of
+/// the [WorkScope]. Not thread-safe.
 public final class YamlText extends Reader {
     /// The parser copies the prefix of a `%TAG` directive into each node that uses its handle. With
     /// this limit, a copy is smaller than the node itself.
@@ -41,6 +43,7 @@ public final class YamlText extends Reader {
 
     @Override
     public int read(char[] buffer, int offset, int length) {
+        WorkScope.checkpoint();
         if (length > 0 && position == text.length()) {
             return -1;
         }

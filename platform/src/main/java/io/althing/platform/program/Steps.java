@@ -1,5 +1,6 @@
 package io.althing.platform.program;
 
+import io.althing.platform.scope.WorkScope;
 import io.althing.store.data.Limit;
 
 /// The work budget for the client-supplied programs of one request, such as filters and regular
@@ -9,8 +10,11 @@ public final class Steps {
     @Limit(of = "steps of the filter, regular expressions, template or JSON Schema of one request")
     public static final long MAX = 50_000_000;
 
+    private static final long STEPS_PER_CHECKPOINT = 100_000;
+
     private final String program;
     private long left;
+    private long sinceCheckpoint;
 
     /// Creates a budget of [#MAX] steps.
     ///
@@ -32,6 +36,11 @@ public final class Steps {
         left -= steps;
         if (left < 0) {
             throw new ProgramException(program + " takes too long: write a simpler one, or apply it to less data");
+        }
+        sinceCheckpoint += steps;
+        if (sinceCheckpoint >= STEPS_PER_CHECKPOINT) {
+            sinceCheckpoint = 0;
+            WorkScope.checkpoint();
         }
     }
 

@@ -3,9 +3,11 @@ package io.althing.platform.read;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.Outcome;
 import io.althing.platform.error.RequestErrors;
+import io.althing.platform.scope.WorkScope;
 import io.althing.platform.usage.SharedLimit;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
+import io.grpc.Context;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Objects;
@@ -68,13 +70,26 @@ public final class ReadQueue {
     }
 
     /// Queues work for a caller, and returns its result. The future fails with `RESOURCE_EXHAUSTED`
-    /// if the queue is full.
+    /// if the queue is full. The work runs in a [WorkScope], which the log names after the queue's
+    /// thread. The client has left when the future or the current gRPC call is cancelled.
     ///
     /// @param bytes the memory that the work holds while it waits
     public <T> CompletableFuture<T> submit(Caller caller, long bytes, Supplier<T> work) {
-        var turn = new CompletableFuture<Boolean>();
-        CompletableFuture<T> result = turn.thenApply(_ -> work.get());
-        return offer(caller, () -> turn.complete(true), bytes, true)
+        return submit(caller, "", bytes, work);
+    }
+
+    /// Works like [#submit(Caller, long, Supplier)], but names the request.
+    ///
+    /// @param request describes the request in the log if its work is cancelled
+    public <T> CompletableFuture<T> submit(Caller caller, String request, long bytes, Supplier<T> work) {
+        Context call = Context.current();
+        var turn = new CompletableFuture<WorkScope>();
+        CompletableFuture<T> result = turn.thenApply(scope -> scope.run(work));
+        Runnable task = () -> turn.complete(new WorkScope(
+                caller,
+                request.isEmpty() ? Thread.currentThread().getName() : request,
+                () -> result.isCancelled() || call.isCancelled()));
+        return offer(caller, task, bytes, true)
                 ? result
                 : CompletableFuture.failedFuture(RequestErrors.of(Outcome.Reason.OVERLOADED));
     }

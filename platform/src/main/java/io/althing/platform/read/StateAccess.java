@@ -6,6 +6,7 @@ import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.expansion.CallMemory;
 import io.althing.platform.grpc.ModuleRequests;
+import io.althing.platform.scope.WorkScope;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.StoreView;
 import io.althing.store.auth.AuthState;
@@ -17,6 +18,7 @@ import io.althing.store.data.KeyRange;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.watch.KeyEvent;
+import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -44,6 +46,7 @@ public final class StateAccess<O> {
     private final TypedStateMachine<O> stateMachine;
     private final StateReaders readers;
     private final boolean isLong;
+    private final String readName;
 
     public StateAccess(TypedStateMachine<O> stateMachine, StateReaders readers) {
         this(stateMachine, readers, false);
@@ -53,6 +56,7 @@ public final class StateAccess<O> {
         this.stateMachine = stateMachine;
         this.readers = readers;
         this.isLong = isLong;
+        this.readName = "read of " + stateMachine.name();
     }
 
     /// Returns a [StateAccess] for reading a whole range without paging. If the range now has more
@@ -106,9 +110,11 @@ public final class StateAccess<O> {
             long bytes,
             Function<KeyspaceView, T> read) {
         var result = new CompletableFuture<T>();
+        Context call = Context.current();
         Function<KeyspaceView, T> allowed = keys -> {
             require(caller, permission);
-            return read.apply(keys);
+            return new WorkScope(caller, readName, () -> result.isCancelled() || call.isCancelled())
+                    .run(() -> read.apply(keys));
         };
         await(consistency, () -> attempt(caller, isLong, bytes, allowed, result), result::completeExceptionally);
         return result;
@@ -266,7 +272,9 @@ public final class StateAccess<O> {
             Function<KeyspaceView, Observed<T>> read,
             Observer<T> observer) {
         var subscription = new Subscription(readers, caller, permission, observer::ended);
-        var observation = new RepeatedRead<>(readers, stateMachine.number(), isLong, subscription, read, observer);
+        Function<KeyspaceView, Observed<T>> scoped =
+                keys -> new WorkScope(caller, readName, subscription::isOver).run(() -> read.apply(keys));
+        var observation = new RepeatedRead<>(readers, stateMachine.number(), isLong, subscription, scoped, observer);
         subscription.onResume(observation::wake);
         // Wait before the first check, because a member that has not caught up may have outdated permissions.
         await(

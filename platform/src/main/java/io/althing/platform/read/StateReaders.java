@@ -4,6 +4,7 @@ import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
+import io.althing.platform.scope.WorkScope;
 import io.althing.platform.usage.UserMeters;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.KeyRange;
@@ -75,9 +76,10 @@ public final class StateReaders implements AutoCloseable {
 
     /// Returns the work budget for one attempt of a short or a long read.
     static WorkBudget budget(boolean isLong) {
-        return isLong
+        WorkBudget budget = isLong
                 ? WorkBudget.forRead(Long.MAX_VALUE, Runtime.getRuntime().maxMemory() / 100 * READ_HEAP_PERCENT)
                 : WorkBudget.forRead(SHORT_READ_STEPS, SHORT_READ_BYTES);
+        return budget.calling(WorkScope::checkpoint);
     }
 
     long revision() {

@@ -553,7 +553,8 @@ class ArchitectureRulesTest {
 
     private static boolean parsesYamlDirectly(JavaAccess<?> access) {
         String owner = access.getTargetOwner().getName();
-        if (owner.matches("org\\.snakeyaml\\..*\\.(Load|Parse|Compose)|io\\.althing\\..*\\.(DocumentItems|YamlValues)")) {
+        if (owner.matches(
+                "org\\.snakeyaml\\..*\\.(Load|Parse|Compose)|io\\.althing\\..*\\.(DocumentItems|YamlValues)")) {
             return true;
         }
         boolean takesText = owner.endsWith(".scanner.StreamReader")

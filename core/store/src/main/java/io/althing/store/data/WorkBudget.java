@@ -48,6 +48,8 @@ public final class WorkBudget {
     /// it does not block the writes of other clients.
     private static final int COMMANDS_PER_READ = 4;
 
+    private static final int CHARGES_PER_CHECKPOINT = 1_024;
+
     private static final int STEPS = 0;
     private static final int READ = 1;
     private static final int WRITTEN = 2;
@@ -104,6 +106,9 @@ public final class WorkBudget {
     private boolean isEnforced;
     private @Nullable Excess excess;
 
+    private @Nullable Runnable checkpoint;
+    private int charges;
+
     /// Returns the budget of one read.
     public static WorkBudget forRead() {
         return forRead(Long.MAX_VALUE, Long.MAX_VALUE);
@@ -118,6 +123,15 @@ public final class WorkBudget {
         budget.own[STEPS] = Math.min(budget.own[STEPS], stepsMax - STEPS_MAX);
         budget.own[READ] = Math.min(budget.own[READ], bytesMax - READ_BYTES_MAX);
         return budget;
+    }
+
+    /// Makes the budget of a read call `action` regularly while it is charged. The action can abort
+    /// the read with an exception. Never use this for the budget of a command.
+    ///
+    /// @return this budget
+    public WorkBudget calling(Runnable action) {
+        checkpoint = action;
+        return this;
     }
 
     /// Charges computation. A step takes about 0.1 µs, such as the comparison of two short texts.
@@ -165,6 +179,9 @@ public final class WorkBudget {
             throw exceeded(counted > own[kind] + MAX[kind] ? Excess.values()[kind] : Excess.ENTRY);
         }
         used[kind] += amount;
+        if (checkpoint != null && isEnforced && ++charges % CHARGES_PER_CHECKPOINT == 0) {
+            checkpoint.run();
+        }
     }
 
     /// Marks the command as over budget, and returns the exception to throw. The command is refused

@@ -36,9 +36,9 @@ import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 
-/// Reads and writes the ZIP files that Nacos exports: a folder for each group, with a file for each dataId.
-/// `.metadata.yml` describes the files. In the first version of the format, `.meta.yml` has only their
-/// applications, and may be missing.
+/// Reads and writes the ZIP files that Nacos exports: a folder for each group, with a file for each
+/// dataId. `.metadata.yml` describes the files. In the first version of the format, `.meta.yml` has
+/// only their applications, and may be missing.
 public final class NacosArchive {
     private static final String METADATA = ".metadata.yml";
     private static final String FIRST_METADATA = ".meta.yml";
@@ -78,8 +78,8 @@ public final class NacosArchive {
         return unpack(archive, bytesMax, StringReader::new);
     }
 
-    /// Works like [#unpack(byte[], int)], but lets the caller limit the work of the YAML parser. Use
-    /// this for an archive from an untrusted source.
+    /// Works like [#unpack(byte[], int)], but lets the caller limit the work of the YAML parser.
+    /// Use this for an archive from an untrusted source.
     ///
     /// @param yamlReader returns the reader from which the parser gets the given text. The function
     ///     and the reader may throw an unchecked exception to reject the archive

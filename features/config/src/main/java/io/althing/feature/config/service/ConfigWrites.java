@@ -75,7 +75,8 @@ final class ConfigWrites {
         var mayRelease = ReadPermission.toWrite(ConfigPermission.RELEASES.key(namespace));
         long bytes = bytesOf(Stream.of(file));
         return state.read(caller, mayRelease, KeyspaceView::revision)
-                .thenCompose(_ -> checks.submit(caller, bytes, () -> SyntaxCheck.problem(file)));
+                .thenCompose(_ ->
+                        checks.submit(caller, "check of " + namespace.path(), bytes, () -> SyntaxCheck.problem(file)));
     }
 
     /// Estimates the memory that a queued request takes, including its encoded copy. The size of

@@ -50,7 +50,8 @@ class SyntaxCheckTest {
 
     @Test
     void aLongTagPrefixIsRefusedBeforeItIsCopiedIntoEachNode() {
-        assertThat(problem(YAML, "%TAG !e! tag:example.com,2000:\n---\na: !e!b c")).isEmpty();
+        assertThat(problem(YAML, "%TAG !e! tag:example.com,2000:\n---\na: !e!b c"))
+                .isEmpty();
         assertThat(problem(YAML, "a: no %TAG " + "x".repeat(1_000))).isEmpty();
         for (String before : List.of("", "\uFEFF", "a: b\n...\n", "%YAML 1.2\r")) {
             assertThat(problem(YAML, before + "%TAG !e! tag:" + "x".repeat(1_000) + "\n---\n[!e!a b]"))

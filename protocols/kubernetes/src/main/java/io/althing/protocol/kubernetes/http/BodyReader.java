@@ -84,6 +84,7 @@ public final class BodyReader {
         };
         return body.length <= SMALL_BYTES && !mayHaveAliases
                 ? counted.get()
-                : queue.submit(call.user().caller(), body.length, counted).join();
+                : queue.submit(call.user().caller(), call.method() + " " + call.path(), body.length, counted)
+                        .join();
     }
 }

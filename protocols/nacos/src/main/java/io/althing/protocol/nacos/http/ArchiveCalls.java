@@ -97,7 +97,7 @@ final class ArchiveCalls {
         }
         boolean isOld = call.version() == 1 && !call.isSet("exportV2");
         return catalog.search(caller, SearchCalls.filter(call, true), 0, Integer.MAX_VALUE)
-                .thenCompose(found -> worker.submit(caller, 0, () -> {
+                .thenCompose(found -> worker.submit(caller, "Nacos export", 0, () -> {
                     var files = found.items().stream().map(ArchiveCalls::entry).toList();
                     return new NacosHttpResponse(
                             200,
@@ -127,7 +127,7 @@ final class ArchiveCalls {
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("policy must be ABORT, SKIP or OVERWRITE"));
         String tenant = call.parameter("namespace", "namespaceId", "tenant");
-        return worker.submit(caller, call.upload().length(), () -> unpack(call, caller, tenant))
+        return worker.submit(caller, "Nacos import", call.upload().length(), () -> unpack(call, caller, tenant))
                 .thenCompose(files -> configs.access()
                         .list(
                                 caller,
