@@ -1,6 +1,7 @@
 package io.althing.platform;
 
 import io.althing.platform.authentication.JwtOptions;
+import io.althing.store.data.HeapShare;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -35,14 +36,12 @@ public record ProtocolOptions(
     public static final ProtocolOptions DEFAULT = new ProtocolOptions(
             Duration.ofMinutes(5), null, 10, 1_572_864, 0, 0, Duration.ofMillis(300), 0, Path.of("temporary"), false);
 
-    private static final int RESPONSES_PART_OF_HEAP = 4;
-
     /// The largest message that gRPC can send.
     private static final long MESSAGE_BYTES_MAX = Integer.MAX_VALUE - (1 << 20);
 
     /// Returns the limit for the total size of all responses in flight, with the default applied.
     public long allResponsesBytes() {
-        return responsesBytesMax > 0 ? responsesBytesMax : Runtime.getRuntime().maxMemory() / RESPONSES_PART_OF_HEAP;
+        return responsesBytesMax > 0 ? responsesBytesMax : HeapShare.RESPONSES.bytes();
     }
 
     /// Returns the limit for the size of one response, with the default applied.

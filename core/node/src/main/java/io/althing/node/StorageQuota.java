@@ -1,8 +1,8 @@
 package io.althing.node;
 
 import io.althing.store.StoreView;
+import io.althing.store.data.HeapShare;
 import io.althing.store.data.KeyspaceUsage;
-import io.althing.store.data.Limit;
 import io.althing.store.encoding.KeyspaceId;
 import java.nio.file.Path;
 import java.util.Map;
@@ -16,8 +16,6 @@ import java.util.Map;
 /// @param memoryBytesMax the limit for [StoreView#memoryBytes]. Leases that exceeded the heap would
 ///     stop all members, and again after each restart
 public record StorageQuota(long bytesMax, Map<String, Long> featureBytes, long memoryBytesMax) {
-    @Limit(of = "percentage of a member's heap for leases and timers", beyond = "requests that add one are refused")
-    private static final int HEAP_PERCENT_MAX = 30;
 
     public static final StorageQuota NONE = new StorageQuota(0);
 
@@ -51,7 +49,7 @@ public record StorageQuota(long bytesMax, Map<String, Long> featureBytes, long m
     /// Returns this quota with a memory limit that is derived from the maximum heap of this
     /// process.
     public StorageQuota withinHeap() {
-        return new StorageQuota(bytesMax, featureBytes, Runtime.getRuntime().maxMemory() / 100 * HEAP_PERCENT_MAX);
+        return new StorageQuota(bytesMax, featureBytes, HeapShare.LEASES_AND_TIMERS.bytes());
     }
 
     /// Returns the quota of a keyspace in bytes, or 0 if it has none.

@@ -18,6 +18,7 @@ import io.althing.platform.grpc.JsonRoute;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.platform.usage.UsageInterceptor;
 import io.althing.store.command.MemoryBudget;
+import io.althing.store.data.HeapShare;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -111,7 +112,7 @@ public final class JsonGateway implements AutoCloseable {
         this.budget = budget;
         String name = InProcessServerBuilder.generateName();
         InProcessServerBuilder builder = InProcessServerBuilder.forName(name).directExecutor();
-        var freeBytes = new AtomicLong(Runtime.getRuntime().maxMemory() / 8);
+        var freeBytes = new AtomicLong(HeapShare.GATEWAY_REQUESTS.bytes());
         services.forEach(service -> builder.addService(CountedRequests.of(service, freeBytes)));
         try {
             server = builder.build().start();

@@ -6,6 +6,7 @@ import io.althing.platform.error.RequestException;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.command.Command;
+import io.althing.store.data.HeapShare;
 import io.althing.store.data.Limit;
 
 /// Enforces the limits on the TTL and the number of leases, for all protocols.
@@ -16,7 +17,7 @@ public final class LeaseRules {
     /// The maximum number of leases: as many as fit into a third of the heap, at 512 bytes each.
     /// Every member keeps all leases in memory. The limit is checked before a request is proposed
     /// and not at apply, because members may have different heaps.
-    private static final long LEASES_MAX = Runtime.getRuntime().maxMemory() / 3 / 512;
+    private static final long LEASES_MAX = HeapShare.LEASE_COUNT.bytes() / 512;
 
     private LeaseRules() {}
 

@@ -6,7 +6,7 @@ import io.althing.platform.error.RequestErrors;
 import io.althing.platform.scope.WorkScope;
 import io.althing.platform.usage.SharedLimit;
 import io.althing.store.auth.Caller;
-import io.althing.store.data.Limit;
+import io.althing.store.data.HeapShare;
 import io.grpc.Context;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -27,12 +27,8 @@ import java.util.function.Supplier;
 /// The queue also limits the memory of its tasks. A cancelled request stays in the queue, but no
 /// longer counts towards its connection's memory.
 public final class ReadQueue {
-    @Limit(
-            of = "percentage of a member's heap for the requests in one queue of reads or checks",
-            beyond = "try later; the last eighth is for users who have few")
-    private static final int HEAP_PERCENT = 6;
 
-    private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 100 * HEAP_PERCENT;
+    private static final long BYTES_MAX = HeapShare.ONE_READ_QUEUE.bytes();
 
     private record Task(Runnable work, long bytes, boolean isLimited) {}
 

@@ -7,6 +7,7 @@ import io.althing.platform.error.RequestException;
 import io.althing.platform.scope.WorkScope;
 import io.althing.platform.usage.UserMeters;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.HeapShare;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.Limit;
 import io.althing.store.data.WorkBudget;
@@ -35,9 +36,6 @@ public final class StateReaders implements AutoCloseable {
     static final long SHORT_READ_BYTES = 8 << 20;
 
     private static final long SHORT_READ_STEPS = 500_000;
-
-    @Limit(of = "percentage of a member's heap that one read of a feature's data may load")
-    private static final int READ_HEAP_PERCENT = 10;
 
     final Member member;
     final UserMeters userMeters;
@@ -77,7 +75,7 @@ public final class StateReaders implements AutoCloseable {
     /// Returns the work budget for one attempt of a short or a long read.
     static WorkBudget budget(boolean isLong) {
         WorkBudget budget = isLong
-                ? WorkBudget.forRead(Long.MAX_VALUE, Runtime.getRuntime().maxMemory() / 100 * READ_HEAP_PERCENT)
+                ? WorkBudget.forRead(Long.MAX_VALUE, HeapShare.ONE_READ.bytes())
                 : WorkBudget.forRead(SHORT_READ_STEPS, SHORT_READ_BYTES);
         return budget.calling(WorkScope::checkpoint);
     }

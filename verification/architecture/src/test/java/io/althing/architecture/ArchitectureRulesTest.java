@@ -20,6 +20,7 @@ import com.tngtech.archunit.lang.syntax.elements.GivenClassesConjunction;
 import io.althing.platform.expansion.YamlText;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.Features;
+import io.althing.store.data.HeapShare;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Comparator;
@@ -575,6 +576,18 @@ class ArchitectureRulesTest {
                 .dependOnClassesThat()
                 .haveNameMatching("java\\.util\\.(zip|jar)\\.(Inflater.*|.*(GZIP|Zip|Jar)(InputStream|File))")
                 .because("a few bytes can decompress to gigabytes: see Expansion, and NacosArchive for ZIP files"));
+    }
+
+    @Test
+    void onlyHeapShareAsksForTheSizeOfAMembersHeap() {
+        check(noClasses()
+                .that()
+                .resideOutsideOfPackages("io.althing.tasks..", "io.althing.testkit..")
+                .and()
+                .doNotBelongToAnyOf(HeapShare.class)
+                .should()
+                .callMethod(Runtime.class, "maxMemory")
+                .because("one table must show how the heap is divided"));
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.metrics.WriteLatencyMetrics;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.data.HeapShare;
 import io.althing.store.data.Limit;
 import io.althing.store.module.StateMachineModules;
 import java.util.ArrayDeque;
@@ -67,8 +68,7 @@ public final class WriteQueue {
     private final AtomicInteger withLeftovers = new AtomicInteger();
 
     private final AtomicLong waitingBytes = new AtomicLong();
-    private final long waitingBytesMax =
-            Math.min(WAITING_BYTES_MAX, Runtime.getRuntime().maxMemory() / 4);
+    private final long waitingBytesMax = Math.min(WAITING_BYTES_MAX, HeapShare.WAITING_WRITES.bytes());
     private final ConcurrentHashMap<Long, PendingBatch> open = new ConcurrentHashMap<>();
     private final WaitingWrites queued = new WaitingWrites(waitingBytesMax);
     private final ArrayDeque<PendingBatch> inOrder = new ArrayDeque<>();

@@ -1,5 +1,6 @@
 package io.althing.store.index;
 
+import io.althing.store.data.HeapShare;
 import io.althing.store.tree.Pager;
 
 /// The settings of one member's store. They affect only speed and memory, so members may differ.
@@ -14,7 +15,7 @@ public record StoreOptions(long cacheBytes, int fanOut, int checkpointChanges, l
     /// The options for production. The cache takes an eighth of the heap, unless the system
     /// property `althing.cache.bytes` gives its size.
     public static final StoreOptions DEFAULT = new StoreOptions(
-            Long.getLong("althing.cache.bytes", Runtime.getRuntime().maxMemory() / 8), Pager.FAN_OUT, 30_000, 10_000);
+            Long.getLong("althing.cache.bytes", HeapShare.STORE_CACHE.bytes()), Pager.FAN_OUT, 30_000, 10_000);
 
     /// Options for tests, with which a few keys are enough for evictions, checkpoints and deep
     /// trees.

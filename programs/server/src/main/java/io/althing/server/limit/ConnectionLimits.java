@@ -3,6 +3,7 @@ package io.althing.server.limit;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.althing.node.transport.Channels;
 import io.althing.node.transport.NettyChannels;
+import io.althing.store.data.HeapShare;
 import io.althing.store.data.Limit;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.channel.Channel;
@@ -59,7 +60,7 @@ public final class ConnectionLimits {
         long files = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                 ? system.getMaxFileDescriptorCount() / 2
                 : Integer.MAX_VALUE;
-        int max = (int) Math.min(files, Runtime.getRuntime().maxMemory() / HEAP_BYTES);
+        int max = (int) Math.min(files, HeapShare.CONNECTION_COUNT.bytes() / HEAP_BYTES);
         return new ConnectionLimits(max, max / 2, memory);
     }
 

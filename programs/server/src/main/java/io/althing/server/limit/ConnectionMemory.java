@@ -3,6 +3,7 @@ package io.althing.server.limit;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.metrics.LogThrottle;
 import io.althing.platform.concurrent.Background;
+import io.althing.store.data.HeapShare;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -45,9 +46,10 @@ public final class ConnectionMemory {
     /// @param responsesBytes the configured memory budget for responses; 0 for the default, which
     ///     is a quarter of the heap
     public static ConnectionMemory ofThisMachine(long responsesBytes) {
-        long heapBytes = Runtime.getRuntime().maxMemory();
-        long budgetBytes = Math.max(responsesBytes, heapBytes / 4);
-        return new ConnectionMemory(budgetBytes + heapBytes / 8, budgetBytes + heapBytes / 32);
+        long budgetBytes = Math.max(responsesBytes, HeapShare.RESPONSES.bytes());
+        return new ConnectionMemory(
+                budgetBytes + HeapShare.CONNECTIONS_BEYOND_RESPONSES.bytes(),
+                budgetBytes + HeapShare.ONE_CONNECTION_BEYOND_RESPONSES.bytes());
     }
 
     public long bytesMax() {

@@ -1,5 +1,6 @@
 package io.althing.server.limit;
 
+import io.althing.store.data.HeapShare;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
@@ -19,7 +20,7 @@ public final class InboundBudget extends ServerStreamTracer.Factory {
     /// Creates a budget of a quarter of the direct memory, whose limit equals the heap size. The
     /// budget fits at least two messages of the maximum size.
     public static InboundBudget ofThisMachine(long messageBytesMax) {
-        return new InboundBudget(Math.max(Runtime.getRuntime().maxMemory() / 4, 2 * messageBytesMax));
+        return new InboundBudget(Math.max(HeapShare.INBOUND_MESSAGES.bytes(), 2 * messageBytesMax));
     }
 
     public long bytesMax() {

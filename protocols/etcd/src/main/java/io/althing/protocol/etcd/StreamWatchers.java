@@ -14,6 +14,7 @@ import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Authorizer;
 import io.althing.store.command.CommandResult.Failure;
+import io.althing.store.data.HeapShare;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.Limit;
 import io.althing.store.watch.StoreWatcher;
@@ -43,7 +44,7 @@ final class StreamWatchers implements AutoCloseable {
 
     /// The most watchers of all streams together. It is chosen so that they use at most a third of
     /// the heap.
-    private static final long ALL_WATCHERS_MAX = Runtime.getRuntime().maxMemory() / 3 / 1024;
+    private static final long ALL_WATCHERS_MAX = HeapShare.ETCD_WATCHERS.bytes() / 1024;
 
     private static final int POLL_BYTES_MAX = 256 << 10;
 

@@ -2,6 +2,7 @@ package io.althing.feature.kubernetes.controller;
 
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
+import io.althing.store.data.HeapShare;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -18,8 +19,6 @@ import java.util.TreeSet;
 public record ControllerSettings(
         Set<String> enabled, Duration nodeGrace, int queueKeysMax, long cacheBytesMax, long gatherBytesMax) {
     private static final int QUEUE_KEYS_MAX = 4_096;
-    private static final int CACHE_PART_OF_HEAP = 8;
-    private static final int GATHER_PART_OF_HEAP = 6;
 
     /// The controllers that can be disabled. They do the work of kube-controller-manager and
     /// kube-scheduler. All other controllers are part of the API server, and always run.
@@ -54,8 +53,8 @@ public record ControllerSettings(
                 enabled,
                 nodeGrace,
                 QUEUE_KEYS_MAX,
-                Runtime.getRuntime().maxMemory() / CACHE_PART_OF_HEAP,
-                Runtime.getRuntime().maxMemory() / GATHER_PART_OF_HEAP);
+                HeapShare.KUBERNETES_CONTROLLER_CACHE.bytes(),
+                HeapShare.KUBERNETES_RECONCILE.bytes());
     }
 
     public static ControllerSettings of(ProtocolSettings settings) {

@@ -27,6 +27,7 @@ import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.read.ReadQueue;
 import io.althing.platform.secret.ConfiguredKeys;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.HeapShare;
 import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
 import java.security.SecureRandom;
@@ -62,11 +63,11 @@ public final class ObjectService implements ObjectApis, ObjectFaults, MetricsSou
 
     /// @param clientLinks returns the link for a client's requests
     public ObjectService(MemberObjects objects, Function<Caller, StoreLink> clientLinks) {
-        this(objects, clientLinks, Runtime.getRuntime().maxMemory());
+        this(objects, clientLinks, HeapShare.KUBERNETES_PARSED_OBJECTS.bytes());
     }
 
-    ObjectService(MemberObjects objects, Function<Caller, StoreLink> clientLinks, long heapBytes) {
-        this.writes = new WriteCounts(heapBytes);
+    ObjectService(MemberObjects objects, Function<Caller, StoreLink> clientLinks, long parsedBytesMax) {
+        this.writes = new WriteCounts(parsedBytesMax);
         this.objects = objects;
         this.clientLinks = clientLinks;
     }

@@ -16,6 +16,7 @@ import io.althing.feature.kubernetes.object.ObjectMemory;
 import io.althing.feature.kubernetes.service.storage.ObjectCodec;
 import io.althing.feature.kubernetes.state.ObjectTables;
 import io.althing.platform.read.ReadQueue;
+import io.althing.store.data.HeapShare;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -86,7 +87,10 @@ class MemoryLimitsTest {
 
     private ObjectApi withHeap(long heapBytes) {
         ReadQueue queue = solo.context.newRequestQueue("small-heap", 1, 10);
-        return new ObjectService(solo.service.objects, caller -> new ClientLink(solo.context, queue, caller), heapBytes)
+        return new ObjectService(
+                        solo.service.objects,
+                        caller -> new ClientLink(solo.context, queue, caller),
+                        HeapShare.KUBERNETES_PARSED_OBJECTS.bytesOf(heapBytes))
                 .forUser(SoloApi.ADMIN);
     }
 

@@ -7,6 +7,7 @@ import io.althing.platform.grpc.ResponseBudget;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.usage.SharedLimit;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.HeapShare;
 import io.althing.store.data.Limit;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,7 +31,7 @@ public final class CallsInProgress {
     /// still served while others use the whole budget.
     private static final int FREE_BYTES = 64 << 10;
 
-    private static final long USER_BYTES_MAX = Runtime.getRuntime().maxMemory() / 10;
+    private static final long USER_BYTES_MAX = HeapShare.KUBERNETES_USER_REQUESTS.bytes();
 
     private final Map<String, Long> bytesByUser = new ConcurrentHashMap<>();
 

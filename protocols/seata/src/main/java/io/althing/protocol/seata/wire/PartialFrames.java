@@ -1,5 +1,6 @@
 package io.althing.protocol.seata.wire;
 
+import io.althing.store.data.HeapShare;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -15,8 +16,7 @@ public final class PartialFrames {
     /// Creates a limit of one eighth of the direct memory, whose maximum equals that of the heap.
     /// The limit always allows two frames of the largest size.
     public static PartialFrames ofThisMachine() {
-        return new PartialFrames(
-                Math.max(Runtime.getRuntime().maxMemory() / 8, 2L * SeataFrameDecoder.FRAME_BYTES_MAX));
+        return new PartialFrames(Math.max(HeapShare.SEATA_FRAMES.bytes(), 2L * SeataFrameDecoder.FRAME_BYTES_MAX));
     }
 
     /// Reserves memory for a frame until [#release] is called.

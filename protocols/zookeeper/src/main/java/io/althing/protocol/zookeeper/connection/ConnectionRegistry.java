@@ -6,6 +6,7 @@ import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.read.CacheFirstReads;
+import io.althing.store.data.HeapShare;
 import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ public final class ConnectionRegistry implements AutoCloseable {
 
     /// The most memory that all connections together may hold in queued requests and unread
     /// responses.
-    private static final long HELD_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
+    private static final long HELD_BYTES_MAX = HeapShare.ZOOKEEPER_CONNECTIONS.bytes();
 
     private final Member member;
     private final CacheFirstReads reads;

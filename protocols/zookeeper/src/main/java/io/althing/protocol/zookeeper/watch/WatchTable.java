@@ -3,6 +3,7 @@ package io.althing.protocol.zookeeper.watch;
 import io.althing.node.metrics.LogThrottle;
 import io.althing.platform.error.RequestException;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.HeapShare;
 import io.althing.store.data.Limit;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,7 +41,7 @@ public final class WatchTable {
 
     private final Executor eventLoop;
 
-    private final long bytesMax = Runtime.getRuntime().maxMemory() / 4;
+    private final long bytesMax = HeapShare.ZOOKEEPER_WATCHES.bytes();
 
     /// The paths that a single connection watches.
     private final Map<String, WatchSet> single = new HashMap<>();

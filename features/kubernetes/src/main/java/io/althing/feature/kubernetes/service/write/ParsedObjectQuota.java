@@ -66,7 +66,6 @@ final class ParsedObjectQuota {
     private static final int NODE_SUMS_BYTES = 16 << 10;
 
     private static final String ALL = "";
-    private static final int ALL_PART_OF_HEAP = 3;
     private static final int UNMEASURED_PART = 16;
 
     /// Updates may exceed a limit by `limit / UPDATES_PART`, so that nodes can still get their
@@ -89,8 +88,8 @@ final class ParsedObjectQuota {
         long added;
     }
 
-    ParsedObjectQuota(long heapBytes) {
-        this.bytesMax = heapBytes / ALL_PART_OF_HEAP;
+    ParsedObjectQuota(long bytesMax) {
+        this.bytesMax = bytesMax;
     }
 
     /// Charges a write to the quota.

@@ -14,9 +14,9 @@ public final class WriteCounts {
     private final Queue<Predicate<ObjectKey>> conflicts = new ConcurrentLinkedQueue<>();
     final ParsedObjectQuota quota;
 
-    /// @param heapBytes the maximum heap of this member, from which the memory quota is derived
-    public WriteCounts(long heapBytes) {
-        this.quota = new ParsedObjectQuota(heapBytes);
+    /// @param parsedBytesMax the memory quota for all objects that members keep parsed
+    public WriteCounts(long parsedBytesMax) {
+        this.quota = new ParsedObjectQuota(parsedBytesMax);
     }
 
     /// Returns how many writes have changed an object.
