@@ -1,4 +1,4 @@
-# Tests of the alerts about space. Run them with `promtool test rules alerts-test.yml`.
+# Tests of the alerts about space and backups. Run them with `promtool test rules alerts-test.yml`.
 rule_files: [alerts.yml]
 tests:
   - interval: 1m
@@ -21,3 +21,18 @@ tests:
         exp_samples:
           - {labels: '{alertname="AlthingFeatureFull",feature="redis"}', value: 1}
           - {labels: '{alertname="AlthingDiskFillingUp"}', value: 1}
+  # The backup is lost after 30 minutes. The second member is a follower.
+  - interval: 1m
+    input_series:
+      - {series: 'althing_backup_last_success_timestamp_seconds{job="althing",instance="m1"}', values: 0+60x29 0x10}
+      - {series: 'althing_backup_last_success_timestamp_seconds{job="althing",instance="m2"}', values: 0x40}
+      - {series: 'althing_backup_failures_total{job="althing",instance="m1"}', values: 0x29 1x10}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertname=~".*Backup.*"})
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname=~".*Backup.*"})
+        eval_time: 36m
+        exp_samples:
+          - {labels: '{alertname="AlthingBackupOutOfDate"}', value: 1}
+          - {labels: '{alertname="AlthingBackupFailing"}', value: 1}

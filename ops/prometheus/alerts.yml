@@ -56,6 +56,19 @@ groups:
         annotations:
           summary: "member {{ $labels.To }} is {{ $value | humanize }} log entries behind"
           runbook: "It is too slow: check its disk and its apply lag. Until it has caught up, it cannot replace a failed member."
+      - alert: AlthingBackupOutOfDate
+        expr: time() - max by (job) (althing_backup_last_success_timestamp_seconds{job=~"althing.*"}) > 600
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }}: the backup cannot restore any moment of the last 10 minutes"
+          runbook: "event=backup_failed in the leader's log has the cause. `ctl backup list` shows the moments that can be restored."
+      - alert: AlthingBackupFailing
+        expr: increase(althing_backup_failures_total{job=~"althing.*"}[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has failed to use the backup storage, or has found that objects are lost"
+          runbook: "event=backup_failed in its log has the cause. If objects are lost, check that the storage is still mounted: new backups may be going to the local disk."
   - name: althing-latency
     rules:
       - alert: AlthingJournalSyncSlow

@@ -5,6 +5,7 @@ import io.althing.node.CommittedLog;
 import io.althing.node.metrics.ArchiveMetrics;
 import io.althing.raft.log.LogEntry;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -22,11 +23,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The work is done in periodic *rounds* on threads of its own, so the member never waits for it. A
 /// failed operation is retried in the next round.
+///
+/// A successful upload does not prove that the earlier objects still exist: a lost mount leaves an
+/// empty directory that accepts writes. So the leader also *audits* the backup. It lists the
+/// objects that a restore of the latest state needs, and replaces the missing ones.
 public final class Archiver implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Archiver.class.getName());
 
     /// The maximum size of a segment; a segment with a single entry may be larger.
     private static final int SEGMENT_BYTES = 8 << 20;
+
+    private static final Duration AUDIT_PERIOD = Duration.ofSeconds(20);
 
     private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final long STOP_SECONDS = 5;
@@ -43,6 +50,11 @@ public final class Archiver implements AutoCloseable {
     // The following fields are used only on the thread that runs the rounds.
     private @Nullable ArchivePosition archivePosition;
     private long ledTerm;
+    private Instant auditTime = Instant.EPOCH;
+
+    /// The last segment that an audit need not list, because a full backup contains its entries.
+    private @Nullable LogSegmentName superseded;
+
     private String lastSeen = "";
     private String lastError = "";
     private long lastErrorNanos;
@@ -111,6 +123,8 @@ public final class Archiver implements AutoCloseable {
                 isHealthy &= !fullBackups.isMissing();
             } else {
                 archivePosition = null;
+                // A follower does not audit the backup, so it cannot tell what can be restored.
+                metrics.lastSuccessMillis = 0;
                 readArchivedIndex(logStatus);
             }
             if (isHealthy && isLeading) {
@@ -133,7 +147,10 @@ public final class Archiver implements AutoCloseable {
     /// archiving of the log continues: the next full backup may still succeed in time.
     private boolean checkFullBackup() {
         try {
-            fullBackups.check();
+            if (fullBackups.check()) {
+                // Audit at once, because the first parts may have been lost while the later ones were written.
+                auditTime = Instant.EPOCH;
+            }
             return true;
         } catch (IOException e) {
             failed(e);
@@ -158,12 +175,20 @@ public final class Archiver implements AutoCloseable {
 
     private void archiveAsLeader(CommittedLog.LogStatus logStatus)
             throws IOException, InterruptedException, ExecutionException {
+        if (archivePosition != null && ledTerm == logStatus.ledTerm() && isAuditDue() && !audit(archivePosition)) {
+            archivePosition = null;
+            failed(new BackupException("objects of the backup in " + backup.storage() + " are lost, and are written"
+                    + " again; check that the storage is mounted, and that nothing else deletes its objects"));
+        }
         if (archivePosition == null || ledTerm != logStatus.ledTerm()) {
             BackupCatalog backupCatalog = backup.catalog();
+            RestorableEnd end = RestorableEnd.find(backup, backupCatalog);
             archivePosition = ArchivePosition.find(
                     backup, backupCatalog, log, logStatus.applied().index());
             ledTerm = logStatus.ledTerm();
-            fullBackups.initialize(backupCatalog);
+            superseded = null;
+            fullBackups.initialize(backupCatalog, end);
+            metrics.lastSuccessMillis = end == null ? 0 : end.time().toEpochMilli();
             LOG.log(
                     System.Logger.Level.INFO,
                     "event=backup_leading to={0} from={1}",
@@ -180,6 +205,30 @@ public final class Archiver implements AutoCloseable {
             archivePosition = started;
             archivedUpTo(started.index());
         }
+    }
+
+    /// While a full backup is missing, it is already known that the latest state cannot be
+    /// restored.
+    private boolean isAuditDue() {
+        return !fullBackups.isMissing()
+                && Duration.between(auditTime, clock.instant()).abs().compareTo(AUDIT_PERIOD) >= 0;
+    }
+
+    /// Returns whether the storage still has all objects that a restore up to `archived` needs.
+    private boolean audit(ArchivePosition archived) throws IOException {
+        BackupCatalog backupCatalog = backup.catalogAfter(superseded);
+        RestorableEnd end = RestorableEnd.find(backup, backupCatalog);
+        auditTime = clock.instant();
+        if (end == null || !end.full().equals(backupCatalog.lastFullBackup()) || end.index() < archived.index()) {
+            return false;
+        }
+        for (LogSegmentName each : backupCatalog.segments().keySet()) {
+            if (each.lastIndex() > end.full().index()) {
+                break;
+            }
+            superseded = each;
+        }
+        return true;
     }
 
     /// Uploads all applied entries after `from` as segments, and returns the new end of the backup.

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Access to the backup of one cluster, which is a folder in the storage that is named after the
 /// cluster id. A restored cluster gets a new id, so it can use the same storage.
@@ -43,6 +44,16 @@ public record Backup(BackupStorage storage, long clusterId) {
 
     public BackupCatalog catalog() throws IOException {
         return BackupCatalog.of(storage.list(folder(), ""), folder());
+    }
+
+    /// Returns a catalog with all full backups, but only the log segments that sort after a known
+    /// one.
+    ///
+    /// @param after the known segment; null for all segments
+    BackupCatalog catalogAfter(@Nullable LogSegmentName after) throws IOException {
+        List<StoredObject> stored = new ArrayList<>(storage.list(folder() + FullBackupName.FOLDER, ""));
+        stored.addAll(storage.list(folder() + LogSegmentName.FOLDER, after == null ? "" : folder() + after.text()));
+        return BackupCatalog.of(stored, folder());
     }
 
     /// Lists the names of the log segments that sort after a known one.

@@ -80,13 +80,6 @@ public record BackupCatalog(
         return Math.max(segment == null ? 0 : segment.lastIndex(), full == null ? 0 : full.index());
     }
 
-    /// Returns whether the latest state can be restored: there is a full backup, and the log
-    /// segments after it have no gap.
-    boolean isEndReachable() {
-        FullBackupName full = lastFullBackup();
-        return full != null && new SegmentIterator(this, full.index()).end() >= endIndex();
-    }
-
     /// A sequence of log segments without a gap.
     ///
     /// @param revision the highest revision that these segments record

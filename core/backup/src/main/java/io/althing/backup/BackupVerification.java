@@ -22,7 +22,7 @@ public final class BackupVerification {
     /// The result of verifying a backup.
     ///
     /// @param faults one line for each object that is damaged, inconsistent, or from another
-    ///     cluster; empty if there is none
+    ///     cluster, and one if the latest state cannot be restored; empty if there is no fault
     /// @param gaps one line for each part of the history that cannot be restored
     /// @param bytes the number of bytes that were read
     public record Findings(List<String> faults, List<String> gaps, int fullBackups, int segments, long bytes) {}
@@ -33,8 +33,10 @@ public final class BackupVerification {
         BackupVerification backupVerification = new BackupVerification(backup, backupCatalog);
         backupCatalog.fullBackups().keySet().forEach(backupVerification::readFull);
         backupVerification.readLog();
-        if (backupCatalog.fullBackups().isEmpty()) {
-            backupVerification.gaps.add("there is no complete full backup: nothing can be restored yet");
+        try {
+            RestorePlan.to(new RestorePoint.Latest(), backupCatalog);
+        } catch (BackupException e) {
+            backupVerification.faults.add("the latest state cannot be restored: " + e.getMessage());
         }
         return new Findings(
                 backupVerification.faults,

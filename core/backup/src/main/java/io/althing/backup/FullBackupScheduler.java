@@ -55,14 +55,14 @@ final class FullBackupScheduler {
         this.writer = writer;
     }
 
-    /// Initializes the schedule from the existing backup, when this member becomes leader.
-    void initialize(BackupCatalog backupCatalog) {
-        FullBackupName last = backupCatalog.lastFullBackup();
-        lastTime = last == null ? null : last.time();
-        isMissing = !backupCatalog.isEndReachable();
-        if (last != null) {
-            metrics.lastFullBackupMillis = last.time().toEpochMilli();
-        }
+    /// Initializes the schedule from the existing backup, when this member becomes leader, and
+    /// after a failure.
+    ///
+    /// @param end the newest state that the backup can restore; null if there is none
+    void initialize(BackupCatalog backupCatalog, @Nullable RestorableEnd end) {
+        lastTime = end == null ? null : end.full().time();
+        isMissing = end == null || !end.isEndOf(backupCatalog);
+        metrics.lastFullBackupMillis = lastTime == null ? 0 : lastTime.toEpochMilli();
     }
 
     /// Returns whether a full backup is overdue: the last attempt has failed, or the newest log
@@ -142,11 +142,12 @@ final class FullBackupScheduler {
 
     /// Processes the result of the running full backup, if it has finished.
     ///
+    /// @return whether a full backup has finished since the last call
     /// @throws IOException if the full backup has failed. It is retried after a growing pause
-    void check() throws IOException {
+    boolean check() throws IOException {
         CompletableFuture<FullBackupName> finished = running;
         if (finished == null || !finished.isDone()) {
-            return;
+            return false;
         }
         running = null;
         FullBackupName name;
@@ -166,6 +167,7 @@ final class FullBackupScheduler {
         metrics.lastFullBackupMillis = name.time().toEpochMilli();
         metrics.fullBackups.increment();
         LOG.log(System.Logger.Level.INFO, "event=backup_full name={0}", backup.describe(name.text()));
+        return true;
     }
 
     private void deleteExpired() throws IOException {

@@ -25,6 +25,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Backups under changes of leaders and storage failures, and restores from them.
 class ArchiverTest {
@@ -211,6 +213,74 @@ class ArchiverTest {
         assertThat(backup.catalog().runs()).hasSize(1);
         assertThat(restored(new RestorePoint.Index(15)).index()).isEqualTo(15);
         assertLatest();
+    }
+
+    /// Writes a full backup and three segments.
+    private void backUpSome() throws ExecutionException, InterruptedException {
+        log.elect(2);
+        for (int i = 0; i < 4; i++) {
+            putSome(3);
+            round();
+        }
+    }
+
+    /// @param lost matches the names of the objects that disappear
+    @ParameterizedTest
+    @ValueSource(strings = {".*", ".*/full/.*", ".*/manifest", ".*/part-.*", ".*/log/.*", ".*/log/0*8-.*"})
+    void lostObjectsAreReplacedWithinAMinute(String lost) throws Exception {
+        backUpSome();
+        assertThat(storage.objects.keySet().removeIf(name -> name.matches(lost)))
+                .isTrue();
+        for (int i = 0; i < 6; i++) {
+            putSome(1);
+            round();
+        }
+        assertThat(restored(new RestorePoint.Latest())).isEqualTo(state());
+        assertThat(metrics.failures.sum()).isOne();
+        assertThat(metrics.lastSuccessMillis).isEqualTo(now.toEpochMilli());
+    }
+
+    @Test
+    void anEmptiedStorageOfAnIdleClusterIsReportedUntilTheNewFullBackupIsComplete() throws Exception {
+        backUpSome();
+        storage.objects.clear();
+        storage.writesUntilFailure = 0;
+        for (int i = 0; i < 3; i++) {
+            round();
+        }
+        assertThat(metrics.lastSuccessMillis).isZero();
+        assertThat(metrics.lastFullBackupMillis).isZero();
+        for (int i = 0; i < 3; i++) {
+            round();
+        }
+        assertThat(metrics.lastSuccessMillis).isEqualTo(now.toEpochMilli());
+        assertLatest();
+    }
+
+    @Test
+    void afterAGapTheMomentBeforeItIsReportedUntilTheNewFullBackupIsComplete() throws Exception {
+        backUpSome();
+        Instant beforeGap = backup.catalog().segments().firstKey().time();
+        storage.objects.remove(names("/log/").get(1));
+        storage.writesUntilFailure = 0;
+        round();
+        round();
+        assertThat(metrics.lastSuccessMillis).isEqualTo(beforeGap.toEpochMilli());
+    }
+
+    @Test
+    void verificationFindsAFaultIfTheLatestStateCannotBeRestored() throws Exception {
+        backUpSome();
+        storage.objects.remove(names("/log/").get(1));
+        assertThat(BackupVerification.of(backup).faults())
+                .singleElement()
+                .asString()
+                .contains("the latest state cannot be restored", "up to --index 7");
+        storage.objects.remove(names("manifest").getFirst());
+        assertThat(BackupVerification.of(backup).faults())
+                .singleElement()
+                .asString()
+                .contains("nothing can be restored");
     }
 
     @Test

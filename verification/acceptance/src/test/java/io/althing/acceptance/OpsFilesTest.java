@@ -91,7 +91,9 @@ class OpsFilesTest {
         // Prometheus adds this metric itself.
         asked.remove("up");
         assertThat(asked).contains("althing_write_stage_seconds_bucket", "etcd_server_has_leader");
-        try (TestCluster cluster = TestCluster.inJvm(3).withProtocols("redis").startAll()) {
+        try (TestCluster cluster = TestCluster.inJvm(3, "--backup-to=" + directory)
+                .withProtocols("redis")
+                .startAll()) {
             MetricsScrape page = new MetricsScrape(cluster.page(0, "/metrics"));
             Set<String> present = page.samples.stream()
                     .map(MetricsScrape.Sample::name)

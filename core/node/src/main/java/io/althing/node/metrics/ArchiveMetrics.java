@@ -15,8 +15,8 @@ public final class ArchiveMetrics {
     /// The last archived log index that this member knows of.
     public volatile long archivedIndex;
 
-    /// When this member, as leader, last found the archive complete, in wall-clock milliseconds; 0
-    /// for never.
+    /// The newest moment that the backup can restore, in wall-clock milliseconds. It is 0 if this
+    /// member is not the leader, or has found nothing that can be restored.
     public volatile long lastSuccessMillis;
 
     /// When the last full backup that this member knows of was made, in wall-clock milliseconds; 0

@@ -344,14 +344,14 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                                 "backup",
                                 memberReport.name(),
                                 seconds == 0
-                                        ? "no backup has succeeded yet"
-                                        : "the backup is out of date: it last succeeded " + age.toMinutes()
-                                                + " min ago",
+                                        ? "the leader has found no backup that can be restored"
+                                        : "the backup is out of date: the newest moment that can be restored was "
+                                                + age.toMinutes() + " min ago",
                                 "search its log for event=backup_failed to find the cause; `ctl backup verify`"
                                         + " checks the existing backups")
                         : Finding.ok(
                                 "backup",
                                 memberReport.name(),
-                                "the backup last succeeded " + age.toSeconds() + " s ago"));
+                                "the newest moment that can be restored was " + age.toSeconds() + " s ago"));
     }
 }

@@ -15,7 +15,7 @@ public record BackupMetrics(ArchiveMetrics backup) implements MetricsSource {
         }
         out.gauge(
                         "althing_backup_last_success_timestamp_seconds",
-                        "When this member, as the leader, last had the whole log in the backup; 0 for never.")
+                        "The newest moment that the backup can restore; 0 for none, and at followers.")
                 .sample(backup.lastSuccessMillis / MILLIS);
         out.gauge(
                         "althing_backup_last_full_timestamp_seconds",
