@@ -245,6 +245,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: the {{ $labels.side }} certificate expires in {{ $value | humanizeDuration }}"
           runbook: "Replace the files; members read them without a restart."
+      - alert: AlthingMasterKeyUnusable
+        expr: althing_master_key_unusable{job=~"althing.*"} == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }}: the master key {{ $labels.master_key }} is wrong or missing"
+          runbook: "Copy that key into the file of --secret-keys. event=master_key_unusable in its log has the details."
       - alert: AlthingClientsRefused
         expr: increase(althing_client_connections_refused_total{job=~"althing.*"}[5m]) > 0 or increase(althing_answers_refused_total{job=~"althing.*"}[5m]) > 0
         labels: {severity: warning}

@@ -83,6 +83,10 @@ export const CHECKS: Record<string, readonly [string, string, string]> = {
     'A certificate expires soon', '证书即将到期',
     '替换证书文件；无需重启',
   ],
+  'master-key': [
+    'A master key is wrong or missing', '主密钥错误或缺失',
+    '让所有成员的 `--secret-keys` 使用同一个密钥文件；日志中的 `event=master_key_unusable` 会给出所需的密钥',
+  ],
   backup: [
     'No recent backup', '没有最近的备份',
     '查看其日志中的 `event=backup_failed`；`ctl backup verify` 可检查现有备份',

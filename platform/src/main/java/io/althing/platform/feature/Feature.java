@@ -3,8 +3,10 @@ package io.althing.platform.feature;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.search.NameSource;
+import io.althing.platform.secret.StoredDataKey;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
+import io.althing.store.StoreView;
 import io.althing.store.module.StateMachineModule;
 import java.io.IOException;
 import java.util.List;
@@ -34,6 +36,12 @@ public interface Feature {
     /// Returns the sources through which the console's search finds the names of this feature's
     /// objects.
     default List<NameSource> nameSources() {
+        return List.of();
+    }
+
+    /// Returns the data keys in the first [StoredDataKey#ROWS_MAX] rows that this feature may have
+    /// encrypted. They show which master keys the cluster needs, and whether a member has them.
+    default List<StoredDataKey> dataKeys(StoreView store) {
         return List.of();
     }
 

@@ -1,5 +1,8 @@
 package io.althing.platform.feature;
 
+import io.althing.platform.read.OwnState;
+import io.althing.platform.secret.StoredDataKey;
+import io.althing.store.StoreView;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
 import java.util.List;
@@ -25,6 +28,13 @@ public final class Features {
         return StateMachineModules.of(INSTALLED.stream()
                 .flatMap(feature -> feature.stateMachines().stream())
                 .toArray(StateMachineModule[]::new));
+    }
+
+    /// Returns the [Feature#dataKeys] of all features.
+    public static List<StoredDataKey> dataKeys(StoreView store) {
+        return OwnState.read(() -> INSTALLED.stream()
+                .flatMap(feature -> feature.dataKeys(store).stream())
+                .toList());
     }
 
     private static List<Feature> load() {

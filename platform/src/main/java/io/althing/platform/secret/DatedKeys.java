@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,6 +26,9 @@ final class DatedKeys implements MasterKeys {
 
     /// The AES key wrap algorithm of RFC 3394, which detects a wrong key when it unwraps.
     private static final String WRAPPING = "AESWrap";
+
+    private static final int FINGERPRINTED_BYTES = 32;
+    private static final int FINGERPRINT_BYTES = 8;
 
     interface Source {
         /// Reads the keys, by their dates in the form `2027-01-31`.
@@ -120,6 +124,12 @@ final class DatedKeys implements MasterKeys {
         } catch (GeneralSecurityException e) {
             throw new IOException("the master key " + masterKey + " in " + file + " cannot encrypt: " + e, e);
         }
+    }
+
+    /// The key wrap algorithm is deterministic, so the same key always gives the same result.
+    @Override
+    public String fingerprint(String masterKey) throws IOException {
+        return HexFormat.of().formatHex(wrap(masterKey, new byte[FINGERPRINTED_BYTES]), 0, FINGERPRINT_BYTES);
     }
 
     @Override

@@ -22,6 +22,14 @@ public interface MasterKeys {
     ///     key
     byte[] unwrap(String masterKey, byte[] wrapped) throws IOException;
 
+    /// Returns a short text that differs between two master keys, and reveals nothing about them.
+    /// `doctor` compares it between the members. It is empty if the provider has no fingerprints.
+    ///
+    /// @throws IOException as for [#wrap]
+    default String fingerprint(String masterKey) throws IOException {
+        return "";
+    }
+
     /// Opens the master keys with the [KeyProvider] that the setting names.
     ///
     /// @param setting the value of `--secret-keys`, such as `file:/etc/althing/secret-keys`

@@ -17,16 +17,23 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.feature.Feature;
+import io.althing.platform.feature.Features;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.search.NameSource;
 import io.althing.platform.secret.ConfiguredKeys;
+import io.althing.platform.secret.MasterKeyCheck;
+import io.althing.platform.secret.MasterKeys;
+import io.althing.platform.secret.StoredDataKey;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
+import io.althing.store.StoreView;
 import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 /// The feature that stores configuration files with drafts, releases, canaries and secrets.
@@ -69,22 +76,40 @@ public final class ConfigFeature implements Feature {
     }
 
     @Override
+    public List<StoredDataKey> dataKeys(StoreView store) {
+        return new ConfigReader(store.keys(ConfigModule.NUMBER))
+                .firstDataKeys(StoredDataKey.ROWS_MAX).stream()
+                        .map(key -> new StoredDataKey(name(), key.masterKey(), key.wrapped()))
+                        .toList();
+    }
+
+    @Override
     public List<ProtocolSetting<?>> settings() {
         return List.of(SECRET_KEYS);
     }
 
     @Override
     public RunningFeature start(ProtocolContext context, ProtocolSettings settings) throws IOException {
-        var secrets = Secrets.open(settings.get(SECRET_KEYS));
-        context.provide(Secrets.class, secrets);
-        context.provide(ConfiguredKeys.class, new ConfiguredKeys(secrets.isOn() ? secrets.masterKeys() : null));
+        // Open the master keys at once, so that a wrong setting is noticed at startup.
+        String setting = settings.get(SECRET_KEYS);
+        var keyCheck = new MasterKeyCheck(
+                setting.isEmpty() ? null : MasterKeys.open(setting),
+                () -> Features.dataKeys(context.member().store()));
+        MasterKeys masterKeys = keyCheck.guardedKeys();
+        context.provide(Secrets.class, new Secrets(masterKeys, new SecureRandom()));
+        context.provide(ConfiguredKeys.class, new ConfiguredKeys(masterKeys));
         context.provide(ConfigPeriods.class, ConfigPeriods.DEFAULT);
         context.provide(SentReleases.class, new SentReleases());
         var access = new ConfigAccess(context);
-        return new Running(context, access, new ConfigsService(context, access));
+        return new Running(context, access, new ConfigsService(context, access), keyCheck, keyCheck.schedule(context));
     }
 
-    private record Running(ProtocolContext context, ConfigAccess access, ConfigsService configs)
+    private record Running(
+            ProtocolContext context,
+            ConfigAccess access,
+            ConfigsService configs,
+            MasterKeyCheck keyCheck,
+            Future<?> keyChecks)
             implements RunningFeature {
         @Override
         public List<BindableService> nativeServices() {
@@ -106,6 +131,7 @@ public final class ConfigFeature implements Feature {
                     .sample(totals.drafts(), "kind", "draft")
                     .sample(totals.scheduled(), "kind", "scheduled")
                     .sample(totals.reports(), "kind", "report");
+            keyCheck.writeMetrics(out);
         }
 
         @Override
@@ -115,6 +141,7 @@ public final class ConfigFeature implements Feature {
 
         @Override
         public void close() {
+            keyChecks.cancel(false);
             configs.close();
         }
     }

@@ -19,12 +19,15 @@ import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.search.NameSource;
+import io.althing.platform.secret.StoredDataKey;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
+import io.althing.store.StoreView;
 import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Adds the Kubernetes objects to a member: their state machine, the service that reads and writes
 /// them, and the controllers. The HTTP endpoints are in the Kubernetes protocol module.
@@ -53,6 +56,18 @@ public final class KubernetesFeature implements Feature {
     @Override
     public List<NameSource> nameSources() {
         return List.of(SearchedObjects.SOURCE);
+    }
+
+    @Override
+    public List<StoredDataKey> dataKeys(StoreView store) {
+        // Scan, so that only one Secret at a time is in memory.
+        return ObjectTables.OBJECTS
+                .where("", "secrets")
+                .scan(store.keys(ObjectState.MACHINE.number()))
+                .limit(StoredDataKey.ROWS_MAX)
+                .flatMap(row -> Stream.ofNullable(row.value().content().sealed()))
+                .map(secret -> new StoredDataKey(name(), secret.masterKey(), secret.dataKey()))
+                .toList();
     }
 
     @Override

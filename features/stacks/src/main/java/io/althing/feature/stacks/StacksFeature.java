@@ -17,8 +17,10 @@ import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.search.NameSource;
+import io.althing.platform.secret.StoredDataKey;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.platform.state.Row;
+import io.althing.store.StoreView;
 import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
 import java.util.List;
@@ -55,6 +57,13 @@ public final class StacksFeature implements Feature {
                 (keys, prefix) ->
                         StackTables.STACKS.startingWith(prefix).scan(keys).map(Row::key),
                 StackNames::stateKey));
+    }
+
+    @Override
+    public List<StoredDataKey> dataKeys(StoreView store) {
+        return StackTables.DATA_KEYS.all().values(store.keys(StackModule.NUMBER), StoredDataKey.ROWS_MAX).stream()
+                .map(key -> new StoredDataKey(name(), key.masterKey(), key.wrapped()))
+                .toList();
     }
 
     @Override

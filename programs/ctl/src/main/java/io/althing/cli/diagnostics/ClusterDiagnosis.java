@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -21,6 +22,7 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
     private static final String CLUSTER = "cluster";
     private static final String SYNCS = "etcd_disk_wal_fsync_duration_seconds";
     private static final String PLAINTEXT_LISTENER = "althing_plaintext_listener";
+    private static final String CURRENT_KEY = "althing_master_key_current";
     private static final int SYNCS_MIN = 20;
 
     /// A 99th percentile of the sync time above this value is a warning. etcd's manual recommends
@@ -56,6 +58,7 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
         all.add(clocks());
         all.add(alarms());
         all.addAll(configuration());
+        all.addAll(masterKeys());
         all.addAll(SpaceCheck.quotas(members));
         for (MemberReport memberReport : members) {
             memberReport.status().ifPresent(status -> {
@@ -250,6 +253,45 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                 AnonymousAccess.of(members.stream().map(MemberReport::metrics).toList());
         if (isAuthOn.orElse(false) && !anonymous.byProtocol().isEmpty()) {
             all.add(anonymous.finding());
+        }
+        return all;
+    }
+
+    /// Reports master keys that are wrong or missing at a member, and members whose keys differ.
+    private List<Finding> masterKeys() {
+        List<Finding> all = new ArrayList<>();
+        Map<String, List<String>> membersByKey = new TreeMap<>();
+        for (MemberReport member : members) {
+            MetricsSample metrics = member.metrics();
+            for (String labels : metrics.with("althing_master_key_unusable", "").keySet()) {
+                all.add(Finding.failed(
+                        "master-key",
+                        member.name(),
+                        "its master key " + MetricsSample.valueOf(labels, "master_key")
+                                + " is wrong or missing, so it cannot decrypt data of "
+                                + MetricsSample.valueOf(labels, "needed_by"),
+                        "copy that key from another member or from your own copy into the file of --secret-keys;"
+                                + " event=master_key_unusable in its log has the details"));
+            }
+            String name = metrics.label(CURRENT_KEY, "master_key");
+            if (!name.isEmpty()) {
+                String fingerprint = metrics.label(CURRENT_KEY, "fingerprint");
+                membersByKey
+                        .computeIfAbsent(
+                                fingerprint.isEmpty() ? name : name + " with the fingerprint " + fingerprint,
+                                _ -> new ArrayList<>())
+                        .add(member.name());
+            }
+        }
+        if (membersByKey.size() > 1) {
+            List<String> groups = new ArrayList<>();
+            membersByKey.forEach((key, names) -> groups.add(key + " at " + String.join(", ", names)));
+            all.add(Finding.failed(
+                    "master-key",
+                    CLUSTER,
+                    "the members have different master keys: " + String.join("; ", groups),
+                    "give all members the same file for --secret-keys; after a change, wait a minute and run"
+                            + " `ctl doctor` again"));
         }
         return all;
     }

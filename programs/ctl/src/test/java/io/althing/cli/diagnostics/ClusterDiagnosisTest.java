@@ -349,6 +349,20 @@ class ClusterDiagnosisTest {
     }
 
     @Test
+    void membersWithDifferentMasterKeysAreReportedBeforeAnythingIsEncrypted() {
+        String key = HEALTHY + "althing_master_key_current{master_key=\"2020-01-01\",fingerprint=\"aa\"} 1\n";
+        MemberReport first = report(healthy(1), key, 0);
+        MemberReport second = report(healthy(2), key, 0);
+        assertThat(findings(first, second, report(healthy(3), key, 0)))
+                .allMatch(each -> each.grade() == Finding.Grade.OK);
+        assertOnly(
+                Finding.Grade.FAILED,
+                "master-key",
+                "aa at m1, m2; 2020-01-01 with the fingerprint bb at m3",
+                findings(first, second, report(healthy(3), key.replace("\"aa", "\"bb"), 0)));
+    }
+
+    @Test
     void anEvenNumberOfVotersIsReported() {
         assertOnly(Finding.Grade.WARNING, "members", "2 voters", findings(report(1), report(2)));
     }

@@ -279,6 +279,11 @@ public final class ConfigReader {
         return DATA_KEYS.where(namespace.inCluster(NamespaceId.DEFAULT)).values(keys, ALL);
     }
 
+    /// Returns the first `limit` data keys of all namespaces.
+    public List<DataKey> firstDataKeys(int limit) {
+        return DATA_KEYS.all().values(keys, limit);
+    }
+
     /// Returns at most `limit` namespaces that have data keys, in order. Each is given with the
     /// default cluster, for which its keys are stored.
     ///

@@ -19,6 +19,7 @@ import io.althing.platform.TestOptions;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
+import io.althing.platform.secret.MasterKeys;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
@@ -30,6 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -66,7 +68,7 @@ class SecretsTest {
         keys = directory.resolve("keys");
         Files.writeString(keys, "# a comment\n" + FIRST_KEY);
         context = new ProtocolContext(member, TestOptions.DEFAULT);
-        context.provide(Secrets.class, Secrets.open("file:" + keys));
+        context.provide(Secrets.class, new Secrets(MasterKeys.open("file:" + keys), new SecureRandom()));
         access = new ConfigAccess(context);
     }
 
@@ -301,7 +303,7 @@ class SecretsTest {
         Files.writeString(keys, FIRST_KEY);
         Files.setLastModifiedTime(keys, FileTime.from(Instant.ofEpochSecond(2)));
         try (var other = new ProtocolContext(member, TestOptions.DEFAULT)) {
-            other.provide(Secrets.class, Secrets.open("file:" + keys));
+            other.provide(Secrets.class, new Secrets(MasterKeys.open("file:" + keys), new SecureRandom()));
             assertThat(error(new ConfigAccess(other).read(Caller.ANONYMOUS, ORDERS, ConfigClient.NONE, 0)))
                     .hasMessageContaining("this member has no master key " + today);
         }

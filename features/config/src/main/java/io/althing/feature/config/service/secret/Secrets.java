@@ -80,15 +80,6 @@ public final class Secrets {
         this.random = random;
     }
 
-    /// Creates an instance and opens its master keys at once, so that a wrong setting is noticed at
-    /// startup.
-    ///
-    /// @param setting the value of `--secret-keys`; empty for no master keys
-    /// @throws IOException if the keys do not exist; the message says what to do
-    public static Secrets open(String setting) throws IOException {
-        return new Secrets(setting.isEmpty() ? null : MasterKeys.open(setting), new SecureRandom());
-    }
-
     /// Returns the instance that all features and protocols of a member share.
     public static Secrets of(ProtocolContext context) {
         return context.shared(Secrets.class, _ -> new Secrets(null, new SecureRandom()));
