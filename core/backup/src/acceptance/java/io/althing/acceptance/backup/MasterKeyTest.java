@@ -39,11 +39,16 @@ class MasterKeyTest {
     void aMemberWithAnotherKeySaysSoAndEncryptsNothing() throws Exception {
         Path keys = Files.writeString(root.resolve("keys"), KEY);
         try (TestCluster cluster = TestCluster.inJvm(1, "--secret-keys=file:" + keys, "--kubernetes-controllers=none")
+                .withFlags("--backup-to=" + root.resolve("backup"), "--backup-interval=100ms")
                 .withProtocols("terraform", "kubernetes")
                 .startAll()) {
             assertThat(write(cluster, "first")).allMatch(response -> response.statusCode() < 300);
+            long index = cluster.member(0).status().appliedIndex();
+            var backup = cluster.member(0).metrics().backup;
+            Polling.await("the backup", () -> backup.archivedIndex >= index && backup.fullBackups.sum() > 0);
 
             cluster.stop(0);
+            assertThat(restore()).contains("Start each member with --secret-keys and the master key 2020-01-01");
             Files.writeString(keys, OTHER_BYTES);
             cluster.restart(0);
             cluster.awaitServing(0);
@@ -55,6 +60,11 @@ class MasterKeyTest {
             assertThat(CtlRunner.output("doctor", "--endpoints", cluster.url(0)))
                     .containsIgnoringWhitespaces("master key 2020-01-01", "config, kubernetes, stacks");
         }
+    }
+
+    private String restore() {
+        return CtlRunner.output(
+                "snapshot", "restore", "--from=" + root.resolve("backup"), "--data-dir=" + root.resolve("restored"));
     }
 
     /// Writes something that must be encrypted to each feature that encrypts.
