@@ -122,6 +122,12 @@ final class AppliedEntryListener implements Applier.Listener {
 
     @Override
     public void alarmRaised(MemberAlarm memberAlarm) {
+        if (clusterMembership.isSelf(memberAlarm.memberId()) && memberAlarm.kind() == MemberAlarm.Kind.QUOTA_FULL) {
+            LOG.log(
+                    System.Logger.Level.ERROR,
+                    "event=quota_full feature=etcd note=\"puts are refused: delete keys and compact, or raise"
+                            + " --quota-backend-bytes\"");
+        }
         if (clusterMembership.isSelf(memberAlarm.memberId()) && memberAlarm.kind() == MemberAlarm.Kind.DIVERGED) {
             String reason = "the state of this member differs from that of the majority (event=state_differs in the"
                     + " leader's log), so it stops; restart it, and it is replaced by a new member";

@@ -24,6 +24,7 @@ public final class ApolloSoakClient implements SoakClient {
         String meta = session.addresses("apollo-listen-urls").stream()
                 .map(each -> "http://" + each)
                 .collect(Collectors.joining(","));
+        session.keepFewReleases(ConfigName.of("orders", "application"));
         try (Althing althing = session.connect()) {
             release(althing, session.name());
             Process program = ChildProgram.java(ListeningProgram.class, meta, "")

@@ -6,6 +6,7 @@ import com.alibaba.nacos.api.NacosFactory;
 import com.alibaba.nacos.api.config.ConfigService;
 import com.alibaba.nacos.api.naming.NamingService;
 import com.alibaba.nacos.api.naming.listener.NamingEvent;
+import io.althing.client.config.ConfigName;
 import io.althing.testkit.soak.SoakClient;
 import io.althing.testkit.soak.SoakSession;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -14,6 +15,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 public final class NacosSoakClient implements SoakClient {
     @Override
     public void run(SoakSession session) throws Exception {
+        session.keepFewReleases(ConfigName.of(Program.GROUP, "settings"));
         ClientVersion.NACOS_3.run(Program.class, String.join(",", session.addresses("nacos-listen-urls")), () -> {});
     }
 

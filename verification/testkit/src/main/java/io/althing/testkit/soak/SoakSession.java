@@ -1,6 +1,9 @@
 package io.althing.testkit.soak;
 
 import io.althing.client.Althing;
+import io.althing.client.config.ConfigAdmin;
+import io.althing.client.config.ConfigName;
+import io.althing.client.config.ConfigSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -52,6 +55,17 @@ public final class SoakSession {
     /// @param client the name under which the outcomes are recorded
     public SoakSession(String client) {
         this.client = client;
+    }
+
+    /// Shortens the history of a configuration. The default of 1,000 releases would take most of a
+    /// run to fill, and would look like a leak.
+    public void keepFewReleases(ConfigName configuration) {
+        try (Althing althing = connect()) {
+            var settings = new ConfigSettings("", false, null, 0, 20, "");
+            althing.configAdmin()
+                    .saveSettings(configuration, settings, ConfigAdmin.ANY, "")
+                    .await();
+        }
     }
 
     /// Returns a name that no other session has.
