@@ -60,7 +60,7 @@ class EtcdctlAccessTest {
 
     @Test
     void afterAFullQuotaDeletingAndCompactingAllowsWrites() throws IOException {
-        try (TestCluster cluster = TestCluster.start(3, "--quota-backend-bytes=40000")) {
+        try (TestCluster cluster = TestCluster.start(3, "--quota-backend-bytes=32000")) {
             Etcdctl etcdctl = new Etcdctl(cluster);
             String big = "x".repeat(15_000);
             assertThat(etcdctl.run("put", "a", big)).isEqualTo("OK\n");
