@@ -38,6 +38,10 @@ class HostileBytesTest {
     private static final int ACCEPTED = 0;
     private static final long MAGIC = 0x414c5448_50454552L;
     private static final int HELLO_VERSION = 7;
+
+    /// The question about a member's disk has no fields, so it is valid without them.
+    private static final int KIND_WITHOUT_FIELDS = 38;
+
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
     private static final byte[] SETTINGS = RawConnection.frame(0, 4, 0, 0);
 
@@ -325,7 +329,9 @@ class HostileBytesTest {
                 .array());
         for (int kind = 0; kind < 256; kind++) {
             // Messages with a valid checksum but of an unknown kind or without their fields.
-            ravings.add(framed(new byte[] {(byte) kind}));
+            if (kind != KIND_WITHOUT_FIELDS) {
+                ravings.add(framed(new byte[] {(byte) kind}));
+            }
         }
         for (int i = 0; i < ravings.size(); i++) {
             try (RawConnection connection = new RawConnection(cluster.peerPort(0))) {

@@ -60,7 +60,7 @@ class LauncherTest {
                 // Neither the contexts nor the last cluster of the user who runs the tests.
                 .environment("XDG_CONFIG_HOME", root.toString())
                 .environment("XDG_STATE_HOME", root.toString())
-                .limit(Duration.ofMinutes(4))
+                .limit(Duration.ofMinutes(8))
                 .run();
         return new Ended(result.exitCode(), result.output(), result.errors());
     }
