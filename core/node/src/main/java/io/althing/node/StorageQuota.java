@@ -1,6 +1,5 @@
 package io.althing.node;
 
-import io.althing.store.StoreView;
 import io.althing.store.data.HeapShare;
 import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.encoding.KeyspaceId;
@@ -13,10 +12,9 @@ import java.util.Map;
 /// @param bytesMax the quota for the current and old versions of etcd's keys; 0 or less for none
 /// @param featureBytes the quotas that differ from the default, by the name of the module; negative
 ///     for none. The default is half of `bytesMax`
-/// @param memoryBytesMax the limit for [StoreView#memoryBytes]. Leases that exceeded the heap would
+/// @param memoryBytesMax the limit for the heap of leases. Leases that exceeded the heap would
 ///     stop all members, and again after each restart
 public record StorageQuota(long bytesMax, Map<String, Long> featureBytes, long memoryBytesMax) {
-
     public static final StorageQuota NONE = new StorageQuota(0);
 
     /// The quota of etcd, which applies if the size of the disk is unknown.
