@@ -37,6 +37,8 @@ class DemoScreenshotTest {
             page.setViewportSize(1280, 960);
             var patiently = new LocatorAssertions.ContainsTextOptions().setTimeout(60_000);
             assertThat(page.locator("main")).containsText("as the leader at", patiently);
+            demo.awaitOutput(" is back");
+            assertThat(page.locator("main")).not().containsText("Loading", patiently);
             assertThat(page.locator("main")).not().containsText("does not respond", patiently);
 
             ConsoleBrowser.picture(page, "overview");
