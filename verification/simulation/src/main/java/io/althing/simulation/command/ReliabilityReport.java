@@ -3,56 +3,83 @@ package io.althing.simulation.command;
 import io.althing.simulation.patch.Patch;
 import io.althing.simulation.patch.PatchFile;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
-/// Writes the results of a campaign as the last part of `docs/understand/reliability.md`.
+/// Writes the results of a campaign as the last part of `docs/understand/reliability.md`. The seeds
+/// and the mutants each take about an hour, so their results can be written separately.
 final class ReliabilityReport {
-    /// The line at which the generated part of the page begins.
+    /// The line at which the generated part of the page begins. The text before it is kept.
     private static final String MARKER = "<!-- `./althing sim --seeds N --mutants --report FILE` writes the rest. -->";
+
+    private static final String MUTANTS_HEADING = "## Deliberate bugs";
+    private static final String NOT_FOUND = "**not found**";
+    private static final String NOT_RUN = "**not run**";
+    private static final String LEFT = "left to ";
 
     private final List<String> lines = new ArrayList<>();
 
     private ReliabilityReport() {}
 
-    static String of(
-            long from,
-            RunStatistics.Totals totals,
-            int threads,
-            int repeated,
-            List<MutationAnalysis.MutantResult> mutantResults) {
-        ReliabilityReport page = new ReliabilityReport();
-        page.say(MARKER, "");
-        page.figures(from, totals, threads, repeated);
-        page.faults(totals);
-        page.marks(totals);
-        page.mutants(mutantResults);
-        return String.join("\n", page.lines) + "\n";
+    /// Returns the page with new results of seeds.
+    static String withSeeds(String page, long from, RunStatistics.Totals totals, int repeated) {
+        ReliabilityReport report = new ReliabilityReport();
+        report.say(MARKER, "");
+        report.figures(from, totals, repeated);
+        report.faults(totals);
+        report.marks(totals);
+        return before(before(page, MARKER), MUTANTS_HEADING) + report.text() + mutantsOf(page);
     }
 
-    /// Returns the page with its generated part replaced by a new report. The text before that part
-    /// is written by hand, and is kept.
-    static String replaceIn(String page, String report) {
-        int start = page.indexOf(MARKER);
-        return (start < 0 ? page : page.substring(0, start)) + report;
+    /// Returns the page with new results of some mutants. The other mutants keep their results.
+    static String withMutants(String page, List<MutationAnalysis.MutantResult> mutantResults) {
+        Map<String, String> outcomes = new HashMap<>();
+        mutantsOf(page)
+                .lines()
+                .filter(line -> line.startsWith("| "))
+                .map(line -> line.split("\\|", -1))
+                .forEach(cells -> outcomes.put(cells[1].strip(), cells[cells.length - 2].strip()));
+        mutantResults.forEach(each -> outcomes.put(each.mutant().name(), outcome(each)));
+        ReliabilityReport report = new ReliabilityReport();
+        report.mutants(outcomes);
+        return before(page, MUTANTS_HEADING) + report.text();
+    }
+
+    private static String before(String page, String line) {
+        return page.contains(line) ? page.substring(0, page.indexOf(line)) : page;
+    }
+
+    private static String mutantsOf(String page) {
+        return page.substring(before(page, MUTANTS_HEADING).length());
+    }
+
+    private static String outcome(MutationAnalysis.MutantResult mutantResult) {
+        if (mutantResult.failure() != null) {
+            return mutantResult.foundBy();
+        }
+        return mutantResult.isLeftToItsTest() ? LEFT + mutantResult.mutant().test() : NOT_FOUND;
+    }
+
+    private String text() {
+        return String.join("\n", lines) + "\n";
     }
 
     private void say(String... text) {
         lines.addAll(List.of(text));
     }
 
-    private void figures(long from, RunStatistics.Totals totals, int threads, int repeated) {
+    private void figures(long from, RunStatistics.Totals totals, int repeated) {
         say(
                 "## The last campaign of the simulator",
                 "",
                 String.format(
                         Locale.ROOT,
-                        "Seeds %d to %d on %d threads, Java %s, %d cores.",
+                        "Seeds %d to %d, on Java %s.",
                         from,
                         from + totals.seeds() - 1,
-                        threads,
-                        Runtime.version().feature(),
-                        Runtime.getRuntime().availableProcessors()),
+                        Runtime.version().feature()),
                 "",
                 "| what | count |",
                 "|---|---:|");
@@ -102,30 +129,27 @@ final class ReliabilityReport {
         say("");
     }
 
-    private void mutants(List<MutationAnalysis.MutantResult> mutantResults) {
-        long killed = mutantResults.stream()
-                .filter(mutantResult -> mutantResult.failure() != null)
-                .count();
-        long left = mutantResults.stream()
-                .filter(MutationAnalysis.MutantResult::isLeftToItsTest)
+    private void mutants(Map<String, String> outcomes) {
+        List<Patch> mutants = PatchFile.of(Patch.Kind.MUTANT);
+        List<String> all = mutants.stream()
+                .map(mutant -> outcomes.getOrDefault(mutant.name(), NOT_RUN))
+                .toList();
+        long left = all.stream().filter(each -> each.startsWith(LEFT)).count();
+        long missed = all.stream()
+                .filter(each -> each.equals(NOT_FOUND) || each.equals(NOT_RUN))
                 .count();
         say(
-                "## Deliberate bugs",
+                MUTANTS_HEADING,
                 "",
                 "Each bug is compiled into production code by itself. A script that names it runs first, then seeds",
-                "from 1 on until one fails: " + killed + " of " + (mutantResults.size() - left) + " were found. " + left
-                        + " more were not run, because a test covers them.",
+                "from 1 on until one fails: " + (all.size() - left - missed) + " of " + (all.size() - left)
+                        + " were found. " + left + " more are left to a test.",
                 "Letters and numbers are those of [invariants.md](invariants.md).",
                 "",
                 "| bug | what it breaks | found by |",
                 "|---|---|---|");
-        for (MutationAnalysis.MutantResult mutantResult : mutantResults) {
-            String without = mutantResult.isLeftToItsTest()
-                    ? "left to " + mutantResult.mutant().test()
-                    : "**not found**";
-            say("| " + mutantResult.mutant().name() + " | "
-                    + mutantResult.mutant().description() + " | "
-                    + (mutantResult.failure() == null ? without : mutantResult.foundBy()) + " |");
+        for (int i = 0; i < mutants.size(); i++) {
+            say("| " + mutants.get(i).name() + " | " + mutants.get(i).description() + " | " + all.get(i) + " |");
         }
     }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
 /// The command line `./althing sim`: runs one seed with a trace or many seeds in parallel, shrinks
@@ -143,6 +144,10 @@ public final class SimulationCommand {
         if (simulationOptions.seeds > 0) {
             printTotals(totals, seconds);
             printSummary(patchCompiler, totals);
+            if (simulationOptions.report instanceof Path file) {
+                int repeated = repeat(patchCompiler.runner(), simulationOptions);
+                rewrite(file, page -> ReliabilityReport.withSeeds(page, simulationOptions.from, totals, repeated));
+            }
         }
         boolean isWell = totals.failures().isEmpty();
         if (simulationOptions.mutants != null) {
@@ -153,12 +158,8 @@ public final class SimulationCommand {
                             MUTANT_SEEDS_MAX)
                     .run(simulationOptions.mutants, this::print);
             isWell &= mutantResults.stream().allMatch(each -> each.failure() != null || each.isLeftToItsTest());
-            if (simulationOptions.report != null) {
-                int repeated = repeat(patchCompiler.runner(), simulationOptions);
-                write(
-                        simulationOptions.report,
-                        ReliabilityReport.of(
-                                simulationOptions.from, totals, simulationOptions.threads, repeated, mutantResults));
+            if (simulationOptions.report instanceof Path file) {
+                rewrite(file, page -> ReliabilityReport.withMutants(page, mutantResults));
             }
         }
         return isWell ? 0 : FAILED;
@@ -250,8 +251,8 @@ public final class SimulationCommand {
                 .toList();
     }
 
-    private void write(Path file, String report) throws IOException {
-        Files.writeString(file, ReliabilityReport.replaceIn(Files.exists(file) ? Files.readString(file) : "", report));
+    private void rewrite(Path file, UnaryOperator<String> change) throws IOException {
+        Files.writeString(file, change.apply(Files.exists(file) ? Files.readString(file) : ""));
         out.println("written: " + file);
     }
 }

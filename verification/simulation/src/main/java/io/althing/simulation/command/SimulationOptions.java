@@ -43,9 +43,9 @@ final class SimulationOptions {
     Path sources = Path.of(System.getProperty("althing.sources", "."));
 
     static final String USAGE = """
-            usage: ./althing sim --seeds N [--from S] [--threads T] [--mutants [--report FILE]]
+            usage: ./althing sim --seeds N [--from S] [--threads T] [--mutants] [--report FILE]
                    ./althing sim --seed S | --script FILE  [--trace [--messages]] [--shrink] [--mutant NAME]
-                   ./althing sim --mutants [PART-OF-NAME]
+                   ./althing sim --mutants [PART-OF-NAME] [--threads T] [--report FILE]
                    ./althing sim --hash S,S,...
                    ./althing sim standby --seeds N | --seed S
                    ./althing sim month [--days N] [--bursts-per-day N] [--seed S] [--without-controllers FEATURE]
@@ -58,7 +58,7 @@ final class SimulationOptions {
               --mutants      compile one deliberate bug at a time into the code and count the seeds until one fails
               --mutant NAME  run with this bug
               --hash S,S,... print the hashes of these seeds' traces, to compare machines
-              --report FILE  write the results of all runs at the end of a Markdown page
+              --report FILE  replace the results of the seeds, or of these mutants, at the end of a Markdown page
             """;
 
     private SimulationOptions() {}
@@ -88,8 +88,8 @@ final class SimulationOptions {
         if (isNothing && simulationOptions.hashed.isEmpty()) {
             throw new IllegalArgumentException("name what to run: --seeds, --seed, --script, --mutants or --hash");
         }
-        if (simulationOptions.report != null && (simulationOptions.seeds == 0 || simulationOptions.mutants == null)) {
-            throw new IllegalArgumentException("--report needs both --seeds and --mutants");
+        if (simulationOptions.report != null && simulationOptions.seeds == 0 && simulationOptions.mutants == null) {
+            throw new IllegalArgumentException("--report needs --seeds or --mutants");
         }
         return simulationOptions;
     }
