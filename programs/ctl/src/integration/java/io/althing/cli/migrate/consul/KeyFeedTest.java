@@ -200,6 +200,39 @@ class KeyFeedTest {
         }
     }
 
+    private static void awaitName(NameFeed feed, String name) {
+        Polling.await("a blocking query reports " + name, () -> {
+            try {
+                return feed.take(false).contains(ByteString.copyFromUtf8(name));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    @Test
+    void aSparingFeedStillWatchesLocksAndLosesNoChange() throws IOException {
+        String session = servers.put("session/create", "{\"Checks\":[]}")
+                .getAsJsonObject()
+                .get("ID")
+                .getAsString();
+        commit(List.of(operation("set", "a"), operation("set", "lock")));
+        servers.put("kv/" + root + "lock?acquire=" + session, "");
+        try (NameFeed feed = source.changesAfter(divided(KeyDivision.PART_KEYS, 10), 10)) {
+            feed.take(true);
+            feed.spare(true);
+            for (int i = 0; i < 3; i++) {
+                commit(List.of(operation("set", "a")));
+                commit(List.of(operation("set", "lock")));
+                awaitName(feed, root + "lock");
+            }
+            commit(List.of(operation("set", "a")));
+
+            feed.spare(false);
+            assertThat(feed.take(true)).contains(ByteString.copyFromUtf8(root + "a"));
+        }
+    }
+
     @Test
     void theLockIndexIsWrittenBackExactly() throws IOException {
         var name = ByteString.copyFromUtf8(root + "lock");

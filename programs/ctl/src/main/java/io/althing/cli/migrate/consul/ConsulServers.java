@@ -87,16 +87,18 @@ final class ConsulServers implements AutoCloseable {
             }
             String key = "";
             long modifyIndex = 0;
+            boolean isLocked = false;
             reader.beginObject();
             while (reader.hasNext()) {
                 switch (reader.nextName()) {
                     case "Key" -> key = reader.nextString();
                     case "ModifyIndex" -> modifyIndex = reader.nextLong();
+                    case "Session" -> isLocked = !reader.nextString().isEmpty();
                     default -> reader.skipValue();
                 }
             }
             reader.endObject();
-            return new Head(key, modifyIndex);
+            return new Head(key, modifyIndex, isLocked);
         }
 
         void skipRest() throws IOException {
@@ -119,8 +121,8 @@ final class ConsulServers implements AutoCloseable {
         }
     }
 
-    /// A key, and the index of its last change.
-    record Head(String key, long index) {}
+    /// A key, the index of its last change, and whether a session holds it.
+    record Head(String key, long index, boolean isLocked) {}
 
     /// The outcome of a transaction.
     ///

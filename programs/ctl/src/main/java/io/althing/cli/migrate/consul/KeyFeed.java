@@ -110,8 +110,8 @@ final class KeyFeed implements NameFeed {
         this.division = keys.division();
         this.isCopied = isCopied;
         this.queriesMax = queriesMax;
-        this.shared =
-                new WatchedPart.Shared(servers, this::report, new AtomicBoolean(), new AtomicLong(System.nanoTime()));
+        this.shared = new WatchedPart.Shared(
+                servers, this::report, new AtomicBoolean(), new AtomicBoolean(), new AtomicLong(System.nanoTime()));
         this.openingIndex = keys.index();
         this.root = new Folder(division.root(), keys.index());
         keys.parts().forEach((part, names) -> add(folderOf(part), new WatchedPart(shared, part, keys.index(), names)));
@@ -178,6 +178,13 @@ final class KeyFeed implements NameFeed {
             Waits.pause(BEFORE_LONG_WALK);
         }
         return take(true, true);
+    }
+
+    /// Each key that the follower writes makes Consul send the key's whole part. That costs Consul
+    /// more than the write. The next confirmation starts the queries again that have ended.
+    @Override
+    public void spare(boolean isSparing) {
+        shared.isSparing().set(isSparing);
     }
 
     private Set<ByteString> take(boolean isComplete, boolean isExact) throws IOException {

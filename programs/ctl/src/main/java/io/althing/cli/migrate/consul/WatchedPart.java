@@ -34,8 +34,14 @@ final class WatchedPart {
     ///
     /// @param changes receives the changed and deleted keys
     /// @param hasFailed is set when a blocking query fails
+    /// @param isSparing whether only the parts with locks send further blocking queries
     /// @param nextNanos the earliest time of the next blocking query
-    record Shared(ConsulServers servers, Consumer<String> changes, AtomicBoolean hasFailed, AtomicLong nextNanos) {}
+    record Shared(
+            ConsulServers servers,
+            Consumer<String> changes,
+            AtomicBoolean hasFailed,
+            AtomicBoolean isSparing,
+            AtomicLong nextNanos) {}
 
     /// A blocking query that has not been answered yet.
     record Query(int server, long sentNanos) {}
@@ -45,6 +51,10 @@ final class WatchedPart {
     private volatile long index;
     private volatile String names;
     private volatile int count;
+
+    /// Whether a session holds one of the keys. It is true until a response has shown otherwise.
+    private volatile boolean mayHaveLocks = true;
+
     private volatile @Nullable Query query;
     private @Nullable Thread watcher;
 
@@ -81,12 +91,12 @@ final class WatchedPart {
     }
 
     /// Sends blocking queries until the part is empty. For an empty part, Consul would answer them
-    /// after each change of any key.
+    /// after each change of any key. The queries also end while the feed is sparing.
     void watch() {
         watcher = Thread.ofVirtual().start(() -> {
             try {
                 awaitTurn(0, Duration.ZERO);
-                while (count > 0) {
+                while (count > 0 && (mayHaveLocks || !shared.isSparing().get())) {
                     boolean isAnswered = block();
                     awaitTurn(isAnswered ? count : 0, isAnswered ? BETWEEN_QUERIES : AFTER_FAILURE);
                 }
@@ -163,17 +173,19 @@ final class WatchedPart {
     private void accept(ConsulServers.Listing listing, boolean distrustsIndex) throws IOException {
         long known = index;
         var now = new Names();
+        boolean hasLocks = false;
         while (listing.nextHead() instanceof ConsulServers.Head head) {
+            hasLocks |= head.isLocked();
             now.add(part, head.key());
             if (head.index() > known) {
                 shared.changes().accept(head.key());
             }
         }
-        update(listing.index(), now, distrustsIndex);
+        update(listing.index(), now, hasLocks, distrustsIndex);
     }
 
     /// A server that is not the leader can send an older state than the last one.
-    private synchronized void update(long at, Names now, boolean distrustsIndex) {
+    private synchronized void update(long at, Names now, boolean hasLocks, boolean distrustsIndex) {
         boolean isNewer = at > index;
         String text = now.text();
         if ((isNewer || distrustsIndex) && !names.equals(text)) {
@@ -185,6 +197,7 @@ final class WatchedPart {
         if (isNewer) {
             names = text;
             count = now.count();
+            mayHaveLocks = hasLocks;
             index = at;
         }
     }
@@ -197,6 +210,6 @@ final class WatchedPart {
     /// Reports all keys as deleted, and ends the queries.
     void remove() {
         stopWatching();
-        update(Long.MAX_VALUE, new Names(), false);
+        update(Long.MAX_VALUE, new Names(), false, false);
     }
 }

@@ -290,12 +290,11 @@ final class Follower {
         long began = System.nanoTime();
         boolean isComplete = began - completeDueNanos >= 0;
         int changes = copy(copier, isComplete, false);
-        // A rollback waits until the source's number is raised, and a complete take would only delay that.
-        copier.inspectPassive(isComplete && migration.getMove() != Move.ROLLBACK);
         if (isComplete) {
             completeDueNanos = System.nanoTime()
                     + Math.clamp(5 * Waits.since(began).toNanos(), POLL.toNanos(), 10 * REPORT.toNanos());
         }
+        copier.inspectPassive(migration.getMove() == Move.ROLLBACK);
         reportIfDue();
         if (copier.raisesSource()) {
             gap.narrow();

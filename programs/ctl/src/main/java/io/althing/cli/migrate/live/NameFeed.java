@@ -36,6 +36,10 @@ public interface NameFeed extends AutoCloseable {
         return take(true);
     }
 
+    /// Asks the feed to put as little load on its side as it can, or to work normally again. While
+    /// it is sparing, only a complete take finds all changes, but the end of a lock is not delayed.
+    default void spare(boolean isSparing) {}
+
     /// Returns the position up to which [#take] has returned all changes.
     long position();
 

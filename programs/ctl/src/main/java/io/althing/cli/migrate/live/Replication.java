@@ -36,6 +36,8 @@ final class Replication implements AutoCloseable {
     /// A comparison for which a switch would have to wait runs for so long between two copies.
     private static final Duration URGENT_TURN = Duration.ofMillis(100);
 
+    private static final Duration BETWEEN_INSPECTIONS_MIN = Duration.ofMillis(200);
+
     /// Receives the progress of a long task, and may fail.
     interface Progress {
         void compared(long items) throws IOException;
@@ -48,6 +50,7 @@ final class Replication implements AutoCloseable {
     private @Nullable NameFeed passiveFeed;
     private long activePosition;
     private long passivePosition;
+    private long inspectionDueNanos = System.nanoTime();
 
     /// The names that must be copied.
     private final Set<ByteString> dirty = new TreeSet<>(Items.NAME_ORDER);
@@ -227,14 +230,18 @@ final class Replication implements AutoCloseable {
         return byRelease.getOrDefault(false, List.of());
     }
 
-    /// Handles the changes of the passive side.
+    /// Handles the changes of the passive side. A complete take also waits for the echoes of all
+    /// writes so far. It delays the copying, so it gets at most a sixth of the follower's time.
     ///
-    /// @param isComplete whether to wait for the echoes of all writes so far
-    void inspectPassive(boolean isComplete) throws IOException {
+    /// @param isRollbackWaiting whether the source should spend its time on raising its number
+    void inspectPassive(boolean isRollbackWaiting) throws IOException {
         NameFeed feed = passiveFeed;
         if (feed == null) {
             return;
         }
+        feed.spare(isRollbackWaiting);
+        long began = System.nanoTime();
+        boolean isComplete = !isRollbackWaiting && began - inspectionDueNanos >= 0;
         try {
             feed.take(isComplete).stream()
                     .filter(name -> !written.contains(name))
@@ -248,6 +255,8 @@ final class Replication implements AutoCloseable {
         }
         if (isComplete) {
             written.clear();
+            inspectionDueNanos =
+                    System.nanoTime() + Math.max(5 * Waits.since(began).toNanos(), BETWEEN_INSPECTIONS_MIN.toNanos());
         }
         for (List<ByteString> names : Items.split(List.copyOf(suspects), BATCH_NAMES)) {
             List<Difference> differences = release(sides.compare(names));
@@ -324,6 +333,7 @@ final class Replication implements AutoCloseable {
         passiveFeed = activeFeed;
         passivePosition = 0;
         activeFeed = Objects.requireNonNull(nextFeed == null ? kept : nextFeed);
+        activeFeed.spare(false);
         activePosition = Math.max(1, activeFeed.position());
         sides = sides.reversed();
         written.clear();
