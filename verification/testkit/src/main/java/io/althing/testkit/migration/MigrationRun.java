@@ -22,6 +22,11 @@ import org.jspecify.annotations.Nullable;
 /// lock crosses over in both directions.
 public final class MigrationRun implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofMinutes(30);
+
+    /// If a rollback waits for longer than this, the load is reduced, as its message advises.
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    private static final int SLOWDOWN = 5;
     private static final int SCANNED_MAX = 30_000;
     private static final int SCANNERS = 8;
     private static final Pattern FIRST_COPY = Pattern.compile("copied or compared (\\d+) items in (\\d+) ms");
@@ -297,6 +302,11 @@ public final class MigrationRun implements AutoCloseable {
                     Duration.ofMillis(10),
                     () -> command.exitCode() >= 0 || command.output().contains(signal));
             load.allowSource(!isSwitch);
+        }
+        if (!isSwitch && !Polling.isTrueWithin(PATIENCE, () -> command.exitCode() >= 0)) {
+            log.accept("MISSED: the rollback has not begun under the full load, which now falls to "
+                    + writesPerSecond / SLOWDOWN + " writes a second");
+            load.slowDown(SLOWDOWN);
         }
         String output = output(command, 0).strip();
         long ended = System.nanoTime();

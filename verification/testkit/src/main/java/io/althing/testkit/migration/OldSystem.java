@@ -146,6 +146,7 @@ public final class OldSystem implements AutoCloseable {
                     disable_update_check = true
                     ports { http = %d, server = %d, serf_lan = %d, serf_wan = -1, dns = -1 }
                     performance { raft_multiplier = %d }
+                    raft_snapshot_threshold = 500000
                     limits { http_max_conns_per_client = 20000 }
                     acl { enabled = true, default_policy = "deny", tokens { master = "%s", agent = "%s" } }
                     """.formatted(
@@ -217,13 +218,24 @@ public final class OldSystem implements AutoCloseable {
     }
 
     private String status(int member) throws IOException {
+        return send(
+                member,
+                switch (kind) {
+                    case ETCD -> "GET /metrics HTTP/1.0\r\n\r\n";
+                    case ZOOKEEPER -> "srvr";
+                    case CONSUL -> "GET /v1/status/leader HTTP/1.0\r\n\r\n";
+                });
+    }
+
+    /// Consul removes a killed server from its voters, and adds it again when it has caught up.
+    private boolean hasAllVoters() throws IOException {
+        String request = "GET /v1/operator/raft/configuration HTTP/1.0\r\nX-Consul-Token: " + SECRET + "\r\n\r\n";
+        return kind != Kind.CONSUL || send(0, request).split("\"Voter\": ?true", -1).length > size;
+    }
+
+    private String send(int member, String request) throws IOException {
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), ports.get(member))) {
             socket.setSoTimeout(5_000);
-            String request = switch (kind) {
-                case ETCD -> "GET /metrics HTTP/1.0\r\n\r\n";
-                case ZOOKEEPER -> "srvr";
-                case CONSUL -> "GET /v1/status/leader HTTP/1.0\r\n\r\n";
-            };
             socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
@@ -242,6 +254,7 @@ public final class OldSystem implements AutoCloseable {
 
     /// Kills the leader, and starts it again when the others have elected a new one.
     public void killLeader() throws IOException {
+        Polling.await("all members vote", Duration.ofMinutes(10), () -> succeeds(this::hasAllVoters));
         Polling.await(kind.label() + " has a leader", () -> leader() >= 0);
         int leader = Math.max(0, leader());
         ChildProgram.kill(running.get(leader).process());

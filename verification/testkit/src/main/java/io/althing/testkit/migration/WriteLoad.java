@@ -44,6 +44,7 @@ public final class WriteLoad implements AutoCloseable {
     private final List<Thread> writers = new ArrayList<>();
     private volatile boolean isSourceAllowed = true;
     private volatile boolean isClosed;
+    private volatile int slowdown = 1;
 
     /// Starts the writers.
     public WriteLoad(StoreClient source, StoreClient cluster, int items, int writesPerSecond) {
@@ -65,6 +66,11 @@ public final class WriteLoad implements AutoCloseable {
         isSourceAllowed = isAllowed;
     }
 
+    /// Divides the rate of the writes by a factor.
+    public void slowDown(int factor) {
+        slowdown = factor;
+    }
+
     private void run(int writer, long periodNanos) {
         var random = new Random(writer);
         Deque<Integer> recent = new ArrayDeque<>();
@@ -72,7 +78,7 @@ public final class WriteLoad implements AutoCloseable {
         boolean wasHere = false;
         for (long count = 0, due = System.nanoTime() + periodNanos * writer / writerCount; !isClosed; count++) {
             LockSupport.parkNanos(due - System.nanoTime());
-            due = Math.max(due + periodNanos, System.nanoTime() - 10 * periodNanos);
+            due = Math.max(due + slowdown * periodNanos, System.nanoTime() - 10 * periodNanos);
             int item = !recent.isEmpty() && random.nextInt(4) == 0
                     ? recent.getFirst()
                     : random.nextInt(items / writerCount) * writerCount + writer;

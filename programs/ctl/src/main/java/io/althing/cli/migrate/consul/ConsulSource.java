@@ -49,6 +49,12 @@ final class ConsulSource implements LateConfirmedSource {
 
     private static final int QUERIES_MAX = 20_000;
 
+    /// By default, Consul writes a snapshot after so many log entries.
+    private static final int SNAPSHOT_THRESHOLD_DEFAULT = 16_384;
+
+    /// If snapshots have more keys than this for each log entry, they cost more than the entries.
+    private static final int KEYS_OF_LOG_ENTRY_MAX = 10;
+
     private final ConsulServers servers;
     private final String prefix;
     private final int queriesGiven;
@@ -87,11 +93,14 @@ final class ConsulSource implements LateConfirmedSource {
         if (queriesGiven > 0) {
             return queriesGiven;
         }
-        String limit =
-                JsonServer.text(JsonServer.field(servers.get("agent/self"), "DebugConfig"), "HTTPMaxConnsPerClient");
-        return limit.matches("[1-9]\\d{0,9}")
-                ? Math.clamp(Long.parseLong(limit) * 2 / 5 * servers.size(), 1, QUERIES_MAX)
-                : QUERIES_DEFAULT;
+        long limit = setting("HTTPMaxConnsPerClient", 0);
+        return limit > 0 ? Math.clamp(limit * 2 / 5 * servers.size(), 1, QUERIES_MAX) : QUERIES_DEFAULT;
+    }
+
+    /// Returns a positive number from Consul's configuration, or the default if it shows none.
+    private long setting(String name, long byDefault) throws IOException {
+        String value = JsonServer.text(JsonServer.field(servers.get("agent/self"), "DebugConfig"), name);
+        return value.matches("[1-9]\\d{0,9}") ? Long.parseLong(value) : byDefault;
     }
 
     /// Leaves a fifth of the queries for new parts.
@@ -365,6 +374,13 @@ final class ConsulSource implements LateConfirmedSource {
         int queries = queries();
         var parts = divide(partsFor(queries), KeyDivision.PART_KEYS, false).parts();
         long keys = parts.values().stream().mapToLong(KeyDivision.Names::count).sum();
+        if (keys > KEYS_OF_LOG_ENTRY_MAX * setting("RaftSnapshotThreshold", SNAPSHOT_THRESHOLD_DEFAULT)) {
+            findings.add(
+                    Level.WARNING,
+                    "Consul writes snapshots of all keys so often that a rollback may have to wait until the clients"
+                            + " write less: set its raft_snapshot_threshold to " + keys / 2,
+                    keys + " keys");
+        }
         parts.forEach((part, names) -> {
             if (names.count() > PART_KEYS_MAX) {
                 findings.add(

@@ -17,6 +17,7 @@ import java.util.List;
 /// the source's credentials and the open feeds.
 final class MoveCommand extends ClusterCommand {
     private static final Duration POLL = Duration.ofMillis(25);
+    private static final Duration POLL_WHILE_DELAYED = Duration.ofMillis(200);
     private static final Duration BETWEEN_NOTES = Duration.ofSeconds(5);
 
     private final boolean isSwitch;
@@ -149,7 +150,10 @@ final class MoveCommand extends ClusterCommand {
                 return !Waits.hasPassed(limit, beganNanos);
             }
             String reported = current.getProgress().getProblem();
-            problem = reported.isEmpty() ? problem : reported;
+            if (!reported.isEmpty()) {
+                problem = reported;
+                Waits.pause(POLL_WHILE_DELAYED);
+            }
             if (!reported.isEmpty()
                     && !reported.equals(noted)
                     && (noted.isEmpty() || Waits.hasPassed(BETWEEN_NOTES, notedNanos))) {
