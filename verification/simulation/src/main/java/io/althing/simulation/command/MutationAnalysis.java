@@ -6,10 +6,10 @@ import io.althing.simulation.patch.PatchFile;
 import io.althing.simulation.run.SimulationResult;
 import io.althing.simulation.run.SimulationRunner;
 import io.althing.simulation.run.TraceListener;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -59,29 +59,30 @@ final class MutationAnalysis {
         List<Patch> mutants = PatchFile.of(Patch.Kind.MUTANT).stream()
                 .filter(mutant -> mutant.name().contains(part))
                 .toList();
-        Queue<Patch> left = new ConcurrentLinkedQueue<>(mutants);
-        Queue<MutantResult> mutantResults = new ConcurrentLinkedQueue<>();
-        List<Thread> workers = new ArrayList<>();
-        for (int i = 0; i < threads; i++) {
-            workers.add(Thread.ofPlatform().name("hunter-" + i).start(() -> {
-                for (Patch mutant = left.poll(); mutant != null; mutant = left.poll()) {
-                    MutantResult mutantResult =
-                            mutant.test().isEmpty() || mutant.name().equals(part)
-                                    ? analyze(mutant)
-                                    : new MutantResult(mutant, 0, null, null);
-                    mutantResults.add(mutantResult);
-                    news.accept(mutantResult);
-                }
-            }));
+        try (ExecutorService hunters = Executors.newFixedThreadPool(threads)) {
+            List<CompletableFuture<MutantResult>> hunts = mutants.stream()
+                    .map(mutant -> CompletableFuture.supplyAsync(
+                            () -> {
+                                MutantResult mutantResult =
+                                        mutant.test().isEmpty() || mutant.name().equals(part)
+                                                ? analyze(mutant)
+                                                : new MutantResult(mutant, 0, null, null);
+                                news.accept(mutantResult);
+                                return mutantResult;
+                            },
+                            hunters))
+                    .toList();
+            return hunts.stream().map(CompletableFuture::join).toList();
         }
-        workers.forEach(ParallelRunner::join);
-        List<MutantResult> inOrder = new ArrayList<>();
-        for (Patch mutant : mutants) {
-            mutantResults.stream()
-                    .filter(mutantResult -> mutantResult.mutant.equals(mutant))
-                    .forEach(inOrder::add);
+    }
+
+    /// Fails unless a script passes without a mutant. Otherwise its failure proves nothing.
+    private synchronized void checkWithout(Patch mutant, String script, long seed) {
+        SimulationResult simulationResult = patchCompiler.runner().run(script, TraceListener.NONE);
+        if (!simulationResult.isGood()) {
+            throw new IllegalStateException("seed " + seed + " of " + mutant.name() + " also fails without the mutant: "
+                    + simulationResult.failure() + "\n" + script);
         }
-        return inOrder;
     }
 
     private MutantResult analyze(Patch mutant) {
@@ -96,8 +97,10 @@ final class MutationAnalysis {
             }
         }
         for (long seed = 1; seed <= seedsMax; seed++) {
-            SimulationResult simulationResult = simulationRunner.run(simulationRunner.script(seed), TraceListener.NONE);
+            String script = MutantScripts.of(simulationRunner, mutant, seed);
+            SimulationResult simulationResult = simulationRunner.run(script, TraceListener.NONE);
             if (!simulationResult.isGood()) {
+                checkWithout(mutant, script, seed);
                 return new MutantResult(mutant, seed, null, simulationResult.failure());
             }
         }

@@ -57,12 +57,4 @@ public final class ParallelRunner {
             throw new IllegalStateException(e);
         }
     }
-
-    static void join(Thread worker) {
-        try {
-            worker.join();
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
-    }
 }

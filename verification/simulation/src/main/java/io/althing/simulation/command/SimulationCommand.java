@@ -67,12 +67,16 @@ public final class SimulationCommand {
 
     private int runOne(SimulationOptions simulationOptions) throws IOException {
         PatchCompiler patchCompiler = compilers.apply(simulationOptions.sources);
-        SimulationRunner simulationRunner = simulationOptions.mutant == null
-                ? patchCompiler.runner()
-                : patchCompiler.runner(mutant(simulationOptions.mutant));
-        String script = simulationOptions.script == null
-                ? simulationRunner.script(simulationOptions.seed)
-                : Files.readString(simulationOptions.script);
+        Patch mutant = simulationOptions.mutant == null ? null : mutant(simulationOptions.mutant);
+        SimulationRunner simulationRunner = mutant == null ? patchCompiler.runner() : patchCompiler.runner(mutant);
+        String script;
+        if (simulationOptions.script != null) {
+            script = Files.readString(simulationOptions.script);
+        } else if (mutant == null) {
+            script = simulationRunner.script(simulationOptions.seed);
+        } else {
+            script = MutantScripts.of(simulationRunner, mutant, simulationOptions.seed);
+        }
         if (simulationOptions.isShrunk) {
             return shrink(simulationRunner, script);
         }
