@@ -16,6 +16,9 @@ import (
 type shiftingCodec struct {
 	encoding.CodecV2
 	offset atomic.Int64
+
+	// The greatest revision in a response to Status, before it is shifted.
+	statusRevision atomic.Int64
 }
 
 func registerShiftingCodec() *shiftingCodec {
@@ -34,6 +37,12 @@ func (c *shiftingCodec) Marshal(message any) (mem.BufferSlice, error) {
 
 func (c *shiftingCodec) Unmarshal(data mem.BufferSlice, message any) error {
 	err := c.CodecV2.Unmarshal(data, message)
+	// A restarted member responds to Status while it catches up, and etcd only afterwards. The client that compacts
+	// panics if that revision goes back. Only this one client calls Status, and the validator does not see the call.
+	if status, ok := message.(*pb.StatusResponse); ok && status.Header != nil {
+		status.Header.Revision = max(status.Header.Revision, c.statusRevision.Load())
+		c.statusRevision.Store(status.Header.Revision)
+	}
 	shift(-c.offset.Load()).response(message)
 	return err
 }

@@ -65,7 +65,10 @@ public final class Main {
             Path original = Path.of(System.getProperty("althing.program", "programs/server/target/althing"));
             program = PlantedFaults.program(plant.get(), CHECKOUT, original, root.resolve("planted"));
         }
-        return run(chaosOptions, chaosOptions.load().isJudged() ? JudgeLoad.tuned(program) : program, root);
+        return run(
+                chaosOptions,
+                chaosOptions.load().isJudged() ? JudgeLoad.tuned(program, chaosOptions.kinds()) : program,
+                root);
     }
 
     @SuppressWarnings("ClosingStandardOutputStreams") // The run prints to System.out, but does not close it.

@@ -74,6 +74,14 @@ public enum FaultKind {
         };
     }
 
+    /// Returns whether this fault can make a member start again.
+    public boolean restartsMembers() {
+        return switch (this) {
+            case PAUSE, ISOLATE, ONE_WAY, DEAF, BRIDGE, STALL, DELAY, FLIP, TEAR, CLOCK, HANDOVER -> false;
+            default -> true;
+        };
+    }
+
     /// Returns whether this is planned maintenance of a healthy cluster. A client that retries may
     /// then see a delay, but no failure.
     public boolean isPlanned() {

@@ -2,6 +2,7 @@ package io.althing.chaos.judge;
 
 import io.althing.chaos.cluster.ChaosCluster;
 import io.althing.chaos.cluster.MemberProcess;
+import io.althing.chaos.fault.FaultKind;
 import io.althing.chaos.load.AvailabilityProbe;
 import io.althing.chaos.load.ClientHistory;
 import io.althing.chaos.load.ClientLoad;
@@ -72,11 +73,12 @@ public final class JudgeLoad implements ClientLoad {
         JudgeProcess.build();
     }
 
-    /// Returns the program with the options for these loads. Members restart so often that the
-    /// second JIT compiler would cost more than it gains. Small segments are faster to create and
-    /// to read.
-    public static ServerProgram tuned(ServerProgram program) {
-        return program.forShortRuns().with(List.of("-Dalthing.segment.bytes=" + (16 << 20)), List.of());
+    /// Returns the program with the options for these loads. If members restart, the second JIT
+    /// compiler costs more than it gains. Small segments are faster to create and to read.
+    public static ServerProgram tuned(ServerProgram program, List<FaultKind> faults) {
+        ServerProgram compiled =
+                faults.stream().anyMatch(FaultKind::restartsMembers) ? program.forShortRuns() : program;
+        return compiled.with(List.of("-Dalthing.segment.bytes=" + (16 << 20)), List.of());
     }
 
     private static String configureEtcd(MemberProcess member) {

@@ -50,6 +50,9 @@ final class JudgeProcess implements AutoCloseable {
     ///
     /// @throws AssertionError if the judge reports a failure
     String call(String command) throws IOException {
+        if (!process.isAlive()) {
+            throw new IOException("the judge has ended; see " + log);
+        }
         process.outputWriter().append(command).append('\n').flush();
         FutureTask<String> line = new FutureTask<>(process.inputReader()::readLine);
         Thread.ofPlatform().daemon().name("judgeReply").start(line);
