@@ -1,7 +1,6 @@
 package io.althing.platform.expansion;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.GrpcErrors;
@@ -70,18 +69,18 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
 
     private final ServerCallHandler<InputStream, InputStream> next;
 
-    /// The protobuf type of the requests. It is null for a method with a custom parser, which must
-    /// count the elements itself.
-    private final @Nullable Descriptor type;
+    /// An empty request. It is null for a method with a custom parser, which must count the elements
+    /// itself. Its descriptor is read at the first call, because all of them would delay the start.
+    private final @Nullable Message prototype;
 
     /// The pool for the calls whose connection has no [#CONNECTION_MEMORY].
     private final MemoryPool pool;
 
     private CountedRequests(
-            ServerCallHandler<InputStream, InputStream> next, @Nullable Descriptor type, MemoryPool pool) {
+            ServerCallHandler<InputStream, InputStream> next, @Nullable Message prototype, MemoryPool pool) {
         this.pool = pool;
         this.next = next;
-        this.type = type;
+        this.prototype = prototype;
     }
 
     /// Wraps a service so that its requests are checked and counted. The server does this for the
@@ -96,13 +95,13 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
         for (ServerMethodDefinition<?, ?> original : service.getMethods()) {
             var method = (ServerMethodDefinition<InputStream, InputStream>)
                     unparsed.getMethod(original.getMethodDescriptor().getFullMethodName());
-            Descriptor type =
+            Message prototype =
                     original.getMethodDescriptor().getRequestMarshaller() instanceof PrototypeMarshaller<?> marshaller
-                                    && marshaller.getMessagePrototype() instanceof Message prototype
-                            ? prototype.getDescriptorForType()
+                                    && marshaller.getMessagePrototype() instanceof Message message
+                            ? message
                             : null;
             counted.addMethod(
-                    method.withServerCallHandler(new CountedRequests(method.getServerCallHandler(), type, pool)));
+                    method.withServerCallHandler(new CountedRequests(method.getServerCallHandler(), prototype, pool)));
         }
         return counted.build();
     }
@@ -217,14 +216,14 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
 
         private InputStream counted(InputStream request) throws IOException {
             int sizeBytes = request.available();
-            if (type == null) {
+            if (prototype == null) {
                 hold(sizeBytes + (long) Math.min(sizeBytes / 4, OWN_PARSER_ELEMENTS) * Expansion.ELEMENT_BYTES);
                 return request;
             }
             byte[] bytes = new byte[sizeBytes];
             request.readNBytes(bytes, 0, sizeBytes);
             var expansion = new Expansion();
-            expansion.countProtobuf(type, bytes);
+            expansion.countProtobuf(prototype.getDescriptorForType(), bytes);
             hold(sizeBytes + expansion.elements() * Expansion.ELEMENT_BYTES);
             return new CopiedRequest(bytes);
         }
