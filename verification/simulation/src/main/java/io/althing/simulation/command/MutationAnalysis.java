@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 final class MutationAnalysis {
     /// The outcome of the search for one mutant.
     ///
-    /// @param seeds the number of seeds that were run, or 0 if the mutant was skipped; the last
-    ///     seed failed unless `failure` is null
+    /// @param seeds the number of seeds that were run, or 0 if the mutant was skipped
     /// @param script the name of the regression script that the seeds ran with, or null if each
     ///     seed generated its own script
-    /// @param failure the failure of the last run, or null if all runs passed
+    /// @param failure the failure of the last run, or null if all runs passed. It is also null if
+    ///     the last run fails without the mutant too
     record MutantResult(
             Patch mutant,
             long seeds,
@@ -76,13 +76,9 @@ final class MutationAnalysis {
         }
     }
 
-    /// Fails unless a script passes without a mutant. Otherwise its failure proves nothing.
-    private synchronized void checkWithout(Patch mutant, String script, long seed) {
-        SimulationResult simulationResult = patchCompiler.runner().run(script, TraceListener.NONE);
-        if (!simulationResult.isGood()) {
-            throw new IllegalStateException("seed " + seed + " of " + mutant.name() + " also fails without the mutant: "
-                    + simulationResult.failure() + "\n" + script);
-        }
+    /// Returns whether a script passes without a mutant. Otherwise its failure proves nothing.
+    private synchronized boolean passesWithoutMutant(String script) {
+        return patchCompiler.runner().run(script, TraceListener.NONE).isGood();
     }
 
     private MutantResult analyze(Patch mutant) {
@@ -100,8 +96,8 @@ final class MutationAnalysis {
             String script = MutantScripts.of(simulationRunner, mutant, seed);
             SimulationResult simulationResult = simulationRunner.run(script, TraceListener.NONE);
             if (!simulationResult.isGood()) {
-                checkWithout(mutant, script, seed);
-                return new MutantResult(mutant, seed, null, simulationResult.failure());
+                return new MutantResult(
+                        mutant, seed, null, passesWithoutMutant(script) ? simulationResult.failure() : null);
             }
         }
         return new MutantResult(mutant, seedsMax, null, null);

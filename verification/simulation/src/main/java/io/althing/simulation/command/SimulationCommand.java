@@ -224,6 +224,8 @@ public final class SimulationCommand {
             outcome = mutantResult.foundBy() + ": " + by.substring(0, Math.min(100, by.length()));
         } else if (mutantResult.isLeftToItsTest()) {
             outcome = "not run: left to " + mutantResult.mutant().test();
+        } else if (mutantResult.seeds() < MUTANT_SEEDS_MAX) {
+            outcome = "NOT FOUND: the script of seed " + mutantResult.seeds() + " also FAILS without the mutant";
         }
         out.printf(Locale.ROOT, "%-40s %s%n", mutantResult.mutant().name(), outcome);
     }

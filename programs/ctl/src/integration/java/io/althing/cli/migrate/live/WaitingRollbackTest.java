@@ -44,8 +44,10 @@ class WaitingRollbackTest {
                         .contains("clients write to the cluster", "it is 5000 behind", "reduce or stop");
                 assertThat(ctl.run(1, "finish")).contains("a rollback is waiting");
                 first.kill();
+                Polling.await("the source is no longer watched in full", () -> isComparing(calls));
                 assertThat(ctl.run(1, "rollback --wait 1"))
                         .containsPattern("not ready after 1 s.*5000 behind.*reduce or stop.*write to the cluster");
+                Polling.await("a complete take lets `finish` go on", () -> !isComparing(calls));
 
                 var last = ctl.start("rollback").awaitOutput("it is 5000 behind");
                 source.gap = 0;
@@ -56,6 +58,10 @@ class WaitingRollbackTest {
                 threads.close();
             }
         }
+    }
+
+    private static boolean isComparing(Migrations calls) {
+        return Follower.find(calls, "old").orElseThrow().getProgress().getComparing();
     }
 
     private static final class LaggingSource extends EmptySource {

@@ -73,7 +73,7 @@ final class FinishCommand extends ClusterCommand {
         Migration migration = MigrationStatus.awaitEndOf(
                 althing.migrations(),
                 MoveCommand.select(althing.migrations(), name),
-                current -> !isForced && isComparing(current),
+                current -> !isForced && isComparing(current) && current.getMove() != Migration.Move.ROLLBACK,
                 () -> commonOptions.printNote("waiting until the follower has compared both sides"));
         boolean isOfServices = MigrationStatus.isOfServices(migration);
         if (MigrationStatus.isClosedOnBothSides(migration) && !(isForced && mayLeaveSourceClosed)) {

@@ -38,6 +38,9 @@ final class Replication implements AutoCloseable {
 
     private static final Duration BETWEEN_INSPECTIONS_MIN = Duration.ofMillis(200);
 
+    /// `finish` waits if the last complete take of the source has ended longer ago than this.
+    private static final Duration INSPECTION_AGE_MAX = Duration.ofSeconds(10);
+
     /// Receives the progress of a long task, and may fail.
     interface Progress {
         void compared(long items) throws IOException;
@@ -51,6 +54,9 @@ final class Replication implements AutoCloseable {
     private long activePosition;
     private long passivePosition;
     private long inspectionDueNanos = System.nanoTime();
+
+    /// When the last complete take of the passive side ended; null if its feed was sparing since.
+    private @Nullable Long inspectedNanos = System.nanoTime();
 
     /// The names that must be copied.
     private final Set<ByteString> dirty = new TreeSet<>(Items.NAME_ORDER);
@@ -126,7 +132,11 @@ final class Replication implements AutoCloseable {
     void writePositions(MigrationProgress.Builder progress) {
         progress.setSourcePosition(sides.isForward() ? activePosition : passivePosition)
                 .setClusterPosition(sides.isForward() ? passivePosition : activePosition)
-                .setComparing(!sides.isForward() && (needsComparison || !suspects.isEmpty()));
+                .setComparing(!sides.isForward() && (needsComparison || !suspects.isEmpty() || isInspectionOld()));
+    }
+
+    private boolean isInspectionOld() {
+        return inspectedNanos == null || Waits.hasPassed(INSPECTION_AGE_MAX, inspectedNanos);
     }
 
     /// Compares all items, and copies those that differ. The next batch is read while one is
@@ -241,10 +251,13 @@ final class Replication implements AutoCloseable {
         }
         feed.spare(isRollbackWaiting);
         long began = System.nanoTime();
-        boolean isComplete = !isRollbackWaiting && began - inspectionDueNanos >= 0;
+        inspectedNanos = isRollbackWaiting ? null : inspectedNanos;
+        boolean isComplete = !isRollbackWaiting && (inspectedNanos == null || began - inspectionDueNanos >= 0);
+        // If complete takes are rare, a name counts as an echo only once, so that it cannot hide a later stray write.
+        boolean forgetsEchoes = !isRollbackWaiting && isInspectionOld();
         try {
             feed.take(isComplete).stream()
-                    .filter(name -> !written.contains(name))
+                    .filter(name -> !(forgetsEchoes ? written.remove(name) : written.contains(name)))
                     .forEach(suspects::add);
         } catch (NameFeed.Lost _) {
             passiveFeed = sides.passive().changes(0);
@@ -255,6 +268,7 @@ final class Replication implements AutoCloseable {
         }
         if (isComplete) {
             written.clear();
+            inspectedNanos = System.nanoTime();
             inspectionDueNanos =
                     System.nanoTime() + Math.max(5 * Waits.since(began).toNanos(), BETWEEN_INSPECTIONS_MIN.toNanos());
         }
@@ -334,6 +348,7 @@ final class Replication implements AutoCloseable {
         passivePosition = 0;
         activeFeed = Objects.requireNonNull(nextFeed == null ? kept : nextFeed);
         activeFeed.spare(false);
+        inspectionDueNanos = System.nanoTime();
         activePosition = Math.max(1, activeFeed.position());
         sides = sides.reversed();
         written.clear();
