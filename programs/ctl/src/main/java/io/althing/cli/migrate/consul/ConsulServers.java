@@ -283,6 +283,12 @@ final class ConsulServers implements AutoCloseable {
         return parsed(send("GET", path, ByteString.EMPTY, Set.of(400, 401, 404)));
     }
 
+    /// Returns a positive number from Consul's configuration, or the default if it shows none.
+    long setting(String name, long byDefault) throws IOException {
+        String value = JsonServer.text(JsonServer.field(get("agent/self"), "DebugConfig"), name);
+        return value.matches("[1-9]\\d{0,9}") ? Long.parseLong(value) : byDefault;
+    }
+
     JsonElement put(String path, String body) throws IOException {
         return put(path, ByteString.copyFromUtf8(body));
     }

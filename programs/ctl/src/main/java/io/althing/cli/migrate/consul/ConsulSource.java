@@ -93,14 +93,8 @@ final class ConsulSource implements LateConfirmedSource {
         if (queriesGiven > 0) {
             return queriesGiven;
         }
-        long limit = setting("HTTPMaxConnsPerClient", 0);
+        long limit = servers.setting("HTTPMaxConnsPerClient", 0);
         return limit > 0 ? Math.clamp(limit * 2 / 5 * servers.size(), 1, QUERIES_MAX) : QUERIES_DEFAULT;
-    }
-
-    /// Returns a positive number from Consul's configuration, or the default if it shows none.
-    private long setting(String name, long byDefault) throws IOException {
-        String value = JsonServer.text(JsonServer.field(servers.get("agent/self"), "DebugConfig"), name);
-        return value.matches("[1-9]\\d{0,9}") ? Long.parseLong(value) : byDefault;
     }
 
     /// Leaves a fifth of the queries for new parts.
@@ -374,7 +368,7 @@ final class ConsulSource implements LateConfirmedSource {
         int queries = queries();
         var parts = divide(partsFor(queries), KeyDivision.PART_KEYS, false).parts();
         long keys = parts.values().stream().mapToLong(KeyDivision.Names::count).sum();
-        if (keys > KEYS_OF_LOG_ENTRY_MAX * setting("RaftSnapshotThreshold", SNAPSHOT_THRESHOLD_DEFAULT)) {
+        if (keys > KEYS_OF_LOG_ENTRY_MAX * servers.setting("RaftSnapshotThreshold", SNAPSHOT_THRESHOLD_DEFAULT)) {
             findings.add(
                     Level.WARNING,
                     "Consul writes snapshots of all keys so often that a rollback may have to wait until the clients"
