@@ -26,7 +26,8 @@ record ArchivePosition(long index, long term, byte[] link) {
     /// committed, so the leader must have applied it too.
     ///
     /// @return null if a new full backup is needed, because there is none yet, because it is not
-    ///     encrypted yet, or because the leader's log is compacted beyond the end of the backup
+    ///     encrypted yet, because its master key was given up, or because the leader's log is
+    ///     compacted beyond the end of the backup
     /// @throws BackupException if the backup belongs to a different history of the cluster, has
     ///     another format, or needs a master key that this member lacks
     static @Nullable ArchivePosition find(
@@ -59,7 +60,9 @@ record ArchivePosition(long index, long term, byte[] link) {
         return archivePosition == null && full != null ? after(backup, full, log) : archivePosition;
     }
 
-    /// Returns false if the full backup is from before the cluster had a master key.
+    /// Returns false if the full backup is from before the cluster had a master key, or if its
+    /// key was given up. An operator gives up a lost key by adding any bytes under its name, and a
+    /// newer key.
     ///
     /// @throws BackupException if the backup was written in another format, or with a master key
     ///     that this member lacks. Such a backup must not be continued, because retention would
@@ -73,6 +76,9 @@ record ArchivePosition(long index, long term, byte[] link) {
                 throw e;
             }
             if (e.is(Reason.KEY_UNUSABLE)) {
+                if (backup.cipher().isRetired(backup.masterKeyOf(full))) {
+                    return false;
+                }
                 throw new BackupException("this member adds nothing to the backup, because " + e.getMessage()
                         + "; if that key is lost, move the existing backup away");
             }

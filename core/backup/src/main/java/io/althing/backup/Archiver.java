@@ -189,8 +189,9 @@ public final class Archiver implements AutoCloseable {
             throws IOException, InterruptedException, ExecutionException {
         if (archivePosition != null && ledTerm == logStatus.ledTerm() && isAuditDue() && !audit(archivePosition)) {
             archivePosition = null;
-            failed(new BackupException("objects of the backup in " + backup.storage() + " are lost, and are written"
-                    + " again; check that the storage is mounted, and that nothing else deletes its objects"));
+            failed(new BackupException("objects of the backup in " + backup.storage() + " are lost or unreadable,"
+                    + " and are written again; check that the storage is mounted, and that nothing else deletes its"
+                    + " objects"));
         }
         if (archivePosition == null || ledTerm != logStatus.ledTerm()) {
             BackupCatalog backupCatalog = backup.catalog();

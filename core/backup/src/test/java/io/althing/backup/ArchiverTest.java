@@ -354,11 +354,33 @@ class ArchiverTest {
         assertThat(restored(new RestorePoint.Latest())).isEqualTo(state());
     }
 
+    /// The leader's next audit is due in every second round.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void afterALostKeyIsGivenUpAFullBackupWithTheNewKeyFollows(int moment) throws Exception {
+        backUpSome();
+        if (moment == 1) {
+            round();
+        } else if (moment == 2) {
+            restartWith(cipher);
+        }
+        keys.with("k1", 9).with("k2", 2);
+        for (int i = 0; i < 4; i++) {
+            putSome(3);
+            round();
+        }
+        assertThat(names("manifest")).hasSize(2);
+        assertThat(restored(new RestorePoint.Latest())).isEqualTo(state());
+    }
+
     @Test
     void aLeaderWithAWrongOrMissingKeyAddsNothing() throws Exception {
         backUpSome();
         List<String> before = names("");
-        for (FileCipher other : List.of(FileCipher.NONE, FileCipher.of(new TestKeys().with("k1", 2)))) {
+        for (FileCipher other : List.of(
+                FileCipher.NONE,
+                FileCipher.of(new TestKeys().with("k1", 2)),
+                FileCipher.of(new TestKeys().with("k2", 2)))) {
             restartWith(other);
             metrics.failures.reset();
             putSome(3);

@@ -70,6 +70,19 @@ public final class FileCipher {
         return keys == null ? "" : keys.current();
     }
 
+    /// Returns whether there is a master key of this name, and another key encrypts new files.
+    public boolean isRetired(String masterKey) throws IOException {
+        if (keys == null || keys.current().equals(masterKey)) {
+            return false;
+        }
+        try {
+            keys.wrap(masterKey, new byte[KEY_BYTES]);
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     /// Returns the encrypted content, or the content itself if there is no master key.
     public byte[] encrypt(String label, byte[] content) throws IOException {
         if (keys == null) {
