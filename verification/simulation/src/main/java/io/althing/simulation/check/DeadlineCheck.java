@@ -111,8 +111,7 @@ public final class DeadlineCheck implements SimNetwork.Observer {
     }
 
     private void check(Stamp end) {
-        // Even correct wall clocks differ from each other, and a monotonic clock drifts away from them.
-        double errorMillis = wallErrorMillisMax + 2 * clockDrift * (end.trueMillis - startMillis) + SLACK_MILLIS;
+        double errorMillis = scheduler.clockErrorMillis(clockDrift, end.trueMillis - startMillis) + SLACK_MILLIS;
         for (Stamp start : starts) {
             long passedMillis = end.trueMillis - start.trueMillis;
             long delayMillis = longestDelayMillis(start.time, end.time.millis());

@@ -61,6 +61,15 @@ public final class SimScheduler {
         return WALL_ERRORS_MILLIS[randomness.of("wall clocks", 0).nextInt(WALL_ERRORS_MILLIS.length)];
     }
 
+    /// Returns by how much a deadline may end early although no fault has changed a clock. Even
+    /// correct wall clocks differ from each other, and a monotonic clock drifts away from them.
+    ///
+    /// @param clockDrift the largest fraction by which a monotonic clock runs fast or slow
+    /// @param runMillis the true time since the start of the run
+    public double clockErrorMillis(double clockDrift, long runMillis) {
+        return wallErrorMillisMax() + 2 * clockDrift * runMillis;
+    }
+
     public Randomness randomness() {
         return randomness;
     }

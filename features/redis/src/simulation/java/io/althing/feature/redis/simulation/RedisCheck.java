@@ -10,6 +10,7 @@ import io.althing.feature.redis.state.RedisResult;
 import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.simulation.WorkloadContext;
 import io.althing.simulation.check.HistoryRecorder;
 import io.althing.simulation.check.KeyspaceReplay;
 import io.althing.simulation.workload.RecordedCall;
@@ -36,9 +37,11 @@ final class RedisCheck {
     /// The state of one key in the model.
     ///
     /// @param holder the text of a string, or the field of a hash
+    /// @param beginNanos the time of the request that set the time to live
     /// @param endNanos the earliest time at which the key may expire; [Long#MAX_VALUE] for never
-    private record Entry(String holder, long count, long endNanos) {}
+    private record Entry(String holder, long count, long beginNanos, long endNanos) {}
 
+    private final WorkloadContext context;
     private final HistoryRecorder history;
     private final double clockDrift;
     private final Map<Integer, RedisAction> unexecuted = new TreeMap<>();
@@ -49,9 +52,10 @@ final class RedisCheck {
     private final Map<String, Long> changedRevisions = new TreeMap<>();
     private long checked;
 
-    RedisCheck(HistoryRecorder history, double clockDrift) {
-        this.history = history;
-        this.clockDrift = clockDrift;
+    RedisCheck(WorkloadContext context) {
+        this.context = context;
+        this.history = context.history(RedisModule.NUMBER);
+        this.clockDrift = context.conditions().clockDrift();
     }
 
     void sent(RedisAction action, long nowNanos) {
@@ -132,10 +136,20 @@ final class RedisCheck {
         if (entry != null) {
             long atNanos = history.firstObservedNanos(revision);
             require(
-                    atNanos >= entry.endNanos,
+                    atNanos >= entry.endNanos - toleranceNanos(entry.beginNanos, atNanos),
                     () -> key + " vanishes too early, at " + atNanos + " in revision " + revision + ": " + entry);
             changedRevisions.put(key, revision);
         }
+    }
+
+    /// Returns by how much a key may expire early. A monotonic clock does not survive a restart, so
+    /// the cluster may then have to take its time from wall clocks, which have an error.
+    private long toleranceNanos(long beginNanos, long endNanos) {
+        if (context.cluster().members().stream().noneMatch(each -> each.hasStartedBetween(beginNanos, endNanos))) {
+            return 0;
+        }
+        double errorMillis = context.scheduler().clockErrorMillis(clockDrift, TimeUnit.NANOSECONDS.toMillis(endNanos));
+        return TimeUnit.MILLISECONDS.toNanos((long) errorMillis);
     }
 
     private void replay(int id, boolean hasExisted, long revision) {
@@ -169,9 +183,9 @@ final class RedisCheck {
         boolean isOwn = old != null && old.holder.equals(action.holder());
         long count = old == null ? 0 : old.count;
         long ttlNanos = (long) (TimeUnit.MILLISECONDS.toNanos(action.number()) / (1 + clockDrift + CORRECTION));
-        var held =
-                new Entry(action.holder(), count + 1, sentNanos.getOrDefault(action.id(), 0L) + ttlNanos - SLACK_NANOS);
-        var lasting = new Entry(action.holder(), count + 1, Long.MAX_VALUE);
+        long beginNanos = sentNanos.getOrDefault(action.id(), 0L);
+        var held = new Entry(action.holder(), count + 1, beginNanos, beginNanos + ttlNanos - SLACK_NANOS);
+        var lasting = new Entry(action.holder(), count + 1, beginNanos, Long.MAX_VALUE);
         return switch (action.kind()) {
             case LOCK -> old == null ? change(action, held, revision, OK) : NULL;
             case RENEW -> isOwn ? change(action, held, revision, OK) : NULL;
@@ -181,7 +195,7 @@ final class RedisCheck {
                 old != null && isOwn
                         ? change(
                                 action,
-                                count == 1 ? null : new Entry(old.holder, count - 1, old.endNanos),
+                                count == 1 ? null : new Entry(old.holder, count - 1, old.beginNanos, old.endNanos),
                                 revision,
                                 integer(count - 1))
                         : integer(-1);

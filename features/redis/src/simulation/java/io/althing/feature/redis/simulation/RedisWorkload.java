@@ -31,8 +31,7 @@ final class RedisWorkload implements Workload {
     RedisWorkload(WorkloadContext context) {
         this.context = context;
         this.recorder = context.recorder();
-        this.check = new RedisCheck(
-                context.history(RedisModule.NUMBER), context.conditions().clockDrift());
+        this.check = new RedisCheck(context);
     }
 
     @Override
