@@ -150,7 +150,7 @@ public final class CommandCodec {
             case PUT -> readPut(in);
             case DELETE_RANGE -> readDelete(in);
             case TRANSACTION -> readTransaction(in, 1);
-            case COMPACT -> new Command.Compact(in.readVarint(), (int) in.readVarint() - 1);
+            case COMPACT -> new Command.Compact(in.readVarint(), in.readInt() - 1);
             case GRANT_LEASE -> readGrant(in);
             case REVOKE_LEASE -> new Command.RevokeLease(in.readVarint());
             case EXPIRE_LEASES -> readExpire(in);

@@ -63,10 +63,7 @@ final class MembershipChangeCodec {
             case PUBLISH -> readPublish(in);
             case ADD ->
                 new MembershipChange.Add(
-                        in.readLong(),
-                        CommandFields.readTexts(in),
-                        Flags.has(Flags.read(in, 1), 0),
-                        Math.toIntExact(in.readVarint()));
+                        in.readLong(), CommandFields.readTexts(in), Flags.has(Flags.read(in, 1), 0), in.readInt());
             case REMOVE -> new MembershipChange.Remove(in.readLong());
             case UPDATE -> new MembershipChange.Update(in.readLong(), CommandFields.readTexts(in));
             case PROMOTE -> new MembershipChange.Promote(in.readLong());

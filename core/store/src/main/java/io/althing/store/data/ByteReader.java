@@ -65,6 +65,15 @@ public final class ByteReader {
         throw new UnreadableDataException("a number longer than 64 bits at byte " + position);
     }
 
+    /// Reads a varint that must fit into an `int`.
+    public int readInt() {
+        long value = readVarint();
+        if (value != (int) value) {
+            throw new UnreadableDataException("a number longer than 32 bits before byte " + position);
+        }
+        return (int) value;
+    }
+
     public long readLong() {
         need(Long.BYTES);
         long value = 0;
