@@ -31,6 +31,8 @@ import java.util.concurrent.TimeUnit;
 /// Replays the history of all objects, and checks each change that a controller has made against
 /// the controllers' guarantees.
 final class ControllerCheck {
+    private static final String FOREGROUND = "foregroundDeletion";
+
     private final Map<ObjectKey, ObjectNode> objects = new TreeMap<>();
     private final Map<String, ObjectKey> byUid = new HashMap<>();
     private final LeaderTerms terms;
@@ -199,10 +201,24 @@ final class ControllerCheck {
             // Exempt dependents that changed after the deletion began. They can appear between the collector's
             // decision and its write.
             boolean isEarlier = Metadata.revision(dependent) < marked.getOrDefault(Metadata.uid(object), 0L);
+            // In a cycle of owners that all wait for each other, one of them must go first.
+            boolean mustWait = finalizers.contains("orphan")
+                    || finalizers.contains(FOREGROUND) && !isAwaited(object, dependent, new HashSet<>());
             require(
-                    !isEarlier || !finalizers.contains("orphan") && !finalizers.contains("foregroundDeletion"),
+                    !isEarlier || !mustWait,
                     key,
                     "it is gone before " + Metadata.name(dependent) + " was released or deleted");
         }
+    }
+
+    /// Returns whether a chain of owners leads from `object` to `waiting`, and each of these owners
+    /// is being deleted in the foreground.
+    private boolean isAwaited(ObjectNode object, ObjectNode waiting, Set<ObjectKey> visited) {
+        return ObjectJson.stream(Metadata.ownerReferences(object))
+                .map(reference -> byUid.get(reference.path("uid").asText()))
+                .filter(key -> key != null && visited.add(key))
+                .map(key -> Objects.requireNonNull(objects.get(key)))
+                .filter(owner -> Metadata.finalizers(owner).contains(FOREGROUND))
+                .anyMatch(owner -> owner.equals(waiting) || isAwaited(owner, waiting, visited));
     }
 }
