@@ -9,7 +9,8 @@ import io.althing.simulation.WorkloadContext;
 /// Simulates machines that each run a node and a driver. [SimulatedHost] describes what they do,
 /// and [ActorCheck] describes what must hold.
 final class ActorWorkload implements Workload {
-    private static final int FIRST_CLIENT = 1_201;
+    /// No other workload may use these numbers, because the ids of leases are derived from them.
+    private static final int FIRST_CLIENT = 1_101;
 
     private final WorkloadContext context;
     private final int hosts;
