@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// extends their result to the true time.
 ///
 /// The cluster follows a large jump of the wall clocks only after a waiting period, called a hold.
-/// A run is shorter than that period.
+/// A run ends, or corrects the clocks, before that period is over.
 public final class TimeCheck {
     /// The tolerance for small clock differences, which the cluster corrects without a waiting
     /// period.

@@ -5,7 +5,19 @@ import java.util.function.Consumer;
 
 /// Injects faults that set the wall clock of a simulated machine to a wrong time.
 final class ClockFaults {
+    /// Half of the longest time for which a cluster holds back a jump of the clocks.
+    private static final Duration CORRECTION_DELAY = Duration.ofMinutes(5);
+
     private ClockFaults() {}
+
+    /// Corrects all wall clocks after some minutes, as an operator would. Otherwise the cluster
+    /// would follow them in a long run, and delete old data that the checks still expect.
+    static void correctBeforeTheHoldEnds(SimCluster cluster, SimScheduler scheduler, Consumer<String> trace) {
+        scheduler.after(CORRECTION_DELAY.toNanos(), () -> {
+            cluster.members().forEach(member -> member.wallJumpMillis = 0);
+            trace.accept("corrects all wall clocks");
+        });
+    }
 
     /// Changes the error of the victim's wall clock, and returns whether it did so. A new cluster
     /// must trust the clocks of its majority. So until the cluster has committed a time, at most

@@ -72,12 +72,13 @@ public final class FaultInjector {
         core.forEach(this::revive);
     }
 
-    /// Heals everything and starts every machine that is usable.
+    /// Heals everything and starts every machine that is usable. Wall clocks are corrected later.
     public void healAll() {
         isStopped = true;
         cluster.network.faults.heal();
         say("heals all links and starts all usable machines");
         cluster.members().forEach(this::revive);
+        ClockFaults.correctBeforeTheHoldEnds(cluster, scheduler, this::say);
     }
 
     private void revive(SimMember member) {
