@@ -16,6 +16,7 @@ import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryResponse;
+import io.althing.feature.registry.state.RegistryResponse.Reason;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.KubernetesNames;
 import io.althing.feature.registry.state.model.Node;
@@ -23,6 +24,7 @@ import io.althing.platform.error.RequestErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -53,6 +55,9 @@ public final class ServiceRegistrar implements ObjectReconciler {
     /// The interval at which each Service is checked again, to repair changes that clients of the
     /// registry have made.
     private static final long RECHECK_MILLIS = 60_000;
+
+    /// The refusals after which the Service is simply read again.
+    private static final Set<Reason> LOST_RACES = Set.of(Reason.CHANGED, Reason.NO_SUCH_INSTANCE, Reason.NO_SUCH_NODE);
 
     private final ReconcilerContext context;
 
@@ -157,11 +162,11 @@ public final class ServiceRegistrar implements ObjectReconciler {
         });
     }
 
-    /// Writes a request. The result is false if one of its records has changed since it was read.
+    /// Writes a request. The result is false if one of its records was changed or deleted since it
+    /// was read.
     private CompletionStage<Boolean> write(RegistryRequest request) {
         return context.platform().write(RegistryModule.MACHINE, request).thenApply(response -> {
-            if (response instanceof RegistryResponse.Refused refused
-                    && refused.reason() != RegistryResponse.Reason.CHANGED) {
+            if (response instanceof RegistryResponse.Refused refused && !LOST_RACES.contains(refused.reason())) {
                 throw refused.exception();
             }
             return !response.isRefusal();
