@@ -65,7 +65,7 @@ public final class SimScheduler {
     /// correct wall clocks differ from each other, and a monotonic clock drifts away from them.
     ///
     /// @param clockDrift the largest fraction by which a monotonic clock runs fast or slow
-    /// @param runMillis the true time since the start of the run
+    /// @param runMillis the true time for which the monotonic clocks have drifted
     public double clockErrorMillis(double clockDrift, long runMillis) {
         return wallErrorMillisMax() + 2 * clockDrift * runMillis;
     }

@@ -142,14 +142,13 @@ final class RedisCheck {
         }
     }
 
-    /// Returns by how much a key may expire early. A monotonic clock does not survive a restart, so
-    /// the cluster may then have to take its time from wall clocks, which have an error.
+    /// Returns by how much a key may expire early: the difference between the wall clocks. After a
+    /// restart, the cluster's time may also catch up at once with the drift of its monotonic clocks.
     private long toleranceNanos(long beginNanos, long endNanos) {
-        if (context.cluster().members().stream().noneMatch(each -> each.hasStartedBetween(beginNanos, endNanos))) {
-            return 0;
-        }
-        double errorMillis = context.scheduler().clockErrorMillis(clockDrift, TimeUnit.NANOSECONDS.toMillis(endNanos));
-        return TimeUnit.MILLISECONDS.toNanos((long) errorMillis);
+        boolean hasRestart =
+                context.cluster().members().stream().anyMatch(each -> each.hasStartedBetween(beginNanos, endNanos));
+        long driftedMillis = hasRestart ? TimeUnit.NANOSECONDS.toMillis(endNanos) : 0;
+        return TimeUnit.MILLISECONDS.toNanos((long) context.scheduler().clockErrorMillis(clockDrift, driftedMillis));
     }
 
     private void replay(int id, boolean hasExisted, long revision) {
