@@ -76,7 +76,11 @@ public final class Cli {
         OptionOrder optionOrder = new OptionOrder(terminal);
         int at = isHelp(arguments) ? arguments.size() : optionOrder.commandAt(arguments);
         int code = 0;
-        if (at < arguments.size() && arguments.get(at).startsWith("-")) {
+        if (arguments.stream().anyMatch(Cli::isGarbled)) {
+            printError("an argument has characters that Java could not decode, because the locale is not installed or"
+                    + " is not UTF-8; run the command with LC_ALL=C.UTF-8");
+            code = CommandFailure.MISUSED;
+        } else if (at < arguments.size() && arguments.get(at).startsWith("-")) {
             printError(arguments.get(at) + " must follow a command: only options that all commands have may precede it;"
                     + " see `althing ctl --help`");
             code = CommandFailure.MISUSED;
@@ -109,6 +113,12 @@ public final class Cli {
         CommandLine root = new CommandLine(CommandSpec.create().name("althing ctl"));
         all().forEach(each -> each.addTo(root));
         return root;
+    }
+
+    /// The JVM replaces each byte of an argument that it cannot decode. Such an argument would name
+    /// another key or file than the user has typed.
+    private static boolean isGarbled(String argument) {
+        return argument.indexOf('\uFFFD') >= 0 && !"UTF-8".equals(System.getProperty("sun.jnu.encoding"));
     }
 
     private static boolean isHelp(List<String> arguments) {

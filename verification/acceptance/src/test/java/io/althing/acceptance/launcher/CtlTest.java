@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `./althing ctl` as a process: exit codes, pipes, and SIGTERM.
@@ -71,6 +73,18 @@ class CtlTest {
         all.getOutputStream().close();
         assertThat(output(all)).contains("there is no terminal to ask at");
         assertThat(ChildProgram.awaitExit(all)).isEqualTo(2);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void anArgumentThatTheLocaleGarblesIsRefused() throws IOException {
+        var result = ctl("put", "colour")
+                .wrappedIn(List.of("sh", "-c", "exec \"$@\" \"$(printf 'gr\\303\\274n')\"", "-"))
+                .environment("LC_ALL", "not_INSTALLED.UTF-8")
+                .run();
+
+        assertThat(result.output()).contains("could not decode", "LC_ALL=C.UTF-8");
+        assertThat(result.exitCode()).isEqualTo(2);
     }
 
     @Test
