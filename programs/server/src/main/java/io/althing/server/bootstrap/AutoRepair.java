@@ -64,9 +64,15 @@ public final class AutoRepair {
         } catch (IOException e) {
             throw new MemberStartException(
                     damage.getMessage() + "; no new member can take its place now (" + e.getMessage()
-                            + "). Nothing was changed; start this member again when the other members are"
-                            + " healthy",
+                            + "). Nothing was changed; " + advice(config),
                     e);
         }
+    }
+
+    private static String advice(ServerConfig config) {
+        return config.initialCluster().size() > 1
+                ? "start this member again when the other members are healthy"
+                : "if the cluster has other members, add them to --initial-cluster. If this is its only member,"
+                        + " restore a backup or a snapshot: see `althing ctl snapshot restore --help`";
     }
 }

@@ -26,7 +26,7 @@ class StartRefusalTest {
     @TempDir
     Path root;
 
-    private void assertRefuses(List<String> flags, int exitCode, String text) throws IOException {
+    private void assertRefuses(List<String> flags, int exitCode, String... texts) throws IOException {
         Path log = root.resolve("refusal-" + flags.hashCode() + ".log");
         Process process = TestCluster.launch(log, flags);
         assertThat(ChildProgram.awaitExit(process)).as(Files.readString(log)).isEqualTo(exitCode);
@@ -34,7 +34,7 @@ class StartRefusalTest {
                 .filter(line -> line.startsWith("althing: "))
                 .toList();
         assertThat(lines).as(Files.readString(log)).hasSize(1);
-        assertThat(lines.getFirst()).contains(text);
+        assertThat(lines.getFirst()).contains(texts);
     }
 
     @Test
@@ -94,7 +94,7 @@ class StartRefusalTest {
             byte[] bytes = Files.readAllBytes(segment);
             bytes[200] ^= 1;
             Files.write(segment, bytes);
-            assertRefuses(cluster.flags(0), REFUSED, "is damaged at offset");
+            assertRefuses(cluster.flags(0), REFUSED, "is damaged at offset", "ctl snapshot restore");
         }
     }
 }
