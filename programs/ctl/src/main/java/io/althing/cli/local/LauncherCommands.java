@@ -185,7 +185,8 @@ public final class LauncherCommands {
         boolean isErased = arguments.flag("--erase");
         arguments.end();
         if (!Files.exists(folder.path())) {
-            err.println("Nothing to stop: " + folder + " does not exist.");
+            err.println("Nothing to stop: " + folder + " does not exist."
+                    + " If you started the cluster in another folder, run this command there, or use --data.");
             return;
         }
         if (!Files.exists(folder.marker())) {
