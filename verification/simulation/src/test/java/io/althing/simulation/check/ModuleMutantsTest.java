@@ -20,7 +20,8 @@ class ModuleMutantsTest {
     /// The suite runs one of each feature, and `-Dalthing.effort=2` all.
     private static final boolean IS_WHOLE = Integer.getInteger("althing.effort", 1) > 1;
 
-    private static final List<Long> SEEDS = List.of(1L, 2L, 3L, 4L, 5L, 6L);
+    /// A mutant runs with these seeds until one of them fails.
+    private static final List<Long> SEEDS = List.of(1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L, 10L, 11L, 12L);
 
     @Test
     void theModelOfTheConfigurationNoticesEachBug() throws ReflectiveOperationException {
