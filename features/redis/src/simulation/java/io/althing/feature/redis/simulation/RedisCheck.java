@@ -136,19 +136,10 @@ final class RedisCheck {
         if (entry != null) {
             long atNanos = history.firstObservedNanos(revision);
             require(
-                    atNanos >= entry.endNanos - toleranceNanos(entry.beginNanos, atNanos),
+                    atNanos >= entry.endNanos - context.timerErrorNanos(entry.beginNanos, atNanos),
                     () -> key + " vanishes too early, at " + atNanos + " in revision " + revision + ": " + entry);
             changedRevisions.put(key, revision);
         }
-    }
-
-    /// Returns by how much a key may expire early: the difference between the wall clocks. After a
-    /// restart, the cluster's time may also catch up at once with the drift of its monotonic clocks.
-    private long toleranceNanos(long beginNanos, long endNanos) {
-        boolean hasRestart =
-                context.cluster().members().stream().anyMatch(each -> each.hasStartedBetween(beginNanos, endNanos));
-        long driftedMillis = hasRestart ? TimeUnit.NANOSECONDS.toMillis(endNanos) : 0;
-        return TimeUnit.MILLISECONDS.toNanos((long) context.scheduler().clockErrorMillis(clockDrift, driftedMillis));
     }
 
     private void replay(int id, boolean hasExisted, long revision) {

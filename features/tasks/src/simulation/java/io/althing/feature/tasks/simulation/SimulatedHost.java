@@ -39,6 +39,9 @@ final class SimulatedHost {
         long safeUntilNanos;
         int job;
 
+        /// The true time at which the lease was revoked without the host noticing; 0 if it was not.
+        long revokedNanos;
+
         /// The number of steps for which the host remains cut off from the cluster; 0 while it is
         /// connected.
         int silentSteps;
@@ -53,6 +56,7 @@ final class SimulatedHost {
     }
 
     private final int client;
+    private final WorkloadContext context;
     private final RequestRecorder recorder;
     private final RandomGenerator random;
     private final ActorCheck check;
@@ -63,6 +67,7 @@ final class SimulatedHost {
 
     SimulatedHost(int client, WorkloadContext context, ActorCheck check) {
         this.client = client;
+        this.context = context;
         this.recorder = context.recorder();
         this.random = context.scheduler().randomness().of("tasks", client);
         this.check = check;
@@ -75,13 +80,21 @@ final class SimulatedHost {
         recorder.after(client, random.nextLong(THINK_NANOS), () -> {
             if (!recorder.isClosed()) {
                 if (recorder.nowNanos() < life.safeUntilNanos) {
-                    life.hosted.forEach((actor, token) -> check.acknowledged(actor, token, recorder.nowNanos()));
+                    acknowledgeCalls();
                 }
                 recorder.anyMember(random).ifPresent(this::step);
 
                 next();
             }
         });
+    }
+
+    /// After a revocation, the cluster waits in its own time until the node has stopped serving. So
+    /// only then may a call be late, by the error of that time.
+    private void acknowledgeCalls() {
+        long nowNanos = recorder.nowNanos();
+        long errorNanos = life.revokedNanos == 0 ? 0 : context.timerErrorNanos(life.revokedNanos, nowNanos);
+        life.hosted.forEach((actor, token) -> check.acknowledged(actor, token, nowNanos - errorNanos));
     }
 
     private void step(SimMember member) {
@@ -192,6 +205,7 @@ final class SimulatedHost {
         } else if (choice >= 98) {
             now.silentSteps = random.nextInt(10, 70);
             if (choice == 99) {
+                now.revokedNanos = recorder.nowNanos();
                 recorder.write(client, member, new Command.RevokeLease(now.lease), List.of(), _ -> {});
             }
         } else if (choice > 80) {
