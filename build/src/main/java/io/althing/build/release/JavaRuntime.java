@@ -31,7 +31,7 @@ record JavaRuntime(Programs programs, Platform platform, Path jdk) {
             command.add("--module-path=" + jdk.resolve("jmods"));
         }
         command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "--add-modules=" + MODULES));
-        // Unpacking an archive takes time for each byte that it writes, and the compression saves 50 MB.
+        // Unpacking an archive takes time for each byte that it writes, and the compression saves 40 MB.
         command.addAll(List.of("--compress=zip-6", "--no-header-files", "--no-man-pages", "--output=" + folder));
         programs.run(command.toArray());
         Path trusted = folder.resolve("lib/security/cacerts");
