@@ -2,5 +2,5 @@ apiVersion: v2
 name: althing
 description: A replicated coordination platform for clients of etcd, ZooKeeper, Consul, DNS, Nacos, Apollo, Seata, Redis and RocketMQ
 type: application
-version: 1.0.0-rc.1
-appVersion: 1.0.0-rc.1
+version: 1.0.0
+appVersion: 1.0.0
