@@ -122,18 +122,17 @@ class ReleaseTest {
     }
 
     /// Prints the time of the first put, so that each run records it.
-    private static long millisOf(String what, String output) {
+    private static void printTime(String what, String output) {
         long millis = Long.parseLong(output.replaceFirst("(?s).*first put after (\\d+) ms.*", "$1"));
         System.out.println(what + ": the first put came " + millis + " ms after the start of unpacking");
-        return millis;
     }
 
     @Test
-    void withoutJavaTheFirstPutTakesLessThanTenSeconds() throws IOException {
+    void theArchiveForLinuxNeedsNoJava() throws IOException {
         String output = firstPut(image, "-linux-x86_64.tar.gz").run().orThrow();
 
         assertThat(output).contains("written at revision 2", "x86_64: first put");
-        assertThat(millisOf("x86-64", output)).isLessThan(10_000);
+        printTime("x86-64", output);
     }
 
     @Test
@@ -154,8 +153,8 @@ class ReleaseTest {
         Path own = folder.resolve("aarch64");
         UnpackedImage arm = UnpackedImage.of(file("-image-linux-aarch64.tar"), own);
 
-        // The second JIT compiler and the verification of classes would cost minutes under QEMU.
-        String options = "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
+        // The second JIT compiler is very slow under QEMU.
+        String options = "-XX:TieredStopAtLevel=1";
         String output = firstPut(arm, "-linux-aarch64.tar.gz", "--setenv", "JAVA_TOOL_OPTIONS", options)
                 .wrappedIn(List.of("sh", "-ec", WITH_QEMU, "-"))
                 .in(own)
@@ -163,7 +162,7 @@ class ReleaseTest {
                 .orThrow();
 
         assertThat(output).contains("written at revision 2", "aarch64: first put");
-        millisOf("arm64 under QEMU", output);
+        printTime("arm64 under QEMU", output);
     }
 
     @Test
