@@ -132,6 +132,12 @@
     <transcripts.rewrite>false</transcripts.rewrite>
     <!-- JVMs that run the test classes of a module side by side: more than one where they mostly wait. -->
     <tests.forks>1</tests.forks>
+    <!-- Surefire runs twice. The plain tests have no tag, and `./althing test` gives them no locale and no program of
+         another project. The extended tests get both. A module that has extended tests turns their run on. -->
+    <tests.plain.skip>false</tests.plain.skip>
+    <tests.extended.skip>true</tests.extended.skip>
+    <tests.extended.tags>extended | thorough</tests.extended.tags>
+    <tests.extended.path>${env.PATH}</tests.extended.path>
     <!-- The JUnit tags whose tests do not run. `./althing test` sets this by its options. -->
     <tests.excluded>jazzer,thorough</tests.excluded>
     <tests.agent/>
@@ -873,6 +879,21 @@
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.11.0</version>
+          <executions>
+            <!-- Lists the libraries of a published module for ClassPathsTest. Unlike a class path, the list marks the
+                 optional libraries, which users do not get. It runs only in modules that give it a phase. -->
+            <execution>
+              <id>published-libraries</id>
+              <goals>
+                <goal>list</goal>
+              </goals>
+              <configuration>
+                <includeScope>runtime</includeScope>
+                <outputAbsoluteArtifactFilename>true</outputAbsoluteArtifactFilename>
+                <outputFile>${project.build.directory}/published-libraries</outputFile>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
@@ -938,13 +959,42 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>${jvm.access} -Xmx1g -XX:+UseSerialGC ${tests.jit} ${tests.agent}</argLine>
-            <excludedGroups>${tests.excluded}</excludedGroups>
             <forkCount>${tests.forks}</forkCount>
+            <!-- A report contains the output of failed tests only. -->
+            <enableOutErrElements>false</enableOutErrElements>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <transcripts.rewrite>${transcripts.rewrite}</transcripts.rewrite>
             </systemPropertyVariables>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-test</id>
+              <configuration>
+                <skip>${tests.plain.skip}</skip>
+                <excludedGroups>jazzer,extended,thorough</excludedGroups>
+                <systemPropertyVariables>
+                  <althing.foreign.hidden>true</althing.foreign.hidden>
+                </systemPropertyVariables>
+              </configuration>
+            </execution>
+            <execution>
+              <id>extended</id>
+              <goals>
+                <goal>test</goal>
+              </goals>
+              <configuration>
+                <skip>${tests.extended.skip}</skip>
+                <groups>${tests.extended.tags}</groups>
+                <excludedGroups>${tests.excluded}</excludedGroups>
+                <reportsDirectory>${project.build.directory}/surefire-reports/extended</reportsDirectory>
+                <environmentVariables>
+                  <PATH>${tests.extended.path}</PATH>
+                  <LANG>C.UTF-8</LANG>
+                </environmentVariables>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>

@@ -7,6 +7,10 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>althing-example-todo</artifactId>
+  <properties>
+    <tests.extended.skip>false</tests.extended.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>

@@ -18,6 +18,7 @@
     <tests.forks>2</tests.forks>
     <!-- A test run for one folder does not assemble target/althing. -->
     <program.skip>false</program.skip>
+    <tests.extended.skip>false</tests.extended.skip>
   </properties>
 
   <dependencies>

@@ -12,7 +12,9 @@
 
   <properties>
     <!-- Only the complete suite builds and tests this module. -->
-    <tests.extended>true</tests.extended>
+    <tests.plain.skip>true</tests.plain.skip>
+    <tests.extended.skip>false</tests.extended.skip>
+    <tests.extended.tags/>
     <!-- Files outside of this module that its tests read. -->
     <tests.read>althing build ops docs/start docs/operate/production.md docs/operate/standby.md
       docs/use/java-sdk.md</tests.read>

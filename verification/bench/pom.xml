@@ -13,6 +13,7 @@
   <properties>
     <!-- Files outside this module that its tests read. -->
     <tests.read>docs/understand/performance README.md README.zh.md</tests.read>
+    <tests.extended.skip>false</tests.extended.skip>
   </properties>
 
   <dependencies>

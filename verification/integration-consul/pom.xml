@@ -13,7 +13,9 @@
 
   <properties>
     <!-- Only the complete suite builds and tests this module. -->
-    <tests.extended>true</tests.extended>
+    <tests.plain.skip>true</tests.plain.skip>
+    <tests.extended.skip>false</tests.extended.skip>
+    <tests.extended.tags/>
     <tests.forks>2</tests.forks>
     <!-- With `all`, the tests of Consul's client for Go are downloaded if they are not in Go's module cache. -->
     <consul.tests>short</consul.tests>

@@ -13,7 +13,9 @@
 
   <properties>
     <!-- Only the complete suite builds and tests this module. -->
-    <tests.extended>true</tests.extended>
+    <tests.plain.skip>true</tests.plain.skip>
+    <tests.extended.skip>false</tests.extended.skip>
+    <tests.extended.tags/>
     <classic-client.version>5.5.1</classic-client.version>
     <old-client.version>4.5.2</old-client.version>
   </properties>

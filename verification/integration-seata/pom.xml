@@ -13,7 +13,9 @@
 
   <properties>
     <!-- Only the complete suite builds and tests this module. -->
-    <tests.extended>true</tests.extended>
+    <tests.plain.skip>true</tests.plain.skip>
+    <tests.extended.skip>false</tests.extended.skip>
+    <tests.extended.tags/>
     <!-- The one of the client. -->
     <spring5.version>5.3.39</spring5.version>
   </properties>

@@ -13,7 +13,9 @@
 
   <properties>
     <!-- Only the complete suite builds and tests this module. -->
-    <tests.extended>true</tests.extended>
+    <tests.plain.skip>true</tests.plain.skip>
+    <tests.extended.skip>false</tests.extended.skip>
+    <tests.extended.tags/>
     <tests.forks>2</tests.forks>
     <tests.read>docs/move-from/zookeeper.md</tests.read>
     <!-- The list of tests in protocols/zookeeper/src/integration/suites: `short`, or `all`. -->

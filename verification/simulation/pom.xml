@@ -10,6 +10,10 @@
   </parent>
   <artifactId>althing-simulation</artifactId>
 
+  <properties>
+    <tests.extended.skip>false</tests.extended.skip>
+  </properties>
+
   <dependencies>
     <!-- generated: simulator-dependencies -->
     <dependency>

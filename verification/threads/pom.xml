@@ -14,7 +14,9 @@
 
   <properties>
     <!-- Only the complete suite builds and tests this module. -->
-    <tests.extended>true</tests.extended>
+    <tests.plain.skip>true</tests.plain.skip>
+    <tests.extended.skip>false</tests.extended.skip>
+    <tests.extended.tags/>
     <fray.version>0.9.2</fray.version>
   </properties>
 

@@ -18,9 +18,9 @@ final class BuildTimesReport {
     private final BuildTimes buildTimes;
     private final Duration total;
 
-    BuildTimesReport(BuildTimes buildTimes, long totalNanos) {
+    BuildTimesReport(BuildTimes buildTimes, Duration total) {
         this.buildTimes = buildTimes;
-        total = Duration.ofNanos(totalNanos);
+        this.total = total;
     }
 
     private static List<Map.Entry<String, Duration>> slowestFirst(Map<String, Duration> durations) {

@@ -26,6 +26,11 @@ final class FailedTests {
     private int count;
     private boolean isInFailure;
 
+    /// Returns whether this line of Maven reports a failed test.
+    static boolean isFailure(String line) {
+        return FAILURE.matcher(line).find();
+    }
+
     void read(String line) {
         Matcher start = FAILURE.matcher(line);
         if (start.find()) {

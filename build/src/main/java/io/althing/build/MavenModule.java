@@ -14,7 +14,7 @@ import java.util.Set;
 /// @param mainSources the folders of its main code, which can be outside `folder`
 /// @param testSources the folders of its test code, which can be outside `folder`
 /// @param isExtended whether its tests run only with `./althing test --all`, from the property
-///     `tests.extended` of its POM
+///     `tests.plain.skip` of its POM
 public record MavenModule(
         String folder,
         String artifact,

@@ -69,7 +69,7 @@ public record MavenModules(List<MavenModule> all) {
                 reads,
                 byIsMain.getOrDefault(true, List.of()),
                 byIsMain.getOrDefault(false, List.of()),
-                texts(pom, "properties", "tests.extended").anyMatch("true"::equals));
+                texts(pom, "properties", "tests.plain.skip").anyMatch("true"::equals));
     }
 
     /// Returns the modules that `./althing test` builds and tests without `--all`.

@@ -1,6 +1,5 @@
 package io.althing.build;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -11,9 +10,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
@@ -22,7 +18,14 @@ final class TestRun {
     private static final String FOLDER = "target/suite";
     private static final String FORMATTING_LOG = FOLDER + "/formatting.log";
     private static final String LOADER_FOLDER = FOLDER + "/loader";
-    private static final long PROGRESS_SECONDS = 15;
+    private static final String MAVEN_LOG = FOLDER + "/maven.log";
+
+    private static final int CORES = Runtime.getRuntime().availableProcessors();
+    private static final int MODULES_AT_ONCE = Math.min(CORES + 1, 4);
+
+    /// How many test classes that start clusters run at once, in all modules together. Such a class
+    /// often waits for a timer or a disk, so one more class than cores keeps the cores busy.
+    private static final int TEST_SLOTS = CORES + 1;
 
     private final Path checkout;
     private final PrintStream out;
@@ -40,51 +43,62 @@ final class TestRun {
     int run(List<String> arguments) throws IOException, InterruptedException {
         TestOptions options = TestOptions.parse(arguments);
         MavenModules everything = MavenModules.of(checkout);
-        MavenModules modules = options.isAll() ? everything : everything.withoutExtended();
+        MavenModules modules = options.isPlain() ? everything.withoutExtended() : everything;
         TestSelection selection = select(options, modules);
-        Path starts = Files.createTempFile("althing-cluster-starts", ".txt");
-        starts.toFile().deleteOnExit();
-        List<String> command = mavenCommand(options, selection);
-        command.add("-Dalthing.starts=" + starts);
+        Path starts = Files.createDirectories(checkout.resolve(FOLDER)).resolve("cluster-starts.txt");
+        Files.writeString(starts, "");
+        ProcessBuilder build = new ProcessBuilder(mavenCommand(options, selection, starts));
+        BareEnvironment.apply(build.environment(), checkout.resolve(FOLDER).resolve("bin"));
         printLeftOut(options, selection);
 
-        ProcessBuilder build = new ProcessBuilder(command);
         Optional<Process> formatting = Optional.empty();
         if (options.hasAnalysis()) {
             addPluginLoader(build);
             AnalysedClasses.deleteOthers(everything, checkout);
             formatting = Optional.of(startFormattingCheck());
         }
-        BuildTimes buildTimes = new BuildTimes();
-        FailedTests failedTests = new FailedTests();
         FileTime start = FileTime.from(Instant.now());
-        long startNanos = System.nanoTime();
-        boolean hasPassed = run(build, buildTimes, failedTests) == 0;
-        if (options.hasAnalysis() && hasPassed) {
+        MavenOutput maven = new MavenOutput(out, options.isVerbose());
+        boolean isBuilt = maven.follow(build.directory(checkout.toFile()), checkout.resolve(MAVEN_LOG)) == 0;
+        if (options.hasAnalysis() && isBuilt) {
             AnalysedClasses.record(everything, checkout);
         }
 
-        Files.readAllLines(starts).forEach(buildTimes::readClusterStart);
-        BuildTimesReport page = new BuildTimesReport(buildTimes, System.nanoTime() - startNanos);
+        Files.readAllLines(starts).forEach(maven.times()::readClusterStart);
+        BuildTimesReport page = new BuildTimesReport(maven.times(), maven.elapsed());
         page.writeTo(checkout.resolve(FOLDER).resolve("times.md"));
         out.print(page.slowest());
-        if (options.hasCoverage() && !buildTimes.classes().isEmpty()) {
+        TestReports reports = TestReports.since(start, modules, checkout);
+        if (options.hasCoverage() && reports.executed() > 0) {
             out.print(new Coverage(checkout).report(modules));
         }
         out.print(CrashReports.since(start, checkout));
         printLeftOut(options, selection);
-        hasPassed &= reportSkips(options, SkippedTests.unexpectedSince(start, modules, checkout));
+        boolean hasPassed = isBuilt && reports.failed().isEmpty();
+        hasPassed &= reportSkips(options, SkippedTests.unexpected(reports, checkout));
         hasPassed &= formatting.isEmpty() || reportFormatting(formatting.get());
-        out.print(failedTests.summary());
-        // A quiet Maven does not print which tests ran.
-        boolean isQuiet = command.contains("-q") || command.contains("--quiet");
-        if (hasPassed && options.isNarrow() && !isQuiet && buildTimes.classes().isEmpty()) {
+        out.print(reports.outputOfFailed());
+        out.print(isBuilt || !reports.failed().isEmpty() ? maven.failedTests() : maven.errors());
+        if (hasPassed && options.isNarrow() && reports.executed() + reports.skipped().size() == 0) {
             throw new IllegalArgumentException(
                     options.scope() instanceof TestOptions.OneClass(String name)
                             ? "no test ran for " + name + ": check the package and the method"
-                            : "no test ran, because all tests of this folder need --all");
+                            : "no test ran, because these folders have none at this level; try --all");
         }
+        printVerdict(hasPassed, reports, maven.elapsed());
         return hasPassed ? 0 : 1;
+    }
+
+    private void printVerdict(boolean hasPassed, TestReports reports, Duration elapsed) {
+        out.printf(
+                "%s after %d:%02d: %d tests ran, %d failed, %d were skipped. The output of Maven is in %s.%n",
+                hasPassed ? "PASSED" : "FAILED",
+                elapsed.toMinutes(),
+                elapsed.toSecondsPart(),
+                reports.executed(),
+                reports.failed().size(),
+                reports.skipped().size(),
+                MAVEN_LOG);
     }
 
     private TestSelection select(TestOptions options, MavenModules modules) throws IOException, InterruptedException {
@@ -94,17 +108,23 @@ final class TestRun {
             case TestOptions.ChangedSince(String revision) ->
                 TestSelection.ofModules(changedSince(revision, modules), modules, checkout, list);
             case TestOptions.OneClass(String name) -> TestSelection.ofClass(name, modules, checkout);
-            case TestOptions.Folder(String path) -> TestSelection.ofFolder(path, modules, checkout, list);
+            case TestOptions.Folders(List<String> paths) -> TestSelection.ofFolders(paths, modules, checkout, list);
         };
-        return selection.equals(TestSelection.ALL) && !options.isAll() ? TestSelection.ofLevel(modules) : selection;
+        return selection.equals(TestSelection.ALL) && options.isPlain() ? TestSelection.ofLevel(modules) : selection;
     }
 
-    private List<String> mavenCommand(TestOptions options, TestSelection selection) throws IOException {
+    private List<String> mavenCommand(TestOptions options, TestSelection selection, Path starts)
+            throws IOException, InterruptedException {
         // Every run builds jars, as `./althing up` does. If a module were compiled against jars in one run and against
         // folders of classes in the next, Maven would compile it again each time.
-        List<String> command = new ArrayList<>(List.of(maven(), "-B", "-ntp", "-T", "3", "verify"));
-        command.add("-Dtests.excluded=" + options.excludedTags());
-        if (options.isNarrow() && !options.isAll()) {
+        List<String> command = new ArrayList<>(List.of(realMaven(), "-B", "-ntp", "-T", "" + MODULES_AT_ONCE, "verify"));
+        command.addAll(options.levelProperties());
+        command.add("-Dtests.extended.path=" + System.getenv("PATH"));
+        command.add("-Dalthing.starts=" + starts);
+        command.add("-Dalthing.slots=" + TEST_SLOTS);
+        command.add("-Dalthing.slots.file=" + checkout.resolve(FOLDER).resolve("slots"));
+        command.add("-Dmaven.test.redirectTestOutputToFile=" + !options.isVerbose());
+        if (options.isNarrow() && options.isPlain()) {
             // Only the tests of --all start the packaged program.
             command.add("-Dprogram.skip");
         }
@@ -117,6 +137,18 @@ final class TestRun {
         command.addAll(options.maven());
         command.addAll(selection.maven());
         return command;
+    }
+
+    /// Returns Maven's own start script, and downloads Maven if necessary. The wrapper and the
+    /// scripts of version managers need programs that the [BareEnvironment] lacks.
+    private String realMaven() throws IOException, InterruptedException {
+        String prefix = "Maven home: ";
+        List<String> lines = outputOf(List.of(maven(), "-B", "--version"));
+        return lines.stream()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> line.substring(prefix.length()) + "/bin/mvn")
+                .findFirst()
+                .orElseThrow(() -> new IOException("Maven does not name its home: " + String.join(" ", lines)));
     }
 
     private String maven() {
@@ -138,7 +170,6 @@ final class TestRun {
     /// Starts the formatting check in parallel with the build, which leaves a core idle during its
     /// first modules.
     private Process startFormattingCheck() throws IOException {
-        Files.createDirectories(checkout.resolve(FOLDER));
         Process process = new ProcessBuilder(maven(), "-B", "-q", "-N", "spotless:check")
                 .directory(checkout.toFile())
                 .redirectErrorStream(true)
@@ -165,19 +196,19 @@ final class TestRun {
         }
         out.println("Skipped tests that " + SkippedTests.EXPECTED + " does not list: " + skipped.size());
         skipped.forEach(test -> out.println("  " + test));
-        if (!options.isAll()) {
+        if (options.isPlain()) {
             out.println("No test may be skipped without --all. Tag a test that needs a program as \"extended\".");
         } else if (options.isStrict()) {
             out.println("With --strict, they fail the run.");
         }
-        return options.isAll() && !options.isStrict();
+        return !options.isPlain() && !options.isStrict();
     }
 
     private void printLeftOut(TestOptions options, TestSelection selection) {
         if (!selection.leftOut().isEmpty()) {
             out.println("Not tested: " + selection.leftOut() + ".");
         }
-        if (!options.isAll()) {
+        if (options.isPlain()) {
             out.println("Tests with real clients, other systems and processes run only with --all.");
         }
         if (!options.hasAnalysis()) {
@@ -187,8 +218,8 @@ final class TestRun {
 
     private List<MavenModule> changedSince(String base, MavenModules modules) throws IOException, InterruptedException {
         List<String> files = Stream.concat(
-                        git("diff", "--name-only", "--no-renames", base, "--").stream(),
-                        git("ls-files", "--others", "--exclude-standard").stream())
+                        outputOf(List.of("git", "diff", "--name-only", "--no-renames", base, "--")).stream(),
+                        outputOf(List.of("git", "ls-files", "--others", "--exclude-standard")).stream())
                 .toList();
         List<MavenModule> affected = modules.affectedBy(files);
         if (affected.isEmpty()) {
@@ -198,42 +229,15 @@ final class TestRun {
         return affected;
     }
 
-    private List<String> git(String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of("git"));
-        command.addAll(List.of(arguments));
+    private List<String> outputOf(List<String> command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command)
                 .directory(checkout.toFile())
                 .redirectErrorStream(true)
                 .start();
         List<String> lines = process.inputReader().readAllLines();
         if (process.waitFor() != 0) {
-            throw new IllegalArgumentException("git: " + String.join(" ", lines));
+            throw new IllegalArgumentException(command.getFirst() + ": " + String.join(" ", lines));
         }
         return lines;
-    }
-
-    @SuppressWarnings("FutureReturnValueIgnored") // The timer only prints the progress.
-    private int run(ProcessBuilder build, BuildTimes buildTimes, FailedTests failedTests)
-            throws IOException, InterruptedException {
-        Process process =
-                build.directory(checkout.toFile()).redirectErrorStream(true).start();
-        Runtime.getRuntime().addShutdownHook(new Thread(process::destroy));
-        var progress = new TestProgress();
-        long startNanos = System.nanoTime();
-        try (BufferedReader lines = process.inputReader();
-                ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
-            timer.scheduleWithFixedDelay(
-                    () -> out.println(progress.line(Duration.ofNanos(System.nanoTime() - startNanos))),
-                    PROGRESS_SECONDS,
-                    PROGRESS_SECONDS,
-                    TimeUnit.SECONDS);
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                out.println(line);
-                buildTimes.read(line, System.nanoTime());
-                failedTests.read(line);
-                progress.read(line);
-            }
-        }
-        return process.waitFor();
     }
 }

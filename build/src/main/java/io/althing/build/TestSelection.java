@@ -45,24 +45,33 @@ record TestSelection(List<String> maven, String leftOut) {
         return of(testClasses(selected, checkout), selected, list, "the tests of " + others);
     }
 
-    /// Selects the tests whose sources are below a folder, whichever module compiles them.
+    /// Selects the tests whose sources are below some folders, whichever module compiles them.
     ///
     /// @param list the file to which the selected classes are written for Surefire
-    /// @throws IllegalArgumentException if the folder has no tests
-    static TestSelection ofFolder(String folder, MavenModules modules, Path checkout, Path list) throws IOException {
+    /// @throws IllegalArgumentException if a folder has no tests
+    static TestSelection ofFolders(List<String> folders, MavenModules modules, Path checkout, Path list)
+            throws IOException {
+        List<TestClass> all = testClasses(modules.all(), checkout);
+        List<TestClass> classes = folders.stream()
+                .flatMap(folder -> below(folder, all, checkout).stream())
+                .toList();
+        List<MavenModule> owners =
+                classes.stream().map(TestClass::module).distinct().toList();
+        return of(classes, owners, list, "the tests outside " + String.join(", ", folders));
+    }
+
+    private static List<TestClass> below(String folder, List<TestClass> all, Path checkout) {
         Path wanted = checkout.resolve(folder).normalize();
         if (!Files.isDirectory(wanted)) {
             throw new IllegalArgumentException("there is no folder " + folder + "; name one such as features/keys");
         }
-        List<TestClass> classes = testClasses(modules.all(), checkout).stream()
+        List<TestClass> classes = all.stream()
                 .filter(each -> each.source().resolve(each.file()).startsWith(wanted))
                 .toList();
         if (classes.isEmpty()) {
             throw new IllegalArgumentException(folder + " has no tests at this level; try --all");
         }
-        List<MavenModule> owners =
-                classes.stream().map(TestClass::module).distinct().toList();
-        return of(classes, owners, list, "the tests outside " + folder);
+        return classes;
     }
 
     private static TestSelection of(List<TestClass> classes, List<MavenModule> modules, Path list, String leftOut)

@@ -62,7 +62,7 @@ class BuildTimesTest {
 
     @Test
     void theSlowestClassesAreListedWithTheirShare(@TempDir Path folder) throws IOException {
-        BuildTimesReport page = new BuildTimesReport(read(), 50 * SECOND);
+        BuildTimesReport page = new BuildTimesReport(read(), Duration.ofSeconds(50));
         assertThat(page.slowest()).isEqualToNormalizingNewlines("""
                         Slowest of 2 test classes, and their share of 40 s in all:
                            30.3 s  75.6 %  QuorumTest
@@ -76,6 +76,6 @@ class BuildTimesTest {
                         "| compiler:compile | 6.0 |",
                         "| QuorumTest | 30.3 |",
                         "| of that starting clusters of processes | 2.5 |");
-        assertThat(new BuildTimesReport(new BuildTimes(), SECOND).slowest()).isEmpty();
+        assertThat(new BuildTimesReport(new BuildTimes(), Duration.ZERO).slowest()).isEmpty();
     }
 }

@@ -21,7 +21,7 @@ final class Checkout {
                 """);
         write(root, "shop/pom.xml", """
                 <project><artifactId>shop</artifactId><properties><tests.read>docs/shop.md
-                ops</tests.read><tests.extended>true</tests.extended></properties>
+                ops</tests.read><tests.plain.skip>true</tests.plain.skip></properties>
                 <build><sources><source>../raft/src/integration/java</source></sources></build><dependencies>
                 <dependency><groupId>org.else</groupId><artifactId>althing-raft</artifactId></dependency>
                 <dependency><groupId>io.althing</groupId><artifactId>althing-server</artifactId>

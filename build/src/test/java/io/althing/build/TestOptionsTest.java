@@ -12,18 +12,27 @@ class TestOptionsTest {
     }
 
     @Test
-    void eachLevelExcludesFewerTags() {
-        assertThat(parse().excludedTags()).isEqualTo("jazzer,extended,thorough");
-        assertThat(parse("--all").excludedTags()).isEqualTo("jazzer,thorough");
-        assertThat(parse("--all", "-Dalthing.effort=2").excludedTags()).isEqualTo("jazzer");
-        assertThat(parse("--only", "QuorumTest").excludedTags()).isEqualTo("jazzer");
+    void thoroughTestsRunOnlyOnRequest() {
+        String withThorough = "-Dtests.excluded=jazzer";
+        assertThat(parse().levelProperties()).containsExactly("-Dtests.extended.skip=true");
+        assertThat(parse("--all").levelProperties()).isEmpty();
+        assertThat(parse("--all", "-Dalthing.effort=2").levelProperties()).containsExactly(withThorough);
+        assertThat(parse("--only", "QuorumTest").levelProperties()).containsExactly(withThorough);
+    }
+
+    @Test
+    void theThoroughLevelRunsNothingElse() {
+        TestOptions options = parse("--all", "--thorough");
+
+        assertThat(options.levelProperties()).contains("-Dtests.plain.skip=true", "-Dtests.extended.tags=thorough");
+        assertThat(options.hasAnalysis()).isFalse();
     }
 
     @Test
     void aWordIsAFolderUnlessItIsTheValueOfAnOption() {
         TestOptions options = parse("-T", "1", "-o", "features/keys");
 
-        assertThat(options.scope()).isEqualTo(new TestOptions.Folder("features/keys"));
+        assertThat(options.scope()).isEqualTo(new TestOptions.Folders(List.of("features/keys")));
         assertThat(options.maven()).containsExactly("-T", "1", "-o");
         assertThat(options.hasAnalysis()).isFalse();
         assertThat(parse("--changed", "main~3").scope()).isEqualTo(new TestOptions.ChangedSince("main~3"));

@@ -38,18 +38,27 @@ class TestSelectionTest {
     void aFolderSelectsItsTestsInEveryModuleThatCompilesSome() throws IOException {
         Path list = root.resolve("target/classes");
 
-        TestSelection selection = TestSelection.ofFolder("raft/", mavenModules, root, list);
+        TestSelection selection = TestSelection.ofFolders(List.of("raft/"), mavenModules, root, list);
 
         assertThat(selection.maven()).containsSequence("-pl", "raft,shop");
         assertThat(list)
                 .content()
                 .contains("io/althing/raft/QuorumTest.java", "io/althing/raft/FailoverTest.java")
                 .doesNotContain("SaleTest");
-        assertThat(TestSelection.ofFolder("raft", mavenModules.withoutExtended(), root, list)
+        assertThat(TestSelection.ofFolders(List.of("raft"), mavenModules.withoutExtended(), root, list)
                         .maven())
                 .containsSequence("-pl", "raft");
-        assertThatThrownBy(() -> TestSelection.ofFolder("paxos", mavenModules, root, list))
+        assertThatThrownBy(() -> TestSelection.ofFolders(List.of("paxos"), mavenModules, root, list))
                 .hasMessageStartingWith("there is no folder paxos");
+    }
+
+    @Test
+    void severalFoldersSelectTheTestsOfEach() throws IOException {
+        Path list = root.resolve("target/classes");
+
+        TestSelection.ofFolders(List.of("server", "shop"), mavenModules, root, list);
+
+        assertThat(list).content().contains("ConfigTest", "SaleTest").doesNotContain("QuorumTest");
     }
 
     @Test

@@ -26,10 +26,12 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Single sign-on with Vault as the provider: `ctl login`, bearer tokens, and attacks on both.
+@Tag("extended")
 class SingleSignOnTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final String LIST = "POST /althing/v1/logins/list-tokens {}";

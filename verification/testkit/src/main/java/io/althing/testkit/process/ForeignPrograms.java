@@ -16,7 +16,12 @@ import java.util.stream.Stream;
 /// Finds installed programs and client libraries of other projects. They are optional, so every
 /// method except [#lookUp] skips the calling test if they are not installed. `.ci/run` installs
 /// them.
+///
+/// A test without a tag finds no program here, even if the program is installed. Such a test must
+/// pass on a machine that has only a JDK.
 public final class ForeignPrograms {
+    private static final boolean ARE_HIDDEN = Boolean.getBoolean("althing.foreign.hidden");
+
     private ForeignPrograms() {}
 
     /// Returns the program with this name on the `PATH` or in `/usr/sbin`.
@@ -27,6 +32,9 @@ public final class ForeignPrograms {
     /// Returns the first of these programs that is on the `PATH`, in `/usr/sbin`, or in a folder of
     /// Debian's PostgreSQL. Skips no test.
     public static Optional<Path> lookUp(String... names) {
+        if (ARE_HIDDEN) {
+            return Optional.empty();
+        }
         List<Path> folders = new ArrayList<>();
         for (String folder : System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1)) {
             folders.add(Path.of(folder));
