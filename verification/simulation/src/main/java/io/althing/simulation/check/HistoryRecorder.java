@@ -44,6 +44,7 @@ public final class HistoryRecorder {
     private final Function<StoreView, WatchHub> hub;
     private final Function<StoreView, List<KeyValue>> keys;
     private long observed;
+    private long appliedMillis;
 
     /// Creates a recorder for one keyspace.
     ///
@@ -74,6 +75,7 @@ public final class HistoryRecorder {
     /// Records the member's new events and compares them with the history. Call this after the
     /// member has run.
     public void observe(SimMember member) {
+        appliedMillis = Math.max(appliedMillis, member.member().store().applied().timeMillis());
         MemberWatch memberWatch = memberWatches.get(member.id.value());
         if (memberWatch != null && memberWatch.life == member.incarnation()) {
             takeEvents(member, memberWatch);
@@ -176,6 +178,12 @@ public final class HistoryRecorder {
     /// Returns an upper bound for the cluster time of the log entry that created the revision.
     public long latestMillis(long revision) {
         return latestMillis.getOrDefault(revision, Long.MAX_VALUE);
+    }
+
+    /// Returns the highest cluster time that any member has applied so far. A request that is sent
+    /// now cannot be executed at an earlier cluster time.
+    public long appliedMillis() {
+        return appliedMillis;
     }
 
     /// Returns the number of reported revisions, summed over all members.

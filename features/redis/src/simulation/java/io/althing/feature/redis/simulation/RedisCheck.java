@@ -19,6 +19,7 @@ import io.althing.store.data.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +28,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks a simulated run by replaying the actions on a model, in the order in which they appear in
 /// the history. Each reply must match the model's reply. A key may expire only after its time to
-/// live, measured in true time from when its request was sent.
+/// live, counted from when its request was sent.
+///
+/// The time to live is checked twice. In true time, the check must tolerate the difference between
+/// the wall clocks, which is up to an hour in some runs. In the cluster's time it has no tolerance,
+/// so a key may end early only as far as the cluster's time has really jumped during its life.
 final class RedisCheck {
     /// The fraction by which the cluster's time may run fast while it catches up with the clocks.
     private static final double CORRECTION = 1.0 / 8;
@@ -37,15 +42,22 @@ final class RedisCheck {
     /// The state of one key in the model.
     ///
     /// @param holder the text of a string, or the field of a hash
-    /// @param beginNanos the time of the request that set the time to live
-    /// @param endNanos the earliest time at which the key may expire; [Long#MAX_VALUE] for never
-    private record Entry(String holder, long count, long beginNanos, long endNanos) {}
+    private record Entry(String holder, long count, Lifetime lifetime) {}
+
+    /// When a key may expire.
+    ///
+    /// @param beginNanos the true time of the request that set the time to live
+    /// @param endNanos the earliest true time at which the key may expire
+    /// @param endMillis the earliest cluster time at which the key may expire
+    private record Lifetime(long beginNanos, long endNanos, long endMillis) {
+        static final Lifetime ENDLESS = new Lifetime(0, Long.MAX_VALUE, Long.MAX_VALUE);
+    }
 
     private final WorkloadContext context;
     private final HistoryRecorder history;
     private final double clockDrift;
     private final Map<Integer, RedisAction> unexecuted = new TreeMap<>();
-    private final Map<Integer, Long> sentNanos = new TreeMap<>();
+    private final Map<Integer, Lifetime> requestedLifetimes = new TreeMap<>();
     private final Map<Integer, RecordedCall> calls = new TreeMap<>();
     private final SortedMap<Long, List<RedisReply>> reads = new TreeMap<>();
     private final Map<String, Entry> entries = new TreeMap<>();
@@ -60,7 +72,10 @@ final class RedisCheck {
 
     void sent(RedisAction action, long nowNanos) {
         unexecuted.put(action.id(), action);
-        sentNanos.put(action.id(), nowNanos);
+        long ttlNanos = (long) (TimeUnit.MILLISECONDS.toNanos(action.number()) / (1 + clockDrift + CORRECTION));
+        requestedLifetimes.put(
+                action.id(),
+                new Lifetime(nowNanos, nowNanos + ttlNanos - SLACK_NANOS, history.appliedMillis() + action.number()));
     }
 
     void ended(RedisAction action, RecordedCall call) {
@@ -135,9 +150,14 @@ final class RedisCheck {
         Entry entry = entries.remove(key);
         if (entry != null) {
             long atNanos = history.firstObservedNanos(revision);
+            long atMillis = history.latestMillis(revision);
+            Lifetime lifetime = entry.lifetime;
             require(
-                    atNanos >= entry.endNanos - context.timerErrorNanos(entry.beginNanos, atNanos),
+                    atNanos >= lifetime.endNanos - context.timerErrorNanos(lifetime.beginNanos, atNanos),
                     () -> key + " vanishes too early, at " + atNanos + " in revision " + revision + ": " + entry);
+            require(
+                    atMillis >= lifetime.endMillis,
+                    () -> key + " vanishes too early, at the cluster's time " + atMillis + ": " + entry);
             changedRevisions.put(key, revision);
         }
     }
@@ -172,10 +192,8 @@ final class RedisCheck {
     private RedisReply apply(RedisAction action, @Nullable Entry old, long revision) {
         boolean isOwn = old != null && old.holder.equals(action.holder());
         long count = old == null ? 0 : old.count;
-        long ttlNanos = (long) (TimeUnit.MILLISECONDS.toNanos(action.number()) / (1 + clockDrift + CORRECTION));
-        long beginNanos = sentNanos.getOrDefault(action.id(), 0L);
-        var held = new Entry(action.holder(), count + 1, beginNanos, beginNanos + ttlNanos - SLACK_NANOS);
-        var lasting = new Entry(action.holder(), count + 1, beginNanos, Long.MAX_VALUE);
+        var held = new Entry(action.holder(), count + 1, Objects.requireNonNull(requestedLifetimes.get(action.id())));
+        var lasting = new Entry(action.holder(), count + 1, Lifetime.ENDLESS);
         return switch (action.kind()) {
             case LOCK -> old == null ? change(action, held, revision, OK) : NULL;
             case RENEW -> isOwn ? change(action, held, revision, OK) : NULL;
@@ -185,7 +203,7 @@ final class RedisCheck {
                 old != null && isOwn
                         ? change(
                                 action,
-                                count == 1 ? null : new Entry(old.holder, count - 1, old.beginNanos, old.endNanos),
+                                count == 1 ? null : new Entry(old.holder, count - 1, old.lifetime),
                                 revision,
                                 integer(count - 1))
                         : integer(-1);

@@ -7,6 +7,7 @@ import io.althing.feature.tasks.state.TaskTables.Phase;
 import io.althing.node.Outcome;
 import io.althing.platform.read.OwnState;
 import io.althing.simulation.WorkloadContext;
+import io.althing.simulation.check.HistoryRecorder;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.workload.RecordedCall;
 import io.althing.simulation.workload.RequestRecorder;
@@ -42,6 +43,9 @@ final class SimulatedHost {
         /// The true time at which the lease was revoked without the host noticing; 0 if it was not.
         long revokedNanos;
 
+        /// A lower bound for the cluster's time of the first such revocation.
+        long revokedMillis = Long.MAX_VALUE;
+
         /// The number of steps for which the host remains cut off from the cluster; 0 while it is
         /// connected.
         int silentSteps;
@@ -57,6 +61,7 @@ final class SimulatedHost {
 
     private final int client;
     private final WorkloadContext context;
+    private final HistoryRecorder history;
     private final RequestRecorder recorder;
     private final RandomGenerator random;
     private final ActorCheck check;
@@ -68,6 +73,7 @@ final class SimulatedHost {
     SimulatedHost(int client, WorkloadContext context, ActorCheck check) {
         this.client = client;
         this.context = context;
+        this.history = context.history(TaskModule.NUMBER);
         this.recorder = context.recorder();
         this.random = context.scheduler().randomness().of("tasks", client);
         this.check = check;
@@ -90,10 +96,12 @@ final class SimulatedHost {
     }
 
     /// After a revocation, the cluster waits in its own time until the node has stopped serving. So
-    /// only then may a call be late, by the error of that time.
+    /// a call may be late only if the lease's TTL has passed in the cluster's time, and only by the
+    /// error of that time.
     private void acknowledgeCalls() {
         long nowNanos = recorder.nowNanos();
-        long errorNanos = life.revokedNanos == 0 ? 0 : context.timerErrorNanos(life.revokedNanos, nowNanos);
+        boolean hasWaited = history.appliedMillis() - life.revokedMillis >= TTL_SECONDS * 1_000L;
+        long errorNanos = hasWaited ? context.timerErrorNanos(life.revokedNanos, nowNanos) : 0;
         life.hosted.forEach((actor, token) -> check.acknowledged(actor, token, nowNanos - errorNanos));
     }
 
@@ -206,6 +214,7 @@ final class SimulatedHost {
             now.silentSteps = random.nextInt(10, 70);
             if (choice == 99) {
                 now.revokedNanos = recorder.nowNanos();
+                now.revokedMillis = Math.min(now.revokedMillis, history.appliedMillis());
                 recorder.write(client, member, new Command.RevokeLease(now.lease), List.of(), _ -> {});
             }
         } else if (choice > 80) {
