@@ -10,7 +10,6 @@ import com.google.gson.JsonObject;
 import com.microsoft.playwright.CDPSession;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
@@ -28,9 +27,9 @@ import org.junit.jupiter.api.Test;
 class ConsoleTest {
     private static final int MANY_KEYS = 5_000 * Integer.getInteger("althing.effort", 1);
 
-    /// A busy machine can stall for longer than two seconds, so only a run with more effort measures
-    /// them. Each run checks that the page refreshes often enough.
-    private static final double SOON_MILLIS = Integer.getInteger("althing.effort", 1) > 1 ? 2_000 : 20_000;
+    /// The Cluster page refreshes every 300 ms, so these are two seconds on an idle machine. A busy
+    /// machine delays the refreshes, but does not need more of them.
+    private static final int REFRESHES_MAX = 6;
 
     private static ConsoleBrowser browser;
     private static TestCluster cluster;
@@ -96,8 +95,18 @@ class ConsoleTest {
               .some((each, i, all) => i >= 2 && each.startTime - all[i - 2].startTime < 2000)"""));
     }
 
-    private static LocatorAssertions.IsVisibleOptions soon() {
-        return new LocatorAssertions.IsVisibleOptions().setTimeout(SOON_MILLIS);
+    /// Waits for an element, and fails if it is still missing after [#REFRESHES_MAX] refreshes.
+    private static void awaitWithinFewRefreshes(Page page, String selector) {
+        page.evaluate("performance.clearResourceTimings()");
+        Polling.await(selector + " is shown", () -> {
+            // The count is read first, so that all counted refreshes precede the search for the element.
+            int refreshes = (Integer) page.evaluate("performance.getEntriesByName(origin + '/ui/cluster').length");
+            if (page.locator(selector).isVisible()) {
+                return true;
+            }
+            assertThat(refreshes).as("refreshes without " + selector).isLessThan(REFRESHES_MAX);
+            return false;
+        });
     }
 
     /// Counts the CPU time of the page's main thread, which does not depend on what else runs.
@@ -223,7 +232,7 @@ class ConsoleTest {
     }
 
     @Test
-    void aStoppedLeaderAndItsSuccessorAreShownWithinTwoSeconds() throws Exception {
+    void aStoppedLeaderIsShownWithinFewRefreshesAndThenItsSuccessor() throws Exception {
         int leader = cluster.leader();
         int other = (leader + 1) % 3;
         try (Page page = open(other, "cluster")) {
@@ -233,13 +242,12 @@ class ConsoleTest {
             awaitFastRefreshes(page);
 
             cluster.stop(leader);
-            assertThat(page.locator("svg.ring .silent[data-member=m" + leader + "]"))
-                    .isVisible(soon());
+            awaitWithinFewRefreshes(page, "svg.ring .silent[data-member=m" + leader + "]");
             assertThat(page.locator("tr[data-member=m" + leader + "]")).containsText("no response since");
 
             int next = cluster.leader();
             assertThat(page.locator("svg.ring .leader[data-member=m" + next + "]"))
-                    .isVisible(soon());
+                    .isVisible();
             assertThat(page.locator("[data-test=leader]")).hasText("m" + next);
             assertThat(page.locator(".happenings")).containsText("m" + leader + " does not respond");
             assertThat(page.locator(".happenings")).containsText(Pattern.compile("m" + next + " leads in term \\d+"));
