@@ -91,6 +91,13 @@ class ProcessesTest {
     }
 
     @Test
+    void aTaskGetsAnObjectFromAListOfReferences() {
+        Programs.init("ray.head-args.0", "--num-cpus=1");
+        List<ObjectRef<Integer>> refs = List.of(Ray.put(3), Ray.put(4));
+        assertThat(Ray.task(Programs::first, refs).remote().get()).isEqualTo(3);
+    }
+
+    @Test
     void aWorkerLoadsClassesOnlyFromThePathOfTheJob(@TempDir Path directory) {
         Programs.init("ray.job.code-search-path", directory.toString());
         assertThatThrownBy(Ray.task(Programs::add, 1, 1).remote()::get)

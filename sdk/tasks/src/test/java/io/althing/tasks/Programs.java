@@ -8,6 +8,9 @@ import io.ray.api.ObjectRef;
 import io.ray.api.Ray;
 import java.io.File;
 import java.io.IOException;
+import java.net.URI;
+import java.net.URL;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Properties;
@@ -133,11 +136,19 @@ final class Programs {
         return counter.task(Counter::openGate).remote().get();
     }
 
+    static int first(List<ObjectRef<Integer>> refs) {
+        return refs.get(0).get();
+    }
+
     /// Starts the runtime with properties, given as names and values in turn.
+    ///
+    /// The job's code is only the folder of the test classes. By default it would be the whole
+    /// class path of the tests, which would hide a library that the workers of users lack.
     static void init(String... properties) {
         Properties before = (Properties) System.getProperties().clone();
         System.setProperty("ray.head-args.0", "--num-cpus=2");
         System.setProperty("ray.job.jvm-options.0", "-XX:TieredStopAtLevel=1");
+        System.setProperty("ray.job.code-search-path", testClasses().toString());
         for (int i = 0; i < properties.length; i += 2) {
             System.setProperty(properties[i], properties[i + 1]);
         }
@@ -146,6 +157,11 @@ final class Programs {
         } finally {
             System.getProperties().keySet().retainAll(before.keySet());
         }
+    }
+
+    private static Path testClasses() {
+        URL location = Programs.class.getProtectionDomain().getCodeSource().getLocation();
+        return Path.of(URI.create(location.toString()));
     }
 
     /// Collects garbage until the condition holds. The test's timeout bounds it.

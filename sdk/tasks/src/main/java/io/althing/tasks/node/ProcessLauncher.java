@@ -19,8 +19,11 @@ import java.util.concurrent.CompletableFuture;
 /// Starts each worker in its own JVM. A worker exits when its standard input closes, so it never
 /// outlives its node, even if the node is killed.
 public final class ProcessLauncher implements WorkerLauncher {
+    /// One class of each jar that a worker needs. `ClassPathsTest` checks that our code needs no
+    /// other jar.
     private static final List<String> LIBRARIES = List.of(
             "io.althing.tasks.node.WorkerNode",
+            "io.althing.client.concurrent.Background",
             "io.ray.api.Ray",
             "com.esotericsoftware.kryo.Kryo",
             "com.esotericsoftware.minlog.Log",
