@@ -85,12 +85,6 @@
     <dependency>
       <groupId>io.althing</groupId>
       <artifactId>althing-testkit</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>org.junit.jupiter</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.mariadb.jdbc</groupId>

@@ -18,12 +18,6 @@
     <dependency>
       <groupId>io.althing</groupId>
       <artifactId>althing-testkit</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>org.junit.jupiter</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>
