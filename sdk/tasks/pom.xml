@@ -78,6 +78,10 @@
               <useBaseVersion>true</useBaseVersion>
             </configuration>
           </execution>
+          <execution>
+            <id>published-libraries</id>
+            <phase>package</phase>
+          </execution>
         </executions>
       </plugin>
     </plugins>

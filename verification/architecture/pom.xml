@@ -99,6 +99,33 @@
       <artifactId>althing-chaos</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- ClassPathsTest reads the jars of these two modules, so Maven must build them first. -->
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-client-kotlin</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-spring-example</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
