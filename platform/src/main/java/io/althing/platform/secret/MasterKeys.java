@@ -1,7 +1,9 @@
 package io.althing.platform.secret;
 
 import io.althing.node.encryption.KeyWrapper;
+import io.althing.platform.settings.PathSetting;
 import java.io.IOException;
+import java.nio.file.InvalidPathException;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
 
@@ -31,6 +33,10 @@ public interface MasterKeys extends KeyWrapper {
             throw new IOException("--secret-keys must begin with one of " + providers.keySet()
                     + " and a colon, such as file:/etc/althing/secret-keys");
         }
-        return provider.open(setting.substring(colon + 1));
+        try {
+            return provider.open(setting.substring(colon + 1));
+        } catch (InvalidPathException e) {
+            throw new IOException("--secret-keys " + PathSetting.explain(e), e);
+        }
     }
 }

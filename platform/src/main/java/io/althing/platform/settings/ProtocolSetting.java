@@ -41,6 +41,12 @@ public record ProtocolSetting<T>(String name, String defaultValue, String descri
         return new ProtocolSetting<>(name, defaultValue, description, value -> value);
     }
 
+    /// Declares a setting for the path of a file. The default is empty, which means no file.
+    public static ProtocolSetting<String> file(String name, String description) {
+        return new ProtocolSetting<>(
+                name, "", description, value -> PathSetting.parse(value).toString());
+    }
+
     public static ProtocolSetting<Boolean> flag(String name, boolean defaultValue, String description) {
         return new ProtocolSetting<>(name, Boolean.toString(defaultValue), description, ProtocolSetting::parseFlag);
     }

@@ -111,7 +111,7 @@ record AgentOptions(
                 address(flags, "dns", DNS_PORT),
                 flags.value("domain", "consul"),
                 flags.value("datacenter", "dc1"),
-                Path.of(flags.value("data-dir", "althing-agent")),
+                flags.path("data-dir", "althing-agent"),
                 networks.isEmpty() ? ownNetworks : ownNetworks + "," + networks,
                 flags.isSet(SCRIPTS),
                 flags.isSet("leave"),

@@ -64,7 +64,7 @@ public record DriftOptions(
     /// @throws IllegalArgumentException if the arguments are invalid; the message names the flag
     public static DriftOptions parse(List<String> arguments, Map<String, String> environment) {
         var flags = new AgentFlags(arguments, Set.of("insecure-login"));
-        Path folder = Path.of(flags.value("stack", ".")).toAbsolutePath().normalize();
+        Path folder = flags.path("stack", ".").toAbsolutePath().normalize();
         String seconds = flags.value("interval-seconds", "60");
         if (!seconds.matches("[1-9]\\d{0,6}") || Integer.parseInt(seconds) > INTERVAL_SECONDS_MAX) {
             throw new IllegalArgumentException("--interval-seconds needs a number from 1 to " + INTERVAL_SECONDS_MAX);
@@ -93,9 +93,7 @@ public record DriftOptions(
     }
 
     private static List<Path> paths(AgentFlags flags, String name) {
-        return flags.words(name).stream()
-                .map(each -> Path.of(each).toAbsolutePath())
-                .toList();
+        return flags.paths(name).stream().map(Path::toAbsolutePath).toList();
     }
 
     private static Policy policy(String word) {

@@ -1,5 +1,6 @@
 package io.althing.agent.flags;
 
+import io.althing.platform.settings.PathSetting;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -62,7 +63,25 @@ public final class AgentFlags {
 
     public @Nullable Path file(String name) {
         String value = flags.remove(name);
-        return value == null ? null : Path.of(value);
+        return value == null ? null : toPath(name, value);
+    }
+
+    /// Returns the path that a flag names, or the path `otherwise` if the flag is absent.
+    public Path path(String name, String otherwise) {
+        return toPath(name, value(name, otherwise));
+    }
+
+    /// Returns the comma-separated paths of a flag; an empty list if the flag is absent.
+    public List<Path> paths(String name) {
+        return words(name).stream().map(each -> toPath(name, each)).toList();
+    }
+
+    private static Path toPath(String name, String value) {
+        try {
+            return PathSetting.parse(value);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("--" + name + " " + e.getMessage(), e);
+        }
     }
 
     /// Returns the comma-separated values of a flag; an empty list if the flag is absent.

@@ -106,7 +106,7 @@ public record NodeOptions(
                 number("--pod-ports", ports[ports.length - 1], firstPort, PORT_MAX),
                 number("--log-port", flags.value("log-port", "0"), 0, PORT_MAX),
                 Duration.ofSeconds(number("--lease-seconds", flags.value("lease-seconds", "40"), 2, 3600)),
-                Path.of(flags.value("data-dir", "althing-node")).toAbsolutePath(),
+                flags.path("data-dir", "althing-node").toAbsolutePath(),
                 environment.getOrDefault("PATH", "/usr/local/bin:/usr/bin:/bin") + ":"
                         + Path.of(System.getProperty("java.home"), "bin"));
         flags.end();

@@ -4,7 +4,6 @@ import io.althing.platform.authentication.JwtOptions;
 import io.althing.platform.authentication.JwtOptions.Method;
 import io.althing.server.tls.Pem;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.Key;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -92,7 +91,7 @@ final class AuthTokenParser {
         if (own.isEmpty()) {
             throw new UsageException(FLAG + " jwt with " + method + " needs priv-key, a file with the secret");
         }
-        byte[] secret = Pem.file(Path.of(own));
+        byte[] secret = Pem.file(Settings.path(Setting.AUTH_TOKEN, own));
         if (secret.length < SECRET_BYTES_MIN) {
             throw new UsageException(FLAG + ": the secret in " + own + " has " + secret.length + " bytes; "
                     + SECRET_BYTES_MIN + " or more are needed, so that it cannot be guessed. Create one with: openssl"
@@ -108,14 +107,14 @@ final class AuthTokenParser {
             throw new UsageException(FLAG + " jwt with " + method + " needs priv-key, a file with the key that signs "
                     + "tokens, or pub-key where they are only checked");
         }
-        PrivateKey signing = own.isEmpty() ? null : Pem.privateKey(Path.of(own));
+        PrivateKey signing = own.isEmpty() ? null : Pem.privateKey(Settings.path(Setting.AUTH_TOKEN, own));
         if (signing != null) {
             check(method, signing, own);
             if (known.isEmpty()) {
                 return new JwtOptions(method, signing, Pem.publicKey(signing), life);
             }
         }
-        PublicKey verifying = Pem.publicKey(Path.of(known));
+        PublicKey verifying = Pem.publicKey(Settings.path(Setting.AUTH_TOKEN, known));
         check(method, verifying, known);
         if (signing != null && !Pem.isKeyPair(verifying, signing)) {
             throw new UsageException(FLAG + ": the keys in " + own + " and " + known + " do not belong together");

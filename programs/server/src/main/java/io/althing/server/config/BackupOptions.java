@@ -3,6 +3,7 @@ package io.althing.server.config;
 import io.althing.backup.BackupPolicy;
 import io.althing.backup.storage.StorageLocation;
 import io.althing.platform.settings.GoDuration;
+import java.nio.file.InvalidPathException;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -41,7 +42,10 @@ public record BackupOptions(StorageLocation location, BackupPolicy policy) {
                     settings.value(Setting.BACKUP_S3_ENDPOINT),
                     settings.value(Setting.BACKUP_S3_REGION));
         } catch (IllegalArgumentException e) {
-            configErrors.add("--backup-to is " + e.getMessage());
+            configErrors.add(
+                    e.getCause() instanceof InvalidPathException invalid
+                            ? Settings.invalidPath(Setting.BACKUP_TO, invalid)
+                            : "--backup-to is " + e.getMessage());
             return null;
         }
         if (location.isUnencrypted() && !isPlaintextAllowed) {

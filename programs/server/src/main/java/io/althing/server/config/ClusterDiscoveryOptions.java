@@ -3,7 +3,6 @@ package io.althing.server.config;
 import io.althing.client.AlthingOptions;
 import io.althing.client.Tls;
 import io.althing.node.environment.Peer;
-import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -56,11 +55,15 @@ public record ClusterDiscoveryOptions(List<String> endpoints, String token, Alth
         if (certificate.isEmpty() != key.isEmpty()) {
             throw new UsageException("--discovery-cert and --discovery-key belong together: give both");
         }
-        Tls tls = authorities.isEmpty() ? Tls.system() : Tls.trusting(Path.of(authorities));
+        Tls tls = authorities.isEmpty()
+                ? Tls.system()
+                : Tls.trusting(Settings.path(Setting.DISCOVERY_CACERT, authorities));
+        if (!certificate.isEmpty()) {
+            tls = tls.withCertificate(
+                    Settings.path(Setting.DISCOVERY_CERT, certificate), Settings.path(Setting.DISCOVERY_KEY, key));
+        }
         // Connect only at the first call, because the discovery cluster may start later than this member.
-        AlthingOptions options = AlthingOptions.defaults()
-                .lazily()
-                .tls(certificate.isEmpty() ? tls : tls.withCertificate(Path.of(certificate), Path.of(key)));
+        AlthingOptions options = AlthingOptions.defaults().lazily().tls(tls);
         // As in etcd, the user may be given as NAME:PASSWORD. --discovery-password takes precedence.
         String[] user = settings.value(Setting.DISCOVERY_USER).split(":", 2);
         String password = settings.value(Setting.DISCOVERY_PASSWORD);

@@ -9,12 +9,12 @@ import io.althing.platform.settings.ListenUrl;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.memory.HeapShare;
 import java.net.UnknownHostException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -66,7 +66,7 @@ public final class ServerConfigParser {
             checkElection(heartbeat, election);
         }
         String dataDir = settings.value(Setting.DATA_DIR);
-        Path directory = Path.of(dataDir.isEmpty() ? name + ".etcd" : dataDir);
+        Path directory = dataDir.isEmpty() ? path(Setting.NAME, name + ".etcd") : path(Setting.DATA_DIR, dataDir);
         listenClients.addAll(urls(Setting.LISTEN_CLIENT_HTTP_URLS));
         ServerTlsOptions tls = tls(directory, listenClients, listenPeers, cluster);
         List<String> meeting = urls(Setting.DISCOVERY_ENDPOINTS);
@@ -108,7 +108,7 @@ public final class ServerConfigParser {
                 Duration.ofSeconds(number(Setting.AUTH_TOKEN_TTL, 1, 1L << 31)),
                 (int) number(Setting.BCRYPT_COST, 4, 31),
                 clients(),
-                logs(),
+                LogOptions.of(settings, list(Setting.LOG_OUTPUTS), configErrors),
                 tracing(name),
                 tls,
                 configErrors.parseOrNull(() -> AuthTokenParser.jwt(settings.value(Setting.AUTH_TOKEN))),
@@ -133,12 +133,17 @@ public final class ServerConfigParser {
     /// directory.
     private Path journalDirectory(Path directory) {
         String given = settings.value(Setting.WAL_DIR);
+        Path journal = path(Setting.WAL_DIR, given);
         boolean isApart = !given.isEmpty()
-                && !Path.of(given)
-                        .toAbsolutePath()
+                && !journal.toAbsolutePath()
                         .normalize()
                         .equals(directory.toAbsolutePath().normalize());
-        return isApart ? Path.of(given) : directory.resolve("journal");
+        return isApart ? journal : directory.resolve("journal");
+    }
+
+    /// Returns a path. If the text is not a valid path, records an error and returns an empty path.
+    private Path path(Setting setting, String text) {
+        return configErrors.parseOr(Path.of(""), () -> Settings.path(setting, text));
     }
 
     private void checkElection(long heartbeat, long election) {
@@ -334,6 +339,9 @@ public final class ServerConfigParser {
                     && !Peer.Endpoint.of(url).host().isEmpty()) {
                 return true;
             }
+        } catch (InvalidPathException e) {
+            configErrors.add(Settings.invalidPath(setting, e));
+            return false;
         } catch (IllegalArgumentException _) {
             // Reported below.
         }
@@ -407,23 +415,5 @@ public final class ServerConfigParser {
         }
         return new TracingOptions(
                 url, settings.value(Setting.DISTRIBUTED_TRACING_SERVICE_NAME), id.isEmpty() ? name : id, rate);
-    }
-
-    /// Parses the logging settings. Formats and levels that only etcd has, such as `console` and
-    /// `panic`, are mapped to their closest equivalents.
-    private LogOptions logs() {
-        String level = settings.value(Setting.LOG_LEVEL).toLowerCase(Locale.ROOT);
-        if (!List.of("debug", "info", "warn", "error", "dpanic", "panic", "fatal")
-                .contains(level)) {
-            configErrors.add("--log-level must be debug, info, warn or error, not " + level);
-        }
-        String format = settings.value(Setting.LOG_FORMAT);
-        if (!List.of("text", "console", "json").contains(format)) {
-            configErrors.add("--log-format must be text or json, not " + format);
-        }
-        return new LogOptions(
-                level.matches("dpanic|panic|fatal") ? "error" : level,
-                format.equals("json"),
-                list(Setting.LOG_OUTPUTS));
     }
 }

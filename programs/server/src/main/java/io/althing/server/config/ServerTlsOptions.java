@@ -168,7 +168,9 @@ public record ServerTlsOptions(
         if (first.isEmpty() != second.isEmpty()) {
             throw new UsageException("--" + certificate.flag + " and --" + key.flag + " belong together: give both");
         }
-        return first.isEmpty() ? null : new TlsOptions.KeyFiles(Path.of(first), Path.of(second));
+        return first.isEmpty()
+                ? null
+                : new TlsOptions.KeyFiles(Settings.path(certificate, first), Settings.path(key, second));
     }
 
     private static TlsOptions.@Nullable TrustOptions admission(Settings settings, ListenerFlags listenerFlags)
@@ -193,8 +195,8 @@ public record ServerTlsOptions(
             return null;
         }
         return new TlsOptions.TrustOptions(
-                Path.of(authorities),
-                revoked.isEmpty() ? null : Path.of(revoked),
+                Settings.path(listenerFlags.authorities, authorities),
+                revoked.isEmpty() ? null : Settings.path(listenerFlags.revoked, revoked),
                 names,
                 hosts,
                 isPeer && !settings.isTrue(Setting.PEER_SKIP_CLIENT_SAN_VERIFICATION));

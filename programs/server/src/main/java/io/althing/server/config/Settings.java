@@ -1,5 +1,7 @@
 package io.althing.server.config;
 
+import io.althing.platform.settings.PathSetting;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -59,7 +61,7 @@ public final class Settings {
         if (!file.isEmpty()) {
             settings = new Settings(settings.configErrors);
             settings.isFromFile = true;
-            settings.fromFile(file, SettingsFile.read(Path.of(file)));
+            settings.fromFile(file, SettingsFile.read(path(Setting.CONFIG_FILE, file)));
         }
         settings.checkEtcdOnly();
         return settings;
@@ -77,6 +79,22 @@ public final class Settings {
 
     String value(Setting setting) {
         return given.getOrDefault(setting, setting.defaultValue);
+    }
+
+    /// Converts the value of a setting, or a text that is derived from that value, into a path.
+    ///
+    /// @throws UsageException if the text is not a valid path
+    static Path path(Setting setting, String text) throws UsageException {
+        try {
+            return Path.of(text);
+        } catch (InvalidPathException e) {
+            throw new UsageException(invalidPath(setting, e));
+        }
+    }
+
+    /// Returns the error message for a setting that leads to an invalid path.
+    static String invalidPath(Setting setting, InvalidPathException failure) {
+        return "--" + setting.flag + " " + PathSetting.explain(failure);
     }
 
     boolean isTrue(Setting setting) throws UsageException {

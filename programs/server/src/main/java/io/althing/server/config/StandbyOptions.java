@@ -3,6 +3,7 @@ package io.althing.server.config;
 import io.althing.backup.storage.StorageLocation;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +65,10 @@ public sealed interface StandbyOptions {
                     ? ofCluster(source, settings, isPlaintextAllowed, errors)
                     : ofBackup(source, settings, isPlaintextAllowed, errors);
         } catch (IllegalArgumentException e) {
-            errors.add("--standby-of is " + e.getMessage());
+            errors.add(
+                    e.getCause() instanceof InvalidPathException invalid
+                            ? Settings.invalidPath(Setting.STANDBY_OF, invalid)
+                            : "--standby-of is " + e.getMessage());
             return null;
         }
     }
@@ -114,10 +118,11 @@ public sealed interface StandbyOptions {
 
     private static @Nullable Path file(Settings settings, ConfigErrors errors, Setting setting) {
         String name = settings.value(setting);
-        if (!name.isEmpty() && !Files.isReadable(Path.of(name))) {
+        Path file = name.isEmpty() ? null : errors.parseOrNull(() -> Settings.path(setting, name));
+        if (file != null && !Files.isReadable(file)) {
             errors.add("--" + setting.flag + " names " + name + ", which cannot be read");
         }
-        return name.isEmpty() ? null : Path.of(name);
+        return file;
     }
 
     private static OfBackup ofBackup(

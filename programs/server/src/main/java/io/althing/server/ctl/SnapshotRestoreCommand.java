@@ -10,6 +10,7 @@ import io.althing.node.MemberStartException;
 import io.althing.node.recovery.SnapshotRestore;
 import io.althing.platform.feature.Features;
 import io.althing.platform.secret.StoredDataKey;
+import io.althing.platform.settings.PathSetting;
 import io.althing.protocol.etcd.snapshot.EncryptedSnapshot;
 import io.althing.protocol.etcd.snapshot.SnapshotFile;
 import io.althing.protocol.etcd.snapshot.SnapshotReader;
@@ -242,6 +243,14 @@ public final class SnapshotRestoreCommand {
                         + ", then start each with the flags of its restore.";
     }
 
+    private static Path dataDirectory(String value) {
+        try {
+            return PathSetting.parse(value);
+        } catch (IllegalArgumentException e) {
+            throw CommandFailure.misused("--data-dir " + e.getMessage());
+        }
+    }
+
     /// Returns the absolute path of the data directory to create. Fails if it exists and is not an
     /// empty directory.
     private Path target(FlagValues flagValues) throws IOException {
@@ -251,7 +260,7 @@ public final class SnapshotRestoreCommand {
                         .member(serveFlags(flagValues, null))
                         .directory()
                         .toAbsolutePath()
-                : Path.of(directory).toAbsolutePath();
+                : dataDirectory(directory).toAbsolutePath();
         target = target.normalize();
         if (target.getFileName() == null) {
             throw CommandFailure.misused("--data-dir cannot be " + target);

@@ -38,7 +38,7 @@ public final class ZooKeeperProtocolModule implements ProtocolModule {
     static final ProtocolSetting<String> SUPER_DIGEST = ProtocolSetting.text(
             "super-digest", "", "superuser as user:hash, as in digest ACLs; ACLs do not apply to it");
     static final ProtocolSetting<String> SASL_USERS =
-            ProtocolSetting.text("sasl-users", "", "file with a line user=password for each user of SASL DIGEST-MD5");
+            ProtocolSetting.file("sasl-users", "file with a line user=password for each user of SASL DIGEST-MD5");
 
     @Override
     public String name() {

@@ -3,6 +3,7 @@ package io.althing.feature.registry.service.datacenter;
 import io.althing.client.rpc.ClientSettings;
 import io.althing.feature.registry.state.datacenter.DatacentersModule;
 import io.althing.platform.Datacenters;
+import io.althing.platform.settings.PathSetting;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -78,7 +79,7 @@ record DatacenterOptions(String name, List<FollowedDatacenter> followed) {
         if (value.isEmpty()) {
             return List.of();
         }
-        var byName = value.contains("=") ? ofUrls(value) : ofFile(Path.of(value));
+        var byName = value.contains("=") ? ofUrls(value) : ofFile(PathSetting.parse(value));
         for (String name : byName.keySet()) {
             if (!name.matches(NAME_PATTERN)) {
                 throw new IllegalArgumentException("has \"" + name + "\"; the name of a data centre is " + NAME_RULE);
@@ -200,7 +201,7 @@ record DatacenterOptions(String name, List<FollowedDatacenter> followed) {
 
         private @Nullable Path file(String key) {
             String file = text(key);
-            if (!file.isEmpty() && !Files.isReadable(Path.of(file))) {
+            if (!file.isEmpty() && !Files.isReadable(PathSetting.parse(file))) {
                 throw new IllegalArgumentException(place + ": cannot read the " + key + " " + file);
             }
             return file.isEmpty() ? null : Path.of(file);
