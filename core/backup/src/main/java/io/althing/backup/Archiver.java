@@ -295,6 +295,7 @@ public final class Archiver implements AutoCloseable {
 
     private void failed(Throwable e) {
         metrics.failures.increment();
+        metrics.isFailing = true;
         String error = e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString();
         boolean isNew = !error.equals(lastError) || System.nanoTime() - lastErrorNanos >= REPEAT_NANOS;
         if (isNew) {
@@ -310,6 +311,7 @@ public final class Archiver implements AutoCloseable {
     }
 
     private void recovered() {
+        metrics.isFailing = false;
         if (!lastError.isEmpty()) {
             LOG.log(System.Logger.Level.INFO, "event=backup_recovered to={0}", backup.storage());
             lastError = "";

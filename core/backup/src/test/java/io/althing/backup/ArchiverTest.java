@@ -391,6 +391,20 @@ class ArchiverTest {
     }
 
     @Test
+    void theBackupCountsAsFailingUntilARoundSucceeds() throws Exception {
+        backUpSome();
+        assertThat(metrics.isFailing).isFalse();
+        keys.with("k1", 9);
+        for (int i = 0; i < 3; i++) {
+            round();
+        }
+        assertThat(metrics.isFailing).isTrue();
+        keys.with("k1", 1);
+        round();
+        assertThat(metrics.isFailing).isFalse();
+    }
+
+    @Test
     void aClusterThatGetsItsFirstKeyBeginsWithAnEncryptedFullBackup() throws Exception {
         restartWith(FileCipher.NONE);
         backUpSome();

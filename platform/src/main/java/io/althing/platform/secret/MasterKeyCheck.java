@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 public final class MasterKeyCheck implements MetricsSource {
     private static final System.Logger LOG = System.getLogger(MasterKeyCheck.class.getName());
     private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final int DATA_KEY_BYTES = 32;
 
     /// The number of data keys that are tried for each feature and master key. Each try may call
     /// another system.
@@ -225,13 +224,11 @@ public final class MasterKeyCheck implements MetricsSource {
             }
         }
 
-        private boolean hasKey(String masterKey) {
-            try {
-                keys.wrap(masterKey, new byte[DATA_KEY_BYTES]);
-                return true;
-            } catch (IOException _) {
-                return false;
-            }
+        /// Bypasses the guard, which would refuse the placeholder for a lost key. Backups would
+        /// then never learn that the operator has given up that key.
+        @Override
+        public boolean hasKey(String masterKey) {
+            return keys.hasKey(masterKey);
         }
     }
 }

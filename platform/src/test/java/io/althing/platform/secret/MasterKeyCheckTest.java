@@ -3,6 +3,7 @@ package io.althing.platform.secret;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.althing.node.encryption.FileCipher;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.store.data.Bytes;
 import java.io.IOException;
@@ -72,6 +73,26 @@ class MasterKeyCheckTest {
         assertThat(metrics(member)).contains("unusable{master_key=\"2020-01-01\"");
         encrypt(member);
         assertThat(stored.getLast().masterKey()).isEqualTo("2020-02-02");
+    }
+
+    /// Backups continue only after the key of the last full backup counts as retired.
+    @Test
+    void aLostKeyCountsAsRetiredAlthoughStoredDataStillNeedsIt() throws IOException {
+        encrypt(member(FIRST));
+        MasterKeyCheck member = member(FIRST_WITH_OTHER_BYTES + SECOND);
+        member.check();
+
+        assertThat(FileCipher.of(member.guardedKeys()).isRetired("2020-01-01")).isTrue();
+    }
+
+    @Test
+    void aKeyThatIsMissingOrCurrentDoesNotCountAsRetired() throws IOException {
+        encrypt(member(FIRST));
+
+        assertThat(FileCipher.of(member(SECOND).guardedKeys()).isRetired("2020-01-01"))
+                .isFalse();
+        assertThat(FileCipher.of(member(FIRST_WITH_OTHER_BYTES).guardedKeys()).isRetired("2020-01-01"))
+                .isFalse();
     }
 
     @Test

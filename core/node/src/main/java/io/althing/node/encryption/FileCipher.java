@@ -37,8 +37,9 @@ public final class FileCipher {
     /// encrypted files.
     public static final FileCipher NONE = new FileCipher(null, true);
 
+    static final int KEY_BYTES = 32;
+
     private static final byte[] MAGIC = "ALTHENC\1".getBytes(StandardCharsets.US_ASCII);
-    private static final int KEY_BYTES = 32;
     private static final int SEGMENT_BYTES = 64 << 10;
 
     private final @Nullable KeyWrapper keys;
@@ -72,15 +73,7 @@ public final class FileCipher {
 
     /// Returns whether there is a master key of this name, and another key encrypts new files.
     public boolean isRetired(String masterKey) throws IOException {
-        if (keys == null || keys.current().equals(masterKey)) {
-            return false;
-        }
-        try {
-            keys.wrap(masterKey, new byte[KEY_BYTES]);
-            return true;
-        } catch (IOException _) {
-            return false;
-        }
+        return keys != null && !keys.current().equals(masterKey) && keys.hasKey(masterKey);
     }
 
     /// Returns the encrypted content, or the content itself if there is no master key.

@@ -9,6 +9,17 @@ public interface KeyWrapper {
     /// changes, the cluster re-encrypts all data keys that it stores.
     String current() throws IOException;
 
+    /// Returns whether there is a master key of this name, even if it is not the key that encrypted
+    /// the existing data. Returns false if the key's service cannot be reached.
+    default boolean hasKey(String masterKey) {
+        try {
+            wrap(masterKey, new byte[FileCipher.KEY_BYTES]);
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     /// Encrypts a data key with the named master key.
     ///
     /// @throws IOException if there is no master key of this name, or its service cannot be reached

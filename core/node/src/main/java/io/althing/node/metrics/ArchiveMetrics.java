@@ -26,5 +26,8 @@ public final class ArchiveMetrics {
     /// Whether this member has a master key with which it encrypts the backup.
     public volatile boolean isEncrypted;
 
+    /// Whether an attempt to read or write the backup has failed, and none has succeeded since.
+    public volatile boolean isFailing;
+
     public volatile boolean isOn;
 }

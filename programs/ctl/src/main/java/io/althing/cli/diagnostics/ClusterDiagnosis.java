@@ -27,6 +27,7 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
     private static final String CURRENT_KEY = "althing_master_key_current";
     private static final String CERTIFICATE_END = "althing_certificate_end_timestamp_seconds";
     private static final String RESTORABLE = "althing_backup_last_success_timestamp_seconds";
+    private static final String BACKUP_FAILING = "althing_backup_failing";
     private static final String RECENT_SYNCS = "althing_journal_recent_syncs";
     private static final int SYNCS_MIN = 20;
 
@@ -362,19 +363,25 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
         // Use the leader's clock. If the local clock is behind, an old backup would look new.
         Duration age =
                 Duration.between(Instant.ofEpochSecond(seconds), now.plusMillis((long) leader.clockOffsetMillis()));
-        return seconds == 0 || age.compareTo(BACKUP_WARNING) > 0
-                ? Finding.warning(
-                        "backup",
-                        leader.name(),
-                        seconds == 0
-                                ? "the leader has found no backup that can be restored"
-                                : "the backup is out of date: the newest moment that can be restored was "
-                                        + age.toMinutes() + " min ago",
-                        "search its log for event=backup_failed to find the cause; `ctl backup verify`"
-                                + " checks the existing backups")
-                : Finding.ok(
-                        "backup",
-                        leader.name(),
-                        "the newest moment that can be restored was " + age.toSeconds() + " s ago");
+        String problem;
+        if (seconds == 0) {
+            problem = "the leader has found no backup that can be restored";
+        } else if (age.compareTo(BACKUP_WARNING) > 0) {
+            problem = "the backup is out of date: the newest moment that can be restored was " + age.toMinutes()
+                    + " min ago";
+        } else if (leader.metrics().sum(BACKUP_FAILING) > 0) {
+            problem = "backups are failing: the newest moment that can be restored was " + age.toSeconds() + " s ago";
+        } else {
+            return Finding.ok(
+                    "backup",
+                    leader.name(),
+                    "the newest moment that can be restored was " + age.toSeconds() + " s ago");
+        }
+        return Finding.warning(
+                "backup",
+                leader.name(),
+                problem,
+                "search its log for event=backup_failed to find the cause; `ctl backup verify`"
+                        + " checks the existing backups");
     }
 }

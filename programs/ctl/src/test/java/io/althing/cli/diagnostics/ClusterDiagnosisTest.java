@@ -453,6 +453,13 @@ class ClusterDiagnosisTest {
     }
 
     @Test
+    void aFailingBackupIsReportedBeforeItIsOld() {
+        MemberReport leader = report(healthy(1), HEALTHY + "althing_backup_failing 1\n", 0);
+
+        assertOnly(Finding.Grade.WARNING, "backup", "backups are failing", findings(leader, report(2), report(3)));
+    }
+
+    @Test
     void membersThatWouldWriteNoBackupOrAnUnencryptedOneAreReported() {
         MemberReport encrypting = report(healthy(1), HEALTHY + "althing_backup_encrypted 1\n", 0);
         MemberReport keyless = report(healthy(2), HEALTHY + "althing_backup_encrypted 0\n", 0);

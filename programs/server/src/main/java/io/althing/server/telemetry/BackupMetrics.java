@@ -30,6 +30,8 @@ public record BackupMetrics(ArchiveMetrics backup, BooleanSupplier isExpected) i
                 .sample(backup.archivedIndex);
         out.gauge("althing_backup_encrypted", "1 if this member encrypts the backup, 0 if it has no master key.")
                 .sample(backup.isEncrypted ? 1 : 0);
+        out.gauge("althing_backup_failing", "1 from a failure to read or write the backup until the next success.")
+                .sample(backup.isFailing ? 1 : 0);
         out.counter(
                         "althing_backup_failures_total",
                         "Failed attempts of this member to read, write or clean up the backup.")
