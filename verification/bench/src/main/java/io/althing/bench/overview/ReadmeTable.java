@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,11 @@ final class ReadmeTable {
     static final String PUBLISHED_PAGE = "docs/understand/performance/overview.md";
     static final List<String> FILES = List.of("README.md", "README.zh.md");
 
+    /// The READMEs show a load in which Althing is faster, and the load in which it is furthest
+    /// behind.
+    private static final List<String> SHOWN_TURNS = List.of(
+            SavedTurns.ours("etcd"), SavedTurns.peer("etcd"), SavedTurns.ours("redis"), SavedTurns.peer("redis"));
+
     private static final Pattern TABLE = Pattern.compile("(?m)(?:^\\|.*\\n)+");
     private static final Pattern OPTIONAL_PART = Pattern.compile("\\[\\[(.*?)]]");
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{([\\w.]+)}");
@@ -37,7 +43,7 @@ final class ReadmeTable {
     private final Map<String, String> values = new HashMap<>();
 
     ReadmeTable(List<ComparedPair> pairs, SavedTurns saved) {
-        for (String turn : List.of(SavedTurns.ours("etcd"), SavedTurns.peer("etcd"))) {
+        for (String turn : SHOWN_TURNS) {
             saved.figures(turn, TurnFigures.class).ifPresent(figures -> {
                 put(turn + ".system", saved.system(turn));
                 put(turn + ".coldSeconds", plain(figures.cold().seconds()));
@@ -64,7 +70,33 @@ final class ReadmeTable {
             put("mixed.measured", String.join(", ", mixed.servers(true)));
             put("mixed.missing", String.join(", ", mixed.servers(false)));
             put("mixed.behind", String.join(", ", mixed.missedRates()));
+            putLatencies(mixed);
         });
+    }
+
+    /// Compares the p99 of each load that was measured on both sides.
+    private void putLatencies(MixedComparison mixed) {
+        var ours = new DoubleSummaryStatistics();
+        var peers = new DoubleSummaryStatistics();
+        int slowerLoads = 0;
+        for (MixedComparison.Share share : mixed.shares()) {
+            if (share.theirs() instanceof TurnFigures theirs) {
+                double ourMillis = share.ours().p99Millis();
+                double peerMillis = theirs.fixed().p99Millis();
+                ours.accept(ourMillis);
+                peers.accept(peerMillis);
+                slowerLoads += ourMillis > peerMillis ? 1 : 0;
+                put("mixed." + share.pair().name() + ".p99", figure(ourMillis));
+            }
+        }
+        if (ours.getCount() > 0) {
+            put("mixed.loads", Long.toString(ours.getCount()));
+            put("mixed.slowerLoads", Integer.toString(slowerLoads));
+            put("mixed.althing.p99Min", figure(ours.getMin()));
+            put("mixed.althing.p99Max", figure(ours.getMax()));
+            put("mixed.peer.p99Min", figure(peers.getMin()));
+            put("mixed.peer.p99Max", figure(peers.getMax()));
+        }
     }
 
     private void put(String name, ServerFootprint footprint) {
