@@ -27,11 +27,13 @@ commands_of_checkout() {
   test --all [--strict]                      also the analysis, and the tests with real clients, other systems and
                                              processes. With --strict, a test that is skipped for a missing program
                                              fails the run
-  test FOLDER                                only the tests in one folder, such as features/keys
+  test --thorough [--strict]                 only the long tests that run every night
+  test FOLDER ...                            only the tests in these folders, such as features/keys
   test --changed [REVISION]                  only modules that changed since REVISION (default HEAD) and those that use them,
                                              with the analysis
   test --only CLASS[#METHOD]                 one test class
   test --coverage                            also report which lines the tests execute
+  test --verbose                             print the output of Maven and of all tests, instead of writing it to files
   format                                     format the Java code
   screenshots                                renew the screenshots in docs/images; needs Chromium
   outdated                                   list the libraries and Maven plugins that have a newer release

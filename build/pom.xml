@@ -14,7 +14,7 @@
 
   <properties>
     <!-- Files outside this module that its tests read. -->
-    <tests.read>ARCHITECTURE.md</tests.read>
+    <tests.read>ARCHITECTURE.md .github/workflows/nightly.yml</tests.read>
     <!-- `./althing install` sets the user's local repository. -->
     <install.folder>${project.build.directory}/repository</install.folder>
   </properties>

@@ -37,5 +37,7 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: test-reports
-          path: '**/target/surefire-reports/'
+          path: |
+            **/target/surefire-reports/
+            target/suite/maven.log
           retention-days: 14

@@ -15,6 +15,7 @@
     <tests.read>althing build docs ops README.md README.zh.md ARCHITECTURE.md CHANGELOG.md CONTRIBUTING.md
       SECURITY.md
       api core examples features formats platform programs protocols sdk verification</tests.read>
+    <tests.extended.skip>false</tests.extended.skip>
   </properties>
 
   <dependencies>

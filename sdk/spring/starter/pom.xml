@@ -50,6 +50,10 @@
     </dependencies>
   </dependencyManagement>
 
+  <properties>
+    <tests.extended.skip>false</tests.extended.skip>
+  </properties>
+
   <dependencies>
     <!-- grpc-netty needs Netty 4.2, and Spring Boot 3.5 selects 4.1. The shaded transport contains its own. -->
     <dependency>

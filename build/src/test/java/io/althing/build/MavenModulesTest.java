@@ -102,7 +102,7 @@ class MavenModulesTest {
         }
     }
 
-    private static List<Path> testFiles(Path checkout, MavenModule module) throws IOException {
+    static List<Path> testFiles(Path checkout, MavenModule module) throws IOException {
         List<Path> found = new ArrayList<>();
         for (String folder : module.testSources()) {
             if (Files.isDirectory(checkout.resolve(folder))) {

@@ -53,6 +53,7 @@ class TestHarnessRulesTest {
                 .containsExactlyInAnyOrder(
                         "ChildProgram",
                         // The test kit depends on the modules of these unit tests, so they cannot use it.
+                        "BareEnvironmentTest",
                         "HeapGrowthTest",
                         "ImmediateExitTest",
                         "LargeJournalTest",
@@ -87,7 +88,8 @@ class TestHarnessRulesTest {
                 .as("use the test kit's ForeignPrograms")
                 .containsExactlyInAnyOrder(
                         "ForeignPrograms",
-                        // It builds a PATH that lacks some programs.
-                        "ArchiveTest");
+                        // These build a PATH that lacks some programs.
+                        "ArchiveTest",
+                        "BareEnvironmentTest");
     }
 }

@@ -59,7 +59,7 @@ public final class TestSlots implements TestExecutionListener {
     }
 
     /// Waits for a free slot. Closing the returned channel frees the slot.
-    private static FileChannel acquire(Path file, int slots) {
+    static FileChannel acquire(Path file, int slots) {
         try {
             FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             // Only the JVM that has locked the first byte looks for a slot. So a JVM that has just freed a slot cannot

@@ -1,0 +1,51 @@
+# Runs the tests with the tag `thorough`, which take too long for each push. To run a part locally, call its command.
+name: Nightly
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  thorough:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        # Each part names the folders whose tests it runs. TaggedTestsTest fails if a test is in no part.
+        folders:
+          - core examples features platform programs sdk
+          - protocols
+          - verification
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: '25'
+          cache: maven
+      # Kubernetes' own tests are Go programs.
+      - uses: actions/setup-go@v6
+        if: contains(matrix.folders, 'protocols')
+        with:
+          go-version-file: protocols/kubernetes/src/integration/go/go.mod
+          cache-dependency-path: protocols/kubernetes/src/integration/go/go.sum
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: .ci/run --thorough ${{ matrix.folders }}
+      - name: Keep the test reports of a failed run
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-reports-${{ strategy.job-index }}
+          path: |
+            **/target/surefire-reports/
+            target/suite/maven.log
+          retention-days: 14
