@@ -140,6 +140,8 @@
     <tests.extended.path>${env.PATH}</tests.extended.path>
     <!-- The JUnit tags whose tests do not run. `./althing test` sets this by its options. -->
     <tests.excluded>jazzer,thorough</tests.excluded>
+    <!-- Creating the ahead-of-time cache takes half a minute, which pays only in a run with many processes. -->
+    <tests.cache.skip>true</tests.cache.skip>
     <tests.agent/>
     <javac.lint>-Xlint:all,-processing,-classfile,-serial,-this-escape,-requires-automatic,-options</javac.lint>
     <!-- Most tests end before the second JIT compiler has paid for itself. -->
@@ -919,6 +921,26 @@
         <plugin>
           <artifactId>maven-antrun-plugin</artifactId>
           <version>3.2.0</version>
+          <executions>
+            <!-- With the ahead-of-time cache, the members that tests start as processes need half the time to start.
+                 This build has just made the program, so the launcher need not build it again. The step runs only in
+                 modules that give it a phase. -->
+            <execution>
+              <id>cache</id>
+              <goals>
+                <goal>run</goal>
+              </goals>
+              <configuration>
+                <skip>${tests.cache.skip}</skip>
+                <target>
+                  <touch file="${project.basedir}/../../programs/server/target/althing/.built"/>
+                  <exec executable="${project.basedir}/../../althing" failonerror="true">
+                    <arg value="build"/>
+                  </exec>
+                </target>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
@@ -958,7 +980,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${jvm.access} -Xmx1g -XX:+UseSerialGC ${tests.jit} ${tests.agent}</argLine>
+            <argLine>${jvm.access} -Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=192m ${tests.jit} ${tests.agent}</argLine>
             <forkCount>${tests.forks}</forkCount>
             <!-- A report contains the output of failed tests only. -->
             <enableOutErrElements>false</enableOutErrElements>

@@ -14,6 +14,7 @@
 
   <properties>
     <tests.forks>2</tests.forks>
+    <tests.extended.skip>false</tests.extended.skip>
   </properties>
 
   <dependencies>

@@ -40,6 +40,10 @@
     </dependencies>
   </dependencyManagement>
 
+  <properties>
+    <tests.extended.skip>false</tests.extended.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>

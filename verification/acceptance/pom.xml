@@ -19,6 +19,7 @@
     <tests.read>althing build ops docs/start docs/operate/production.md docs/operate/standby.md
       docs/use/java-sdk.md</tests.read>
     <skipTests>false</skipTests>
+    <tests.cache.skip>${skipTests}</tests.cache.skip>
     <tests.forks>3</tests.forks>
   </properties>
 
@@ -195,26 +196,12 @@
           </execution>
         </executions>
       </plugin>
-      <!-- With the ahead-of-time cache, processes start in half the time. This build has just made the program, so
-           the launcher need not build it again. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
             <id>cache</id>
             <phase>process-test-classes</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <skip>${skipTests}</skip>
-              <target>
-                <touch file="${project.basedir}/../../programs/server/target/althing/.built"/>
-                <exec executable="${project.basedir}/../../althing" failonerror="true">
-                  <arg value="build"/>
-                </exec>
-              </target>
-            </configuration>
           </execution>
         </executions>
       </plugin>

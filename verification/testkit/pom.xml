@@ -46,6 +46,16 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Every module whose tests start processes is built after this one. -->
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>cache</id>
+            <phase>verify</phase>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>

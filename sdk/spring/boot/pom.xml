@@ -17,6 +17,7 @@
     <tests.read>docs/use/spring.md</tests.read>
     <!-- The release for Spring Boot 4.2. -->
     <spring-cloud.version>5.1.0</spring-cloud.version>
+    <tests.extended.skip>false</tests.extended.skip>
   </properties>
 
   <!-- The versions of applications with this Spring Boot, also of gRPC, protobuf and JUnit, so that the SDK and the

@@ -18,10 +18,14 @@ final class MavenOutput {
     private static final long PROGRESS_SECONDS = 15;
     private static final int ERROR_LINES_MAX = 80;
 
-    /// Matches errors and warnings. The compiler's warnings fail the build too.
-    private static final Pattern PROBLEM = Pattern.compile("\\[ERROR]|\\[WARNING] \\S+\\.(java|kt):");
+    /// Matches the first line of a compiler's message. Its warnings fail the build too.
+    private static final Pattern OF_COMPILER = Pattern.compile("\\[(ERROR|WARNING)] \\S+\\.(java|kt):");
 
-    private static final Pattern OTHER_MESSAGE = Pattern.compile("\\[(INFO|WARNING)]");
+    /// Matches the first line of the errors with which Maven ends, also for an invalid POM or option.
+    private static final Pattern FINAL_ERRORS = Pattern.compile(
+            "\\[ERROR] (Failed to execute goal|The build could not|Unknown lifecycle|Plugin |Could not )|Unable to parse");
+
+    private static final Pattern ANY_MESSAGE = Pattern.compile("\\[(INFO|WARNING|ERROR)]");
 
     private final PrintStream out;
     private final boolean isVerbose;
@@ -30,7 +34,8 @@ final class MavenOutput {
     private final FailedTests failedTests = new FailedTests();
     private final TestProgress progress = new TestProgress();
     private final List<String> errors = new ArrayList<>();
-    private boolean isInProblem;
+    private boolean isInCompilerMessage;
+    private boolean isInFinalErrors;
 
     /// @param isVerbose whether the terminal gets all of the output
     MavenOutput(PrintStream out, boolean isVerbose) {
@@ -64,9 +69,11 @@ final class MavenOutput {
         failedTests.read(line);
         progress.read(line);
         // A message of the compiler continues in lines that have no prefix.
-        isInProblem = PROBLEM.matcher(line).lookingAt()
-                || (isInProblem && !OTHER_MESSAGE.matcher(line).lookingAt());
-        if (isInProblem && errors.size() < ERROR_LINES_MAX) {
+        isInCompilerMessage = OF_COMPILER.matcher(line).lookingAt()
+                || (isInCompilerMessage && !ANY_MESSAGE.matcher(line).lookingAt());
+        // Maven ends with its errors, followed by advice on its own options.
+        isInFinalErrors = FINAL_ERRORS.matcher(line).lookingAt() || (isInFinalErrors && !line.contains("-> [Help"));
+        if ((isInCompilerMessage || isInFinalErrors) && errors.size() < ERROR_LINES_MAX) {
             errors.add(line + System.lineSeparator());
         }
     }

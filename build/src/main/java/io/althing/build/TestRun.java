@@ -77,8 +77,9 @@ final class TestRun {
         boolean hasPassed = isBuilt && reports.failed().isEmpty();
         hasPassed &= reportSkips(options, SkippedTests.unexpected(reports, checkout));
         hasPassed &= formatting.isEmpty() || reportFormatting(formatting.get());
+        out.print(isBuilt ? "" : maven.errors());
         out.print(reports.outputOfFailed());
-        out.print(isBuilt || !reports.failed().isEmpty() ? maven.failedTests() : maven.errors());
+        out.print(maven.failedTests());
         if (hasPassed && options.isNarrow() && reports.executed() + reports.skipped().size() == 0) {
             throw new IllegalArgumentException(
                     options.scope() instanceof TestOptions.OneClass(String name)
@@ -127,6 +128,9 @@ final class TestRun {
         if (options.isNarrow() && options.isPlain()) {
             // Only the tests of --all start the packaged program.
             command.add("-Dprogram.skip");
+        }
+        if (!options.isPlain() && (!options.isNarrow() || options.level() == TestOptions.Level.THOROUGH)) {
+            command.add("-Dtests.cache.skip=false");
         }
         if (!options.hasAnalysis()) {
             command.add("-Danalysis.skip");

@@ -30,13 +30,16 @@ class MavenOutputTest {
           Did you mean to remove this line?
         [INFO] Building jar
         a line of another module
-        [ERROR] warnings found and -Werror specified
+        [ERROR] io.althing.KvTest.get -- Time elapsed: 0.1 s <<< FAILURE!
+        [ERROR] Failed to execute goal compile: warnings found
+        [ERROR] -> [Help 1]
+        [ERROR] Re-run Maven using the -X switch to enable full debug logging.
         """.lines().forEach(output::read);
 
         assertThat(output.errors().lines())
                 .containsExactly(
                         "[WARNING] /checkout/Quorum.java:[3,5] [UnusedVariable] The field is never read.",
                         "  Did you mean to remove this line?",
-                        "[ERROR] warnings found and -Werror specified");
+                        "[ERROR] Failed to execute goal compile: warnings found");
     }
 }

@@ -85,6 +85,7 @@ class ElectedWorkerTest {
     }
 
     @Test
+    @Tag("thorough")
     void theNextWorkerContinuesAfterTheLastPiece() throws Exception {
         start("stops");
         List<String> gone = new ArrayList<>();

@@ -16,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -91,6 +92,7 @@ class OrderNumbersTest {
     }
 
     @Test
+    @Tag("extended")
     void invoicesHaveNoGapsEvenWhenTheClustersLeaderStops(TestCluster cluster) throws Exception {
         long before = number(services.get(0), "/invoices");
         List<List<Long>> told = draw("/invoices", () -> cluster.stop(cluster.leader()));
@@ -111,6 +113,7 @@ class OrderNumbersTest {
     }
 
     @Test
+    @Tag("thorough")
     void theProgramAssignsDifferentNumbers(TestCluster cluster) throws Exception {
         List<String> lines = Output.of(OrderNumbers::main, cluster.endpoints());
         assertThat(lines).hasSize(10);

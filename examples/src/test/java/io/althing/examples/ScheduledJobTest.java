@@ -44,6 +44,7 @@ class ScheduledJobTest {
     }
 
     @Test
+    @Tag("thorough")
     void eachSlotRunsOnceHoweverManyInstancesTryIt() throws Exception {
         int slots = 20;
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -129,6 +129,7 @@ class StockTest {
     }
 
     @Test
+    @Tag("thorough")
     void theProgramsSumIsRight(TestCluster cluster) throws Exception {
         List<String> lines = Output.of(Stock::main, cluster.endpoints());
         assertThat(lines).hasSize(3);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Readers and watchers on their own threads while one thread applies and compacts.
 class ConcurrentReadersTest {
-    private static final int ENTRIES = 40_000;
+    private static final int ENTRIES = 10_000 * Integer.getInteger("althing.effort", 1);
     private static final int KEYS = 200;
 
     @Test

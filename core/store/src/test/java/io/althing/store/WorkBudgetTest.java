@@ -27,6 +27,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WorkBudgetTest {
@@ -244,6 +245,7 @@ class WorkBudgetTest {
     }
 
     @Test
+    @Tag("thorough")
     void manyKeysAreLimitedOnALeaseAndInTransactionsButOneDeleteRemovesThem() {
         apply(List.of(Command.GrantLease.ofSeconds(1, 10), Command.GrantLease.ofSeconds(2, 10)));
         apply(IntStream.range(0, WorkBudget.LEASE_KEYS_MAX)

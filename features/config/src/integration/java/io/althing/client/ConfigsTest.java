@@ -25,6 +25,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -143,6 +144,7 @@ class ConfigsTest {
     }
 
     @Test
+    @Tag("extended")
     void aProgramStartsFromItsSnapshotWhileTheClusterIsDown(TestCluster cluster, @TempDir Path folder) {
         var name = ConfigName.of("snapshot", "application");
         var options = ConfigOptions.defaults().snapshots(folder, "s3cret").snapshotAfter(Duration.ofMillis(100));

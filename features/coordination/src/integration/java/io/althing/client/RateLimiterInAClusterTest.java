@@ -16,11 +16,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @AlthingTest(members = 3)
 @Timeout(120)
+@Tag("extended")
 class RateLimiterInAClusterTest {
     private static final Rate RATE = Rate.perSecond(200).burst(20);
     private static final int CLIENTS = 8;

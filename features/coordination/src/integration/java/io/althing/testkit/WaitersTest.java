@@ -15,12 +15,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Waiting requests for a lock when the leader or other waiting clients fail.
 @AlthingTest(members = 3)
 @Timeout(300)
+@Tag("extended")
 class WaitersTest {
     private static final int WAITERS = 100 * Math.min(10, Integer.getInteger("althing.effort", 1));
     private static final SessionOptions LASTING = SessionOptions.defaults().ttl(Duration.ofMinutes(2));

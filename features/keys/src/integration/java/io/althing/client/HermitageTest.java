@@ -30,12 +30,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The cases of Kleppmann's Hermitage, for each level and mode, in one cluster and across two. Each
 /// has an anomaly exactly where Hermitage reports one for PostgreSQL's level of the same strength.
 
+@Tag("extended")
 class HermitageTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final AtomicInteger TABLES = new AtomicInteger();

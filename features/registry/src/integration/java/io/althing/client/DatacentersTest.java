@@ -29,6 +29,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import org.xbill.DNS.Type;
 
 /// The cluster of the data centre `dc1` follows that of `dc2`, through a link that can be cut.
 @Timeout(120)
+@Tag("extended")
 class DatacentersTest {
     /// Nothing listens there.
     private static final URI NOWHERE = URI.create("http://127.0.0.1:1");

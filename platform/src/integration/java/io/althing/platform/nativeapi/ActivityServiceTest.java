@@ -14,9 +14,11 @@ import io.etcd.jetcd.api.RangeRequest;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("extended")
 class ActivityServiceTest {
     /// Every request is slow.
     @RegisterExtension

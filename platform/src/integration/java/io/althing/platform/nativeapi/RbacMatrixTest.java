@@ -213,11 +213,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Calls every method as every kind of user. The methods are those that are served: one without a
 /// rule here fails the test.
+@Tag("extended")
 class RbacMatrixTest {
     private static final long LEASE = 77;
 

@@ -8,11 +8,13 @@ import io.althing.client.Waiting;
 import io.althing.testkit.TestCluster;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The commands `slow` and `top --hot`.
 @Timeout(120)
+@Tag("extended")
 class BusyTest {
     @Test
     void slowRequestsOfAllMembersAreShownTheNewestLast() {

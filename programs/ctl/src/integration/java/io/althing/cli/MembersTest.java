@@ -10,6 +10,7 @@ import io.althing.testkit.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The commands for members, with a cluster of three.
 @AlthingTest(members = 3)
 @Timeout(180)
+@Tag("extended")
 class MembersTest {
     private CliRunner cliRunner;
     private @TempDir Path directory;

@@ -36,6 +36,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Two teams have data in every feature. One is restored, exported and deleted, and no row of the
 /// other is written.
 @Timeout(600)
+@Tag("extended")
 class TeamDataTest {
     private static final String LARGE = "x".repeat(3_000);
 

@@ -26,9 +26,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// etcd's Lock and Election services with real members, sockets and time.
+@Tag("extended")
 class EtcdLocksInAClusterTest {
     private static final ByteString NAME = ByteString.copyFromUtf8("jobs");
     private static final long TIMEOUT_SECONDS = 30;

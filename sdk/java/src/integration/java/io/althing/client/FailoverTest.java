@@ -24,9 +24,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @AlthingTest(members = 3)
+@Tag("extended")
 class FailoverTest {
     @BeforeEach
     void everyMemberRuns(TestCluster cluster) {

@@ -27,6 +27,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -88,6 +89,7 @@ class WatchTest {
     }
 
     @Test
+    @Tag("extended")
     void noEventIsLostOrRepeatedWhenMembersRestartRepeatedly(TestCluster cluster) {
         int last = 400;
         List<String> seen = new ArrayList<>();

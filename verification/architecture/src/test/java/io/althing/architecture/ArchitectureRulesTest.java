@@ -41,9 +41,11 @@ import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The dependencies between modules and packages, and what their code may use.
+@Tag("extended")
 class ArchitectureRulesTest {
     private static JavaClasses imported;
 

@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What a feature leaves to the platform.
+@Tag("extended")
 class FeatureRulesTest {
     private static JavaClasses imported;
 

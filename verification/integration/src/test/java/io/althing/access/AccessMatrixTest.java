@@ -33,11 +33,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Sends a request to every route that a member declares: first as three callers without the right
 /// to it, who must read, change and learn nothing, and then as the victim, for whom it must work.
 /// The requests are in `access-matrix.txt`, which also describes their form.
+@Tag("extended")
 class AccessMatrixTest {
     private static final int NACOS_TTL_SECONDS = 45;
     private static final int SAFE_TTL_SECONDS = 600;

@@ -20,12 +20,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Fills each feature in turn to its quota. The feature must then refuse new data in the words of
 /// its protocols, and still serve renewals, releases and deletions. All other features must accept
 /// new data. The requests are in `quota-matrix.txt`. Those in `quota-lowered.txt` run after an
 /// operator has lowered all quotas to almost nothing.
+@Tag("extended")
 class QuotaMatrixTest {
     /// Only the leader's controller writes the copies of other data centres.
     private static final String WITHOUT_CLIENTS = "datacenters";

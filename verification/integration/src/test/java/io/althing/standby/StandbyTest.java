@@ -37,6 +37,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs a primary and a standby with one member each. The simulator and `./althing chaos standby`
 /// run more members, and faults.
 @Timeout(240)
+@Tag("extended")
 class StandbyTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(90);

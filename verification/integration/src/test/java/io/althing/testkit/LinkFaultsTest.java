@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The long election timeout prevents elections during short faults.
 @AlthingTest(members = 3, flags = "--election-timeout=5000")
 @Timeout(180)
+@Tag("extended")
 class LinkFaultsTest {
     private static final Duration SOON = Duration.ofSeconds(2);
 

@@ -28,11 +28,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @AlthingTest(members = 3)
 @Timeout(120)
+@Tag("extended")
 class MemberFaultsTest {
     private static final Duration SOON = Duration.ofSeconds(1);
 

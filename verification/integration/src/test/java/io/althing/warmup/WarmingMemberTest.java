@@ -27,12 +27,14 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// What clients see of member 0 while it warms up. The tests set that state themselves, and
 /// `WarmUpTest` checks when a member enters it.
 @Timeout(180)
+@Tag("extended")
 class WarmingMemberTest {
     private static final String CLASSIC = "rocketmq-classic-listen-urls";
     private static TestCluster cluster;

@@ -25,11 +25,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @AlthingTest
 @Timeout(180)
+@Tag("extended")
 class WorkerClocksTest {
     private static final int PROCESSES = 24;
     private static final int LIVES = 3;

@@ -33,6 +33,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -229,6 +230,7 @@ class LocksServiceTest {
     }
 
     @Test
+    @Tag("extended")
     void aThousandWaitersAreServedInOrder() throws Exception {
         long session = fixture.openSession();
         fixture.locks().acquire(acquire(session, "jobs", 0));

@@ -24,9 +24,11 @@ import io.etcd.jetcd.api.Permission;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("extended")
 class DatacentersServiceTest {
     @RegisterExtension
     final NativeFixture fixture = new NativeFixture();

@@ -18,11 +18,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Runs each model under random schedules of the faults that it claims to survive, and of those that it does not.
+@Tag("extended")
 class RandomFaultsTest {
     private static final int SEEDS = 40 * Integer.getInteger("althing.effort", 1);
     private static final int SEARCHED_SEEDS = 2_000;

@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs each scenario, and checks what its answer claims.
+@Tag("extended")
 class ScenariosTest {
     private static final LabCatalog CATALOG = LabCatalog.load();
     private static final int END = Stage.MILLIS;

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// An old client and those of other languages, unchanged. Each prints an item, and prints it again after the
 /// next release. Those that can sign use an access key as Apollo has issued it.
-@Tag("extended")
+@Tag("thorough")
 class ApolloLanguagesTest {
     private static final String KEY = "df23df3f59884980844ff3dada30fa97";
 

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A migration of services between a real Consul, which has a server and an agent, and a cluster.
 /// Instances are written as `PORT HEALTH`.
 @Timeout(900)
+@Tag("thorough")
 class ConsulServicesMigrationTest {
     /// On a stalled machine, a copy may miss its short expiry time, and expire after the default of
     /// two minutes instead.

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /// Kubernetes' own controllers and scheduler, against our API, instead of or beside our
 /// controllers.
-@Tag("extended")
+@Tag("thorough")
 class RealControllersTest {
     private static final String NODE = """
             apiVersion: v1

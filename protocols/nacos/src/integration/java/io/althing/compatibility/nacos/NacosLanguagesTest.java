@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Each program logs in, publishes and reads a file, listens to it, and registers an instance. The test then
 /// removes the instance, which the next heartbeat must bring back, and changes the file, which the program
 /// must hear of.
-@Tag("extended")
+@Tag("thorough")
 class NacosLanguagesTest {
     private static final Duration WAIT = Duration.ofSeconds(90);
     private static final boolean IS_THOROUGH = Integer.getInteger("althing.effort", 1) > 1;

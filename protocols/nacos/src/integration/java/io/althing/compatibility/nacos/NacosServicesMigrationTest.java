@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A migration of services from Nacos. The first followers use version 1 of its API. The later ones
 /// use version 3, because a proxy hides version 1 as Nacos 3 does. Instances are written as `PORT
 /// STATE`.
-@Tag("extended")
+@Tag("thorough")
 @Timeout(900)
 class NacosServicesMigrationTest {
     /// On a stalled machine, a copy may miss its short expiry time, and expire after the default of

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// leader is killed. Each lock must still be held, and must pass to the next client when its holder
 /// releases it.
 @Timeout(300)
-@Tag("extended")
+@Tag("thorough")
 class KilledLeaderTest {
     static final Duration LIMIT = Duration.ofSeconds(90);
 

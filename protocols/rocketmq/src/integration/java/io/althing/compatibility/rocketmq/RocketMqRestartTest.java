@@ -96,6 +96,7 @@ class RocketMqRestartTest {
     }
 
     @Test
+    @Tag("thorough")
     void noClassicSendFailsWhenItsMemberIsKilled(@TempDir Path folder) throws Exception {
         try (var members = ClusterCommands.start(TestCluster.ofProcesses(folder, RestartingCluster.MEMBERS))) {
             int leader = members.leader();

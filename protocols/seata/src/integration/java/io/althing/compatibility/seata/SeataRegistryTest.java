@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ class SeataRegistryTest {
     }
 
     @Test
+    @Tag("thorough")
     void eachRegistryListsTheMembersThatRun() throws Exception {
         int grpcPort = FreePorts.take(1).getFirst();
         var registered =

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The client finds the members in the Nacos registry, in which they register themselves.
-@Tag("extended")
+@Tag("thorough")
 class SeataRestartTest {
     @Test
     void transactionsCommitInARollingRestart() throws Exception {

@@ -95,6 +95,7 @@ class BackendClientsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tofu", "terraform"})
+    @Tag("thorough")
     void aStateIsPulledPushedAndMovedThroughAllBackends(String program) throws IOException {
         String name = "moved-" + program;
         TerraformProgram user = user(program, "ann", name, TerraformProgram.requiring("tls") + """

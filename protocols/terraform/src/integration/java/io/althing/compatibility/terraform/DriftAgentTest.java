@@ -81,6 +81,7 @@ class DriftAgentTest {
     }
 
     @Test
+    @Tag("thorough")
     void aChangedFileIsReportedAndIsRestoredAfterApproval() throws IOException {
         tofu.write("motd", "defaced").write("key", "stolen");
         try (var _ = start("report", 3_600)) {

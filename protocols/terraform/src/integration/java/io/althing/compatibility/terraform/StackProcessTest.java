@@ -52,6 +52,7 @@ class StackProcessTest {
     Path folder;
 
     @Test
+    @Tag("thorough")
     void aKilledApplyForgetsNoResource() throws IOException {
         List<String> moments = !IS_WHOLE
                 ? List.of("first.*Creation complete")

@@ -21,6 +21,7 @@ import org.apache.curator.x.discovery.ServiceDiscoveryBuilder;
 import org.apache.curator.x.discovery.ServiceInstance;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,7 @@ class ProgramsTest {
     }
 
     @Test
+    @Tag("thorough")
     void aKafkaBrokerCreatesATopicAndServesMessages() throws Exception {
         try (KafkaBroker broker = KafkaBroker.start(address, folder)) {
             broker.createTopic("orders", 3);

@@ -18,6 +18,7 @@ import org.apache.zookeeper.proto.ExistsRequest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// ZooKeeper's clients lose nothing when a member fails: no session, ephemeral node, watch, event
@@ -69,6 +70,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("thorough")
     void clientsOfAMemberWithoutAMajorityContinueAtAnother() throws Exception {
         try (var workload = Workload.start(cluster, "/no-majority", TIMEOUT_MILLIS)) {
             int follower = (cluster.leader() + 1) % cluster.size();
@@ -82,6 +84,7 @@ class FailoverTest {
     /// Their timeout is long enough that they need no other member. Most times this one catches up
     /// by a snapshot.
     @Test
+    @Tag("thorough")
     void clientsMissNoChangeWhenTheirMemberFallsBehind() throws Exception {
         try (var workload = Workload.start(cluster, "/behind", 30_000)) {
             int leader = cluster.leader();

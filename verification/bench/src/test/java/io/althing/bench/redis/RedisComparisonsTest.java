@@ -23,6 +23,7 @@ class RedisComparisonsTest {
     }
 
     @Test
+    @Tag("thorough")
     void aFailoverGivesALockAndAnIdTwiceOnlyOnRedis() throws Exception {
         var observed = FailoverComparison.observe(folder, System.out::println);
 

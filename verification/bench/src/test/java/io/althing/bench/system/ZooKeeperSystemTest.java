@@ -15,9 +15,11 @@ import io.althing.bench.watch.NodeWatchTrial;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("thorough")
 class ZooKeeperSystemTest {
     @TempDir
     Path folder;

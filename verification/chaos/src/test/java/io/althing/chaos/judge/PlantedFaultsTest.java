@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.simulation.patch.PatchCompiler;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class PlantedFaultsTest {
     @Test
     void everyPlantedFaultMatchesTheSourceAndCompiles() {

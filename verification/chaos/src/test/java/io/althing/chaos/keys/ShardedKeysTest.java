@@ -37,10 +37,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Two real clusters with sharded keys.
 
+@Tag("extended")
 class ShardedKeysTest {
     private static final TransactOptions BRIEF = TransactOptions.defaults().withTimeout(Duration.ofSeconds(4));
 

@@ -15,11 +15,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Sends generated operations to the state machines of all features, and generated commands to the
 /// store. A new feature or operation is covered without a change here.
+@Tag("extended")
 class OperationsFuzzTest {
     private static final int SEEDS_PER_TARGET = 3;
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Sends changed and generated requests to every route of a running member, and damaged bytes to
 /// every port, beside clients that do not read or do not finish. The member must log no exception,
 /// report no internal error, stay within its memory, and serve a well-behaved client.
-@Tag("extended")
+@Tag("thorough")
 class PortsFuzzTest {
     /// What valid requests store would fill the small heap in the end.
     private static final int SEEDS_FOR_A_MEMBER = 20;

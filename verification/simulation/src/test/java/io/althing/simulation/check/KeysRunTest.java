@@ -8,12 +8,14 @@ import io.althing.feature.keys.simulation.KeysRun;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Transactions over keys, with killed clients, moves and collections.
 
+@Tag("extended")
 class KeysRunTest {
     /// Each of these seeds has another pair of keyspace and isolation level, or another schedule.
     @ParameterizedTest

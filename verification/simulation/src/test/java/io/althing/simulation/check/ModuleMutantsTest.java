@@ -8,9 +8,11 @@ import io.althing.simulation.patch.SharedPatchCompiler;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Deliberate bugs of features that one store or one small cluster is enough to notice.
+@Tag("thorough")
 class ModuleMutantsTest {
     /// Those that name this test. `./althing sim --mutants` leaves them out.
     private static final List<Patch> MUTANTS = PatchFile.of(Patch.Kind.MUTANT).stream()

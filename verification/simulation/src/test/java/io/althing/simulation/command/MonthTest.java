@@ -6,11 +6,13 @@ import io.althing.feature.redis.simulation.RedisSimulation;
 import io.althing.simulation.Month;
 import io.althing.simulation.workload.Visitor;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A slice of `./althing sim month`, with one burst of clients a day.
 class MonthTest {
     @Test
+    @Tag("thorough")
     void allTablesAreFlatAfterTheLongestRetention() {
         SilentLogs.disable();
         Month.Result result = new Month(new Month.Plan(1, 20, 1, "")).run(_ -> {});

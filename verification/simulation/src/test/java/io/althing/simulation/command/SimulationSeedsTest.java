@@ -21,9 +21,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
+@Tag("extended")
 class SimulationSeedsTest {
     /// From here on, few seeds are enough for every kind of fault. `./althing sim --seeds N` runs more.
     private static final long FIRST_SEED = 619;

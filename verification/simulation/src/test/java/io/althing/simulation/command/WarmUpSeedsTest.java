@@ -10,10 +10,12 @@ import io.althing.simulation.script.SimConditions;
 import io.althing.simulation.script.SimulationScript;
 import java.util.HashSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs clusters whose members warm up after each start. The simulator's checks of safety and of
 /// progress apply as in any other run.
+@Tag("extended")
 class WarmUpSeedsTest {
     private static final int RUNS_MIN = 3 * Integer.getInteger("althing.effort", 1);
     private static final int RUNS_MAX = RUNS_MIN + 100;

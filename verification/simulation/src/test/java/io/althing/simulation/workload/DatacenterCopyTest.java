@@ -18,10 +18,12 @@ import io.althing.store.command.Command;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Copies the cluster's own registry, which other clients change, through all faults. Several members
 /// write the copy at the same time, as after a change of the leader.
+@Tag("extended")
 class DatacenterCopyTest {
     private static final int SEEDS = 2 * Integer.getInteger("althing.effort", 1);
     private static final int OPERATIONS_MAX = 20;

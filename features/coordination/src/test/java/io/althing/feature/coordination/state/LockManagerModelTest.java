@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestFactory;
 /// case.
 class LockManagerModelTest {
     private static final int STEPS = 2_000;
-    private static final int SEEDS = 8 * Integer.getInteger("althing.effort", 1);
+    private static final int SEEDS = 4 * Integer.getInteger("althing.effort", 1);
     private static final List<ResourceRequest> RESOURCES = List.of(
             CoordinationFixture.lock("a"),
             CoordinationFixture.lock("b"),

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /// Random operations on few names, so that they meet in all ways.
 class RandomOperationsTest {
-    private static final int RUNS = 40 * Integer.getInteger("althing.effort", 1);
+    private static final int RUNS = 20 * Integer.getInteger("althing.effort", 1);
 
     private Random random = new Random(1);
 

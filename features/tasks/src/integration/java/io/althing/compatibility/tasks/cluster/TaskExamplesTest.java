@@ -51,6 +51,7 @@ class TaskExamplesTest {
     }
 
     @Test
+    @Tag("thorough")
     void theyRunOnACluster() throws IOException {
         try (var cluster = TestCluster.start(1);
                 var processes = new TaskProcesses(folder, JobCode.classPath(), JobCode.SHORT_RUN)) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An operator in Python, which knows nothing of Althing.
-@Tag("extended")
+@Tag("thorough")
 class KopfOperatorTest {
     private static final String OPERATOR = """
             import kopf, kubernetes

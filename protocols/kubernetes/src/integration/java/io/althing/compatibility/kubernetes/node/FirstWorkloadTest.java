@@ -102,6 +102,7 @@ class FirstWorkloadTest {
     }
 
     @Test
+    @Tag("thorough")
     void aChartWithAStatefulSetRunsIsReachedByNameAndKeepsItsData() throws IOException {
         ForeignPrograms.find("node");
         Path chart = Files.createDirectories(folder.resolve("chart/templates")).getParent();

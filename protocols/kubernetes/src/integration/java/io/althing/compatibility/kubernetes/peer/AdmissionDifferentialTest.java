@@ -106,6 +106,7 @@ class AdmissionDifferentialTest {
     }
 
     @Test
+    @Tag("thorough")
     void eachLevelAndVersionRejectsTheSamePodsForTheSameReasons() {
         Set<Integer> codes = new TreeSet<>();
         for (String level : List.of("baseline", "restricted")) {

@@ -106,6 +106,7 @@ class AlthingProviderTest {
     }
 
     @Test
+    @Tag("thorough")
     void openTofuCreatesEachKindAndRepairsItsDrift() throws IOException {
         String name = "provided";
         TerraformProgram tofu = host("tofu", RESOURCES.replace("NAME", name));

@@ -21,12 +21,14 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// ShedLock's own tests of a provider, and tests of what its documentation guarantees.
 @AlthingTest
 @Timeout(60)
+@Tag("extended")
 class AlthingLockProviderTest {
     private static final Duration LONG = Duration.ofMinutes(5);
 
