@@ -106,8 +106,8 @@ final class TestReports {
                 .filter(failure -> !failure.output().isEmpty())
                 .limit(FAILURES_MAX)
                 .forEach(failure -> {
-                    text.append("The last output of %s; all of it is in %s:%n"
-                            .formatted(failure.test(), failure.report()));
+                    text.append(
+                            "The last output of %s; all of it is in %s:%n".formatted(failure.test(), failure.report()));
                     failure.output().stream()
                             .skip(Math.max(0, failure.output().size() - OUTPUT_LINES_MAX))
                             .forEach(line -> text.append(

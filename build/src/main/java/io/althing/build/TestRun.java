@@ -80,7 +80,9 @@ final class TestRun {
         out.print(isBuilt ? "" : maven.errors());
         out.print(reports.outputOfFailed());
         out.print(maven.failedTests());
-        if (hasPassed && options.isNarrow() && reports.executed() + reports.skipped().size() == 0) {
+        if (hasPassed
+                && options.isNarrow()
+                && reports.executed() + reports.skipped().size() == 0) {
             throw new IllegalArgumentException(
                     options.scope() instanceof TestOptions.OneClass(String name)
                             ? "no test ran for " + name + ": check the package and the method"
@@ -118,7 +120,8 @@ final class TestRun {
             throws IOException, InterruptedException {
         // Every run builds jars, as `./althing up` does. If a module were compiled against jars in one run and against
         // folders of classes in the next, Maven would compile it again each time.
-        List<String> command = new ArrayList<>(List.of(realMaven(), "-B", "-ntp", "-T", "" + MODULES_AT_ONCE, "verify"));
+        List<String> command =
+                new ArrayList<>(List.of(realMaven(), "-B", "-ntp", "-T", "" + MODULES_AT_ONCE, "verify"));
         command.addAll(options.levelProperties());
         command.add("-Dtests.extended.path=" + System.getenv("PATH"));
         command.add("-Dalthing.starts=" + starts);

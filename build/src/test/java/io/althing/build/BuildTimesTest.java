@@ -76,6 +76,7 @@ class BuildTimesTest {
                         "| compiler:compile | 6.0 |",
                         "| QuorumTest | 30.3 |",
                         "| of that starting clusters of processes | 2.5 |");
-        assertThat(new BuildTimesReport(new BuildTimes(), Duration.ZERO).slowest()).isEmpty();
+        assertThat(new BuildTimesReport(new BuildTimes(), Duration.ZERO).slowest())
+                .isEmpty();
     }
 }

@@ -76,10 +76,13 @@ class TlsTest {
         }
     }
 
+    /// No refused handshake, renewal or restart of any test may put an exception into a log.
     @AfterAll
-    static void stop() {
+    static void stopAndCheckTheLogs() {
         if (cluster != null) {
+            String logs = log(0) + log(1) + log(2);
             cluster.close();
+            assertThat(logs.lines().filter(line -> line.contains("Exception"))).isEmpty();
         }
     }
 
@@ -107,7 +110,7 @@ class TlsTest {
         return new Etcdctl(cluster.tlsUrls()).run(all.toArray(String[]::new));
     }
 
-    private String log(int i) {
+    private static String log(int i) {
         try {
             return Files.readString(cluster.log(i));
         } catch (IOException e) {
@@ -118,7 +121,6 @@ class TlsTest {
     @Test
     void etcdctlNeedsACertificateOfTheRightAuthority() throws IOException {
         Etcdctl.assumeInstalled();
-        int[] earlier = {log(0).length(), log(1).length(), log(2).length()};
         TestAuthority others = TestAuthority.in(root.resolve("others"), "theirs");
         Issued client = authority.issue("client", Wanted.of("client"));
         assertThat(etcdctl(client, "put", "k", "v")).isEqualTo("OK\n");
@@ -137,9 +139,6 @@ class TlsTest {
         String all = log(0) + log(1) + log(2);
         assertThat(all).contains("is signed by no authority in " + trusted);
         assertThat(all).contains("event=tls_refused side=client");
-        for (int i = 0; i < earlier.length; i++) {
-            assertThat(log(i).substring(earlier[i])).doesNotContain("Exception");
-        }
     }
 
     @Test

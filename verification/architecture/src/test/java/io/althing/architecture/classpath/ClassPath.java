@@ -86,7 +86,8 @@ final class ClassPath implements AutoCloseable {
     ///     each class of ours that they refer to.
     /// @throws IllegalArgumentException if `isStart` selects no class
     List<Reference> missing(Predicate<String> isStart) throws IOException {
-        Deque<String> queue = new ArrayDeque<>(ours.keySet().stream().filter(isStart).toList());
+        Deque<String> queue =
+                new ArrayDeque<>(ours.keySet().stream().filter(isStart).toList());
         if (queue.isEmpty()) {
             throw new IllegalArgumentException("no class to check in " + jars.keySet());
         }

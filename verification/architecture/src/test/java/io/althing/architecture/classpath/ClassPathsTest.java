@@ -106,8 +106,7 @@ class ClassPathsTest {
     }
 
     /// Checks the classes whose names match `start`, and all classes of ours that they lead to.
-    private static void assertComplete(String name, List<Path> jars, String start, List<Gap> gaps)
-            throws IOException {
+    private static void assertComplete(String name, List<Path> jars, String start, List<Gap> gaps) throws IOException {
         List<Reference> missing;
         try (var path = new ClassPath()) {
             for (Path jar : jars) {

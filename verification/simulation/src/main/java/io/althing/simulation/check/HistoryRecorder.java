@@ -75,7 +75,8 @@ public final class HistoryRecorder {
     /// Records the member's new events and compares them with the history. Call this after the
     /// member has run.
     public void observe(SimMember member) {
-        appliedMillis = Math.max(appliedMillis, member.member().store().applied().timeMillis());
+        appliedMillis =
+                Math.max(appliedMillis, member.member().store().applied().timeMillis());
         MemberWatch memberWatch = memberWatches.get(member.id.value());
         if (memberWatch != null && memberWatch.life == member.incarnation()) {
             takeEvents(member, memberWatch);
