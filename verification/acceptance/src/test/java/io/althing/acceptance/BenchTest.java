@@ -99,6 +99,7 @@ class BenchTest {
 
     @ParameterizedTest
     @MethodSource("trials")
+    @Tag("thorough")
     void aTrialEndsWithMeasurements(String word) throws IOException {
         Trial trial = Trials.of(word) instanceof FloodTrial ? new FloodTrial(FLOOD_REDUCTION) : Trials.of(word);
         if (trial.membersMin() > 1 && three == null) {

@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -227,6 +228,7 @@ class TlsTest {
     /// then the old one is removed. A jetcd client writes all the time. A member is restarted while
     /// the others have old certificates, and one at the end, because open connections stay.
     @Test
+    @Tag("thorough")
     void theAuthorityIsReplacedDuringWrites() throws Exception {
         TestAuthority next = TestAuthority.in(root.resolve("next"), "next");
         Path both = root.resolve("both.pem");

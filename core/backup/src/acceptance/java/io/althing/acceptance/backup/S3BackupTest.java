@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.gaul.s3proxy.auth.AuthenticationType;
 import org.gaul.s3proxy.junit.S3ProxyExtension;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /// A real member writes backups to an S3 server that checks signatures.
+@Tag("thorough")
 class S3BackupTest {
     private static final String USER = "access";
     private static final String SECRET = "secret-of-the-bucket";

@@ -23,6 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -181,6 +182,7 @@ class SnapshotTest {
     }
 
     @Test
+    @Tag("thorough")
     void anAlthingSnapshotIsRestoredToEtcdAndToAlthing() throws IOException {
         Path file = root.resolve("althing.db");
         try (TestCluster cluster =

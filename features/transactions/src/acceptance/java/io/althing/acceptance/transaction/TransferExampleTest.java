@@ -10,12 +10,14 @@ import io.althing.testkit.process.ServerProgram;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Short runs of `./althing example transfer --chaos` and `order --chaos`.
 @Timeout(300)
+@Tag("thorough")
 class TransferExampleTest {
     private static final int TRANSACTIONS = 100 * Integer.getInteger("althing.effort", 1);
 

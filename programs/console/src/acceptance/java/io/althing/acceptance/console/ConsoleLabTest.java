@@ -15,9 +15,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The console's Raft lab in a real browser. A member runs the consensus core step by step.
+@Tag("thorough")
 class ConsoleLabTest {
     private static ConsoleBrowser browser;
     private static TestCluster cluster;

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A day's work of a user of Nacos' console. Ann edits the configuration of the team shop, Bob
 /// reviews it, and an application with Nacos' Java client receives the results. Both sign in
 /// through an OpenID provider, whose groups make Ann an administrator of the team and Bob a writer.
+@Tag("thorough")
 class ConsoleNacosDayTest {
     private static final String GROUP = "PAY_GROUP";
     private static final String FILE = "pay.properties";

@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,8 +23,14 @@ class EtcdDifferentialAuthTest {
     @TempDir
     Path root;
 
+    @Test
+    @Tag("thorough")
+    void usersHaveTheSamePermissionsWithANewerEtcd() throws IOException {
+        usersHaveTheSamePermissions(ReferenceEtcd.V3_6, 12);
+    }
+
     @ParameterizedTest
-    @CsvSource({"INSTALLED, 11", "V3_6, 12"})
+    @CsvSource("INSTALLED, 11")
     void usersHaveTheSamePermissions(ReferenceEtcd referenceEtcd, long seed) throws IOException {
         Random random = new Random(seed);
         RandomRequests requests = new RandomRequests(random, true);

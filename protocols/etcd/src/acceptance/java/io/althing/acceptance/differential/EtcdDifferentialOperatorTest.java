@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,8 +19,14 @@ class EtcdDifferentialOperatorTest {
     @TempDir
     Path root;
 
+    @Test
+    @Tag("thorough")
+    void leasesBehaveTheSameWithANewerEtcd() throws IOException {
+        leasesBehaveTheSame(ReferenceEtcd.V3_6, 22);
+    }
+
     @ParameterizedTest
-    @CsvSource({"INSTALLED, 21", "V3_6, 22"})
+    @CsvSource("INSTALLED, 21")
     void leasesBehaveTheSame(ReferenceEtcd referenceEtcd, long seed) throws IOException {
         Random random = new Random(seed);
         LeaseRequests leases = new LeaseRequests(random);
@@ -30,10 +38,10 @@ class EtcdDifferentialOperatorTest {
     }
 
     /// With 3.6 only: 3.4 makes a learner a voter when its URLs change, and overlooks puts in
-    /// nested
-    /// transactions when there is no space.
+    /// nested transactions when there is no space.
     @ParameterizedTest
     @CsvSource({"V3_6, 33, 1", "V3_6, 34, 2"})
+    @Tag("thorough")
     void maintenanceRequestsHaveTheSameResponses(ReferenceEtcd referenceEtcd, long seed, int alarm) throws IOException {
         Random random = new Random(seed);
         OperatorRequests operators = new OperatorRequests(random, alarm);

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,8 +33,14 @@ class EtcdDifferentialTest {
     @TempDir
     Path root;
 
+    @Test
+    @Tag("thorough")
+    void everyResponseIsTheSameWithANewerEtcd() throws IOException {
+        everyResponseIsTheSame(ReferenceEtcd.V3_6, 3);
+    }
+
     @ParameterizedTest
-    @CsvSource({"INSTALLED, 1", "INSTALLED, 2", "V3_6, 3"})
+    @CsvSource({"INSTALLED, 1", "INSTALLED, 2"})
     void everyResponseIsTheSame(ReferenceEtcd referenceEtcd, long seed) throws IOException {
         RandomRequests requests = new RandomRequests(new Random(seed));
         try (ComparedServers comparedServers = ComparedServers.start(root, referenceEtcd)) {

@@ -7,6 +7,8 @@ import io.etcd.jetcd.api.CompactionRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,8 +24,14 @@ class EtcdDifferentialWatchTest {
     @TempDir
     Path root;
 
+    @Test
+    @Tag("thorough")
+    void watchersReceiveTheSameWithANewerEtcd() throws IOException {
+        watchersReceiveTheSame(ReferenceEtcd.V3_6, 42);
+    }
+
     @ParameterizedTest
-    @CsvSource({"INSTALLED, 41", "V3_6, 42"})
+    @CsvSource("INSTALLED, 41")
     void watchersReceiveTheSame(ReferenceEtcd referenceEtcd, long seed) throws IOException {
         Random random = new Random(seed);
         RandomRequests requests = new RandomRequests(random);

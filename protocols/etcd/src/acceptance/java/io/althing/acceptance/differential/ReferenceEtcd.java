@@ -16,7 +16,7 @@ enum ReferenceEtcd {
         }
     },
 
-    /// Built from source if Go is installed.
+    /// Built from source if Go is installed. That takes minutes, so only thorough tests use it.
     V3_6 {
         @Override
         EtcdProcess start(Path root) throws IOException {

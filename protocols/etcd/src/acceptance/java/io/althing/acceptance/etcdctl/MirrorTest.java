@@ -50,6 +50,7 @@ class MirrorTest {
     }
 
     @Test
+    @Tag("thorough")
     void etcdIsMirroredToAlthingDuringWrites() throws Exception {
         mirror(etcd.clientPort(), cluster.clientPort(0), "", "a/", "a/", "b/", "b/");
     }

@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -206,6 +207,7 @@ class HelmChartTest {
 
     /// The API server keeps its state in a member that the chart has configured.
     @Test
+    @Tag("thorough")
     void anApiServerAcceptsTheObjectsAndHelmRefusesAHarmfulUpgrade() throws Exception {
         Stream.of("kube-apiserver", "kubectl", "openssl").forEach(ForeignPrograms::find);
         String all = TLS + "," + forEachProtocol("enabled");

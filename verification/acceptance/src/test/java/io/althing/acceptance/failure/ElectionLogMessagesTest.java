@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import jdk.jfr.consumer.RecordedEvent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,7 @@ class ElectionLogMessagesTest {
     }
 
     @Test
+    @Tag("thorough")
     void logsAndFlightRecordingsDescribeAFailover() throws Exception {
         try (TestCluster cluster = TestCluster.ofProcesses(root, 3)) {
             cluster.startAll();

@@ -125,6 +125,7 @@ class SkipCommandTest {
     }
 
     @Test
+    @Tag("thorough")
     void aMemberNamesAndSkipsTheStepThatExhaustsItsMemoryOrHangs() throws Exception {
         start(1);
         grantAndRevoke(HaltingFeature.THROWS);

@@ -24,10 +24,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Snapshots between real members over links that break.
+@Tag("thorough")
 class SnapshotTransferTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int SNAPSHOT_ENTRIES = 50;

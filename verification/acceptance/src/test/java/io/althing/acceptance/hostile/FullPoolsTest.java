@@ -48,11 +48,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// One user, Eve, fills all memory of a member with the smallest supported heap. Another user, Ann,
 /// is served meanwhile. The member's JVM exits if it runs out of memory.
+@Tag("thorough")
 class FullPoolsTest {
     /// A little more than half of a region of the G1 collector, which then wastes the most memory.
     /// The member has small regions here, because the default limit for requests is below 2 MiB.

@@ -20,12 +20,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The archive of `./althing dist`, on a machine without Maven, Node.js and source code.
 @ExtendWith(LauncherPorts.class)
+@Tag("thorough")
 class ArchiveTest {
     private static final Set<String> MISSING = Set.of("mvn", "node", "npm");
 

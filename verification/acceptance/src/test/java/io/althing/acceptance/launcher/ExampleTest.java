@@ -16,6 +16,7 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -52,6 +53,7 @@ class ExampleTest {
 
     /// The `examples` module tests what each of them does.
     @Test
+    @Tag("thorough")
     void anExampleRunsByItsName() throws Exception {
         Ended ended = example("numbers", cluster.url(0).replaceFirst("^http://", ""));
         assertThat(ended.code()).as(ended.output()).isZero();

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A separate project depends on the SDK, the testkit and the starter as docs/use/java-sdk.md describes,
 /// and finds them where `./althing install` puts them.
 @Timeout(300)
+@Tag("thorough")
 class ExternalProjectTest {
     private static final String PROGRAM = """
             import io.althing.client.Althing;

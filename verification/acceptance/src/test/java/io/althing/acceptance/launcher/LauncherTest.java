@@ -173,6 +173,7 @@ class LauncherTest {
     }
 
     @Test
+    @Tag("thorough")
     void theShopOfTheDemoPassesItsChecksWhenTheLeaderIsKilled() throws Exception {
         Ended demo = launcher("demo", "--seconds", "6", "--kill-every", "2");
 
@@ -291,6 +292,7 @@ class LauncherTest {
     }
 
     @Test
+    @Tag("thorough")
     void theSimulatorRunsWithTheLauncher() throws Exception {
         Ended ended = launcher("sim", "--seed", "9", "--trace");
         assertThat(ended.exitCode).as(ended.error).isZero();

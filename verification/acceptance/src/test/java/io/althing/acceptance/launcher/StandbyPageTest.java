@@ -6,6 +6,7 @@ import io.althing.testkit.process.ChildProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Executes the runbooks in docs/operate/standby.md on the two clusters of `./althing up
 /// --standby`.
 @ExtendWith(LauncherPorts.class)
+@Tag("thorough")
 class StandbyPageTest {
 
     private static final Path PAGE = LauncherTest.CHECKOUT.resolve("docs/operate/standby.md");
