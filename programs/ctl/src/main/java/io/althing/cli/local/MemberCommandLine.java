@@ -99,12 +99,16 @@ final class MemberCommandLine {
         return OptionalInt.empty();
     }
 
-    /// Returns whether a port is in use, by trying to bind it. It tries both the loopback and the
-    /// wildcard address, because some systems allow binding one while another process has bound the
-    /// other.
+    /// Returns whether a member cannot have a port, by trying to bind it at the member's address.
+    ///
+    /// BSD and macOS allow that while another process listens at the wildcard address, so there
+    /// this method also tries the wildcard address. On Linux it must not, because that attempt
+    /// fails as soon as a pod listens on the same port at its own loopback address.
     @SuppressWarnings("AddressSelection") // The host is a literal loopback address.
     static boolean isTaken(int port) throws IOException {
-        for (var address : List.of(new InetSocketAddress(LocalMember.HOST, port), new InetSocketAddress(port))) {
+        var own = new InetSocketAddress(LocalMember.HOST, port);
+        boolean isLinux = System.getProperty("os.name", "").equals("Linux");
+        for (var address : isLinux ? List.of(own) : List.of(own, new InetSocketAddress(port))) {
             try (SocketChannel probe = SocketChannel.open()) {
                 probe.setOption(StandardSocketOptions.SO_REUSEADDR, true).bind(address);
             } catch (BindException _) {
