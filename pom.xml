@@ -129,6 +129,8 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
 
+    <!-- The formatter leaves out the files that have not changed since this revision. -->
+    <formatting.since>NONE</formatting.since>
     <transcripts.rewrite>false</transcripts.rewrite>
     <!-- JVMs that run the test classes of a module side by side: more than one where they mostly wait. -->
     <tests.forks>1</tests.forks>
@@ -1023,6 +1025,7 @@
           <artifactId>spotless-maven-plugin</artifactId>
           <version>3.12.0</version>
           <configuration>
+            <ratchetFrom>${formatting.since}</ratchetFrom>
             <java>
               <includes>
                 <include>**/src/*/java/**/*.java</include>

@@ -13,7 +13,6 @@
 
   <properties>
     <tests.read>docs/use/transactions.md</tests.read>
-    <tests.forks>2</tests.forks>
     <tests.extended.skip>false</tests.extended.skip>
   </properties>
 

@@ -16,7 +16,6 @@
     <tests.plain.skip>true</tests.plain.skip>
     <tests.extended.skip>false</tests.extended.skip>
     <tests.extended.tags/>
-    <tests.forks>2</tests.forks>
     <!-- With `all`, the tests of Consul's client for Go are downloaded if they are not in Go's module cache. -->
     <consul.tests>short</consul.tests>
     <spring-cloud-consul.version>5.0.2</spring-cloud-consul.version>

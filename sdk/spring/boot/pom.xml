@@ -12,7 +12,6 @@
   <name>Althing: auto-configuration for Spring Boot</name>
 
   <properties>
-    <tests.forks>2</tests.forks>
     <!-- Files outside this module that its tests read. -->
     <tests.read>docs/use/spring.md</tests.read>
     <!-- The release for Spring Boot 4.2. -->

@@ -20,6 +20,10 @@ final class TestRun {
     private static final String LOADER_FOLDER = FOLDER + "/loader";
     private static final String MAVEN_LOG = FOLDER + "/maven.log";
 
+    /// A commit in which all files are formatted: the last release. The check leaves out the files that
+    /// have not changed since, which saves two minutes. Move it after a change of the formatter.
+    private static final String ALL_FORMATTED = "e4e1988d2611e792f157020aae2dd92cac535456";
+
     private static final int CORES = Runtime.getRuntime().availableProcessors();
     private static final int MODULES_AT_ONCE = Math.min(CORES + 1, 4);
 
@@ -176,8 +180,13 @@ final class TestRun {
 
     /// Starts the formatting check in parallel with the build, which leaves a core idle during its
     /// first modules.
-    private Process startFormattingCheck() throws IOException {
-        Process process = new ProcessBuilder(maven(), "-B", "-q", "-N", "spotless:check")
+    private Process startFormattingCheck() throws IOException, InterruptedException {
+        // A shallow clone lacks the commit, and then all files are checked.
+        Process search = new ProcessBuilder("git", "cat-file", "-e", ALL_FORMATTED + "^{commit}")
+                .directory(checkout.toFile())
+                .start();
+        String since = "-Dformatting.since=" + (search.waitFor() == 0 ? ALL_FORMATTED : "NONE");
+        Process process = new ProcessBuilder(maven(), "-B", "-q", "-N", since, "spotless:check")
                 .directory(checkout.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(checkout.resolve(FORMATTING_LOG).toFile())

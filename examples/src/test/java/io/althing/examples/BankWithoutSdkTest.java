@@ -111,6 +111,7 @@ class BankWithoutSdkTest {
     }
 
     @Test
+    @Tag("thorough")
     void aRefusedWithdrawalIsNotPaidBack(TestCluster cluster) throws Exception {
         String other = startBank();
         assertThat(transfer(cluster, other, 500)).contains("\"ROLLED_BACK\"", "the balance is too low");

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The cases of Kleppmann's Hermitage, for each level and mode, in one cluster and across two. Each
 /// has an anomaly exactly where Hermitage reports one for PostgreSQL's level of the same strength.
 
-@Tag("extended")
+@Tag("thorough")
 class HermitageTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final AtomicInteger TABLES = new AtomicInteger();

@@ -201,6 +201,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("thorough")
     void statusAndWaitReadySupportCertificates() throws IOException {
         Issued client = authority.issue("client", Wanted.of("client"));
         String[] shown = {

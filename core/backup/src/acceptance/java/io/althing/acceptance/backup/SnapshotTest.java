@@ -140,6 +140,7 @@ class SnapshotTest {
     }
 
     @Test
+    @Tag("thorough")
     void anEtcdSnapshotIsRestoredToAlthing() throws IOException {
         Path file = root.resolve("etcd.db");
         try (EtcdProcess process = EtcdProcess.start(Files.createDirectory(root.resolve("from")));

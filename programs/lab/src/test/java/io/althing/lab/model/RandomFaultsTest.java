@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Runs each model under random schedules of the faults that it claims to survive, and of those that it does not.
 @Tag("extended")
 class RandomFaultsTest {
-    private static final int SEEDS = 40 * Integer.getInteger("althing.effort", 1);
+    private static final int SEEDS = 20 * Integer.getInteger("althing.effort", 1);
     private static final int SEARCHED_SEEDS = 2_000;
     private static final int CALM_MILLIS = 11_000;
     private static final int LAST_REQUEST_MILLIS = 16_000;

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -54,6 +55,7 @@ class SpringCloudTest {
     }
 
     @Test
+    @Tag("thorough")
     void anApplicationReadsItsConfigurationAndRegistersItself() {
         int port = cluster.protocolPort(cluster.leader(), "consul");
         ConsulClient consul = new ConsulClient("127.0.0.1", port);

@@ -170,6 +170,7 @@ class MembershipTest {
     }
 
     @Test
+    @Tag("thorough")
     void aMemberJoinsVotesRestartsMovesAndIsRemovedAndThenTheLeader() throws Exception {
         try (TestCluster cluster = TestCluster.ofProcesses(root, 3, AT_ONCE).startAll();
                 AdditionalMember fourth = new AdditionalMember(root, "m3", cluster)) {

@@ -4,7 +4,7 @@ import io.althing.testkit.RestartingCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("extended")
+@Tag("thorough")
 class NacosRestartTest {
     @Test
     void noRequestFailsInARollingRestart() throws Exception {

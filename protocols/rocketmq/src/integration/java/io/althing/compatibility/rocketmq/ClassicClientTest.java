@@ -108,6 +108,7 @@ class ClassicClientTest {
     }
 
     @TestFactory
+    @Tag("thorough")
     Stream<DynamicTest> theNewestClientForJava() throws Exception {
         return scenarios("new", getClass().getClassLoader());
     }

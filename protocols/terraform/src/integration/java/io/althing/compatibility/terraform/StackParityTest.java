@@ -126,6 +126,7 @@ class StackParityTest {
 
     /// The cases are modules of one stack, because each run of `tofu` is slow.
     @Test
+    @Tag("thorough")
     void bothPlanTheSameActionsAndFindNoChangeAfterTheOthersApply() throws IOException {
         TerraformProgram tofu =
                 new TerraformProgram("tofu", folder.resolve("parity")).useBackend(cluster.endpoint(), "parity");

@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /// Topics are copied to a Kafka broker and back. The broker uses the same cluster as its ZooKeeper.
 @Timeout(180)
+@Tag("thorough")
 class KafkaBridgeTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -19,9 +19,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Clients that break the protocol or want too much, while another client works.
+@Tag("thorough")
 class HostileClientsTest {
     private static final int EFFORT = Integer.getInteger("althing.effort", 1);
     private static final int TIMEOUT_MILLIS = 30_000;

@@ -49,6 +49,7 @@ class ForceNewClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void theSurvivorContinuesAloneWithAllAcknowledgedWrites() throws Exception {
         try (TestCluster cluster = TestCluster.ofProcesses(root, 2).startAll()) {
             continueWithLastMember(cluster);

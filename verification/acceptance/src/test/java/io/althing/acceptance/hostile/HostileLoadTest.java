@@ -239,6 +239,7 @@ class HostileLoadTest {
     }
 
     @Test
+    @Tag("thorough")
     void writesWithoutAMajorityAreRefusedWhenTooManyWait() throws IOException {
         cluster = TestCluster.ofProcesses(root, 2).startAll();
         cluster.kill(1);

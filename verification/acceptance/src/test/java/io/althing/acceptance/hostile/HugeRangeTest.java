@@ -42,11 +42,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clients that request much more than a member's small heap can hold, at the same time, and read
 /// it slowly or not at all. Their requests are refused or wait; other clients are not affected.
+@Tag("thorough")
 class HugeRangeTest {
     private static final int KEYS = 240;
     private static final int VALUE_BYTES = 500_000;

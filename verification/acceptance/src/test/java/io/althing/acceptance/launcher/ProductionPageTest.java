@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Executes the commands of docs/operate/production.md. Its three machines are three addresses on
 /// loopback, each with a folder that stands for the machine's file system.
 @ExtendWith(LauncherPorts.class)
+@Tag("thorough")
 class ProductionPageTest {
     private static final Path PAGE = LauncherTest.CHECKOUT.resolve("docs/operate/production.md");
 

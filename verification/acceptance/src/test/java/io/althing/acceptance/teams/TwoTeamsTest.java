@@ -33,6 +33,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -197,6 +198,7 @@ class TwoTeamsTest {
     }
 
     @Test
+    @Tag("thorough")
     void theClientsOfEtcdZooKeeperConsulRedisNacosApolloRocketMqSeataAndDnsStayApart() throws Exception {
         TEAMS.forEach(team -> ctl(login(team), "topic create " + team + "%orders"));
         try (Clients shop = Clients.start("shop");

@@ -89,6 +89,7 @@ class DocumentedCommandsTest {
     }
 
     @Test
+    @Tag("thorough")
     void wrongOutputAndFailuresAreFound() throws Exception {
         List<String> differences = differences(toRun("""
                 <!-- before: ./althing ctl put key old -->

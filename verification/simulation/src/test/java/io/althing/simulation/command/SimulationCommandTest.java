@@ -38,6 +38,7 @@ class SimulationCommandTest {
     }
 
     @Test
+    @Tag("thorough")
     void aRunPrintsItsTrace() {
         Outcome outcome = run("--seed", SHORT_SEED, "--trace");
         assertThat(outcome.code).isZero();

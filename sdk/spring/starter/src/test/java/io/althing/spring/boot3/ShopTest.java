@@ -38,7 +38,7 @@ import org.springframework.web.client.RestClient;
 
 /// Runs [Shop] with the libraries that Spring Boot 3.5 and its Spring Cloud select.
 @Timeout(120)
-@Tag("extended")
+@Tag("thorough")
 class ShopTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
