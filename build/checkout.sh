@@ -289,7 +289,7 @@ fuzz() {
     [ -n "$replay" ] || say "Fuzzing with $fuzzers for $minutes min each, from seed $seed ..."
     cd "$root" || exit 1
     exec build/maven -q -B -Danalysis.skip -pl verification/integration -am test "-Dtest=$fuzzers" \
-        -Dsurefire.failIfNoSpecifiedTests=false -Dtests.jit= \
+        -Dsurefire.failIfNoSpecifiedTests=false -Dtests.excluded=jazzer -Dtests.jit= \
         "-Dalthing.fuzz.minutes=$minutes" "-Dalthing.fuzz.seed=$seed" "-Dalthing.fuzz.findings=$root/target/amplification" \
         ${other_program:+"-Dalthing.fuzz.program=$other_program"} ${replay:+"-Dalthing.fuzz.replay=$replay"} \
         ${target:+"-Dalthing.fuzz.target=$target"}
