@@ -71,9 +71,9 @@ class ClassPathsTest {
                 check("demo", join(demo.resolve("demo.jar"), listed(demo.resolve("class-path"))), ALL, Gap.DEMO_JOB),
                 tool("examples/target/examples/examples.jar", MICROMETER),
                 tool("examples/spring/target/example/example.jar", Gap.SPRING_APPLICATION),
-                tool("examples/transfer/target/transfer/transfer.jar", MICROMETER),
-                tool("verification/bench/target/bench/bench.jar", MICROMETER),
-                tool("verification/chaos/target/chaos/chaos.jar", MICROMETER),
+                tool("examples/transfer/target/transfer/transfer.jar", Gap.TEST_KIT),
+                tool("verification/bench/target/bench/bench.jar", Gap.TEST_KIT),
+                tool("verification/chaos/target/chaos/chaos.jar", Gap.TEST_KIT),
                 tool("verification/simulation/target/simulation/simulation.jar", Gap.join(Gap.S3, MICROMETER)));
     }
 
@@ -85,7 +85,7 @@ class ClassPathsTest {
                 library("sdk/kotlin", MICROMETER),
                 library("sdk/tasks", MICROMETER),
                 library("sdk/spring/starter", Gap.SPRING),
-                library("verification/testkit", MICROMETER));
+                library("verification/testkit", Gap.TEST_KIT));
     }
 
     private static DynamicTest tool(String jar, List<Gap> gaps) {

@@ -21,6 +21,9 @@ record Gap(String from, List<String> to, String reason) {
             "io.micrometer.",
             "only an application that has Micrometer uses these classes");
 
+    static final List<Gap> TEST_KIT = join(
+            MICROMETER, of("testkit.process.", "TestSlots", "org.junit.platform.", "only JUnit's launcher loads it"));
+
     static final List<Gap> CTL = join(
             of(
                     "server.",
