@@ -2,6 +2,7 @@ package io.althing.build;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,7 +24,7 @@ final class BareEnvironment {
     private BareEnvironment() {}
 
     /// Removes the locale from an environment, and replaces its `PATH` by the JDK and the basic
-    /// tools.
+    /// tools. The locale stays only if the path of the checkout, the home folder or the JDK needs it.
     ///
     /// @param tools the folder in which this method creates links to the basic tools
     static void apply(Map<String, String> environment, Path tools) throws IOException {
@@ -38,7 +39,11 @@ final class BareEnvironment {
                 Files.createSymbolicLink(tools.resolve(name), program.get());
             }
         }
-        environment.keySet().removeIf(name -> name.matches("LANG|LANGUAGE|LC_.*"));
+        // Without a locale, Java cannot open a file whose path has characters outside ASCII.
+        String paths = tools + System.getProperty("user.home") + System.getProperty("java.home");
+        if (StandardCharsets.US_ASCII.newEncoder().canEncode(paths)) {
+            environment.keySet().removeIf(name -> name.matches("LANG|LANGUAGE|LC_.*"));
+        }
         environment.put("PATH", Path.of(System.getProperty("java.home"), "bin") + File.pathSeparator + tools);
     }
 

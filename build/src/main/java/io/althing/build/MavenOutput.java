@@ -23,7 +23,7 @@ final class MavenOutput {
 
     /// Matches the first line of the errors with which Maven ends, also for an invalid POM or option.
     private static final Pattern FINAL_ERRORS = Pattern.compile(
-            "\\[ERROR] (Failed to execute goal|The build could not|Unknown lifecycle|Plugin |Could not )|Unable to parse");
+            "\\[ERROR] (Failed to execute goal|The build could|Unknown lifecycle|Plugin |Could not )|Unable to parse");
 
     private static final Pattern ANY_MESSAGE = Pattern.compile("\\[(INFO|WARNING|ERROR)]");
 
