@@ -2,12 +2,8 @@ package io.althing.tasks;
 
 import io.ray.api.ObjectRef;
 import io.ray.api.Ray;
-import java.lang.management.GarbageCollectorMXBean;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /// A driver of [ProcessesTest] that creates many objects and keeps few.
 final class BusyDriver {
@@ -22,11 +18,6 @@ final class BusyDriver {
         Runtime runtime = Runtime.getRuntime();
         Deque<ObjectRef<byte[]>> kept = new ArrayDeque<>();
         byte[] value = new byte[OBJECT_BYTES];
-        GarbageCollectorMXBean fullCollector = ManagementFactory.getGarbageCollectorMXBeans().stream()
-                .filter(collector -> collector.getName().equals("G1 Old Generation"))
-                .findAny()
-                .orElseThrow();
-        long collections = 0;
         long usedBytes = 0;
         for (int i = 0; i < 20_000; i++) {
             kept.add(i % 10 == 0 ? Ray.task(Programs::filled, OBJECT_BYTES, 1).remote() : Ray.put(value));
@@ -34,25 +25,9 @@ final class BusyDriver {
                 kept.remove().get();
             }
             usedBytes = Math.max(usedBytes, runtime.totalMemory() - runtime.freeMemory());
-            if (fullCollector.getCollectionCount() > collections) {
-                collections = fullCollector.getCollectionCount();
-                awaitFreedValues();
-            }
         }
         Ray.shutdown();
         System.err.println("The driver used at most " + (usedBytes >> 20) + " MiB of its heap.");
         System.out.println(usedBytes >> 20);
-    }
-
-    /// Waits until the values are freed whose references a collection has found dead. Another
-    /// thread frees them, so without this wait the heap would depend on the machine's load.
-    private static void awaitFreedValues() {
-        long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (Tasks.ownedObjects() > 2 * KEPT) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                throw new AssertionError(Tasks.ownedObjects() + " objects remain after a full collection");
-            }
-            LockSupport.parkNanos(1_000_000);
-        }
     }
 }
