@@ -10,8 +10,11 @@ public final class FeatureLevel {
     /// The level at which a new cluster starts.
     public static final int FIRST = 1;
 
+    /// The level that version 1.1 adds.
+    public static final int SECOND = 2;
+
     /// The level that this version of the program supports.
-    public static final int NEWEST = FIRST;
+    public static final int NEWEST = SECOND;
 
     /// The newest level that a release has; version 1.0 has level 1. The stored formats and the
     /// behaviour of the levels up to this one never change, so each change needs a higher level.
