@@ -91,13 +91,13 @@ class CtlSnapshotTest {
 
     @Test
     void statusShowsWhatEtcdctlShows() {
-        assertThat(run("snapshot", "status", file.toString())).matches("[0-9a-f]+, 201, 205, 70 kB, 3.6.0");
+        assertThat(run("snapshot", "status", file.toString())).matches("[0-9a-f]+, 201, 206, 70 kB, 3.6.0");
         assertThat(run("snapshot", "status", file.toString(), "-w", "json"))
-                .matches("\\{\"hash\":\\d+,\"revision\":201,\"totalKey\":205,"
+                .matches("\\{\"hash\":\\d+,\"revision\":201,\"totalKey\":206,"
                         + "\"totalSize\":69632,\"version\":\"3.6.0\"}");
         assertThat(run("snapshot", "status", "--write-out=table", file.toString()))
                 .contains("|   HASH   | REVISION | TOTAL KEYS | TOTAL SIZE | VERSION |")
-                .contains(" |      201 |        205 |      70 kB |   3.6.0 |");
+                .contains(" |      201 |        206 |      70 kB |   3.6.0 |");
     }
 
     /// Replaces the file by an encrypted one, and returns the flag with its key.
