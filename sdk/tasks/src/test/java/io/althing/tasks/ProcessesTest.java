@@ -145,8 +145,8 @@ class ProcessesTest {
                 .start();
         try (BufferedReader output = driver.inputReader(UTF_8)) {
             long usedMebibytes = Long.parseLong(output.readLine());
-            // It is about 270 MiB, or 600 if a busy machine frees values late. Without HeapRelief it is 1,400.
-            assertThat(usedMebibytes).isLessThan(1_100);
+            // It is about 160 MiB. Without HeapRelief it is more than 700.
+            assertThat(usedMebibytes).isLessThan(400);
         } finally {
             driver.destroyForcibly();
         }
