@@ -131,6 +131,8 @@
 
     <!-- The formatter leaves out the files that have not changed since this revision. -->
     <formatting.since>NONE</formatting.since>
+    <!-- The paths that the static analysis leaves out. `./althing test` adds the files that have not changed. -->
+    <analysis.excluded>.*/generated-sources/.*</analysis.excluded>
     <transcripts.rewrite>false</transcripts.rewrite>
     <!-- JVMs that run the test classes of a module side by side: more than one where they mostly wait. -->
     <tests.forks>1</tests.forks>
@@ -1123,7 +1125,7 @@
                          NonApiType            a TreeMap parameter shows that replicated code iterates in a fixed order
                          OperatorPrecedence    it demands parentheses in `a || b && c`
                          StringSplitter        it demands Guava -->
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.*
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:${analysis.excluded}
                       -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true
                       -Xep:ArrayRecordComponent:OFF -Xep:BadInstanceof:OFF -Xep:EnumOrdinal:OFF -Xep:JdkObsolete:OFF
                       -Xep:MissingSummary:OFF -Xep:NonApiType:OFF -Xep:OperatorPrecedence:OFF -Xep:StringSplitter:OFF</arg>

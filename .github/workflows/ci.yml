@@ -22,6 +22,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # The static analysis needs the history to find the files that have changed.
+          fetch-depth: 0
       - uses: actions/setup-java@v5
         with:
           distribution: temurin

@@ -49,3 +49,18 @@ jobs:
             **/target/surefire-reports/
             target/suite/maven.log
           retention-days: 14
+
+  # A push analyses only the files that have changed. A change can also cause a finding in a file that uses it.
+  analysis:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: '25'
+          cache: maven
+      - run: ./althing test --thorough --analysis -DskipTests

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Remembers which compiled classes have passed static analysis.
@@ -16,6 +17,26 @@ final class AnalysedClasses {
     private static final String STAMP = "target/analysed";
 
     private AnalysedClasses() {}
+
+    /// Returns a regular expression for Error Prone's excluded paths. It matches generated sources, and
+    /// all sources whose name is not that of a changed file. Names keep the expression short enough for
+    /// a command line.
+    static String allExcept(List<String> changedFiles) {
+        String names = changedFiles.stream()
+                .filter(file -> file.endsWith(".java"))
+                .map(file -> file.substring(file.lastIndexOf('/') + 1, file.length() - ".java".length()))
+                .map(name -> name.replaceAll("\\W", "."))
+                .distinct()
+                .collect(Collectors.joining("|"));
+        return ".*/generated-sources/.*|(?!.*/(" + names + ")[.]java).*";
+    }
+
+    /// Forgets all earlier analyses, which may have left out unchanged files.
+    static void forget(MavenModules modules, Path checkout) throws IOException {
+        for (MavenModule module : modules.all()) {
+            Files.deleteIfExists(checkout.resolve(module.folder()).resolve(STAMP));
+        }
+    }
 
     /// Deletes the main classes that were compiled without analysis, so that Maven compiles their
     /// modules again.

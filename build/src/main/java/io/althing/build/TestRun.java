@@ -20,9 +20,10 @@ final class TestRun {
     private static final String LOADER_FOLDER = FOLDER + "/loader";
     private static final String MAVEN_LOG = FOLDER + "/maven.log";
 
-    /// A commit in which all files are formatted: the last release. The check leaves out the files that
-    /// have not changed since, which saves two minutes. Move it after a change of the formatter.
-    private static final String ALL_FORMATTED = "e4e1988d2611e792f157020aae2dd92cac535456";
+    /// A commit whose files have all passed the check of the formatting and the static analysis. Both
+    /// leave out the files that have not changed since, which saves about eight minutes of CPU time.
+    /// The nightly run checks all files, so move this to a commit that it has passed.
+    private static final String ALL_CHECKED = "e4e1988d2611e792f157020aae2dd92cac535456";
 
     private static final int CORES = Runtime.getRuntime().availableProcessors();
     private static final int MODULES_AT_ONCE = Math.min(CORES + 1, 4);
@@ -57,9 +58,15 @@ final class TestRun {
 
         Optional<Process> formatting = Optional.empty();
         if (options.hasAnalysis()) {
+            Optional<String> checked = checkedCommit(options);
+            if (checked.isPresent()) {
+                build.command().add("-Danalysis.excluded=" + AnalysedClasses.allExcept(changedFiles(checked.get())));
+            } else {
+                AnalysedClasses.forget(everything, checkout);
+            }
             addPluginLoader(build);
             AnalysedClasses.deleteOthers(everything, checkout);
-            formatting = Optional.of(startFormattingCheck());
+            formatting = Optional.of(startFormattingCheck(checked));
         }
         FileTime start = FileTime.from(Instant.now());
         MavenOutput maven = new MavenOutput(out, options.isVerbose());
@@ -178,14 +185,20 @@ final class TestRun {
         build.environment().merge("MAVEN_OPTS", " -Xbootclasspath/a:" + LOADER_FOLDER, String::concat);
     }
 
-    /// Starts the formatting check in parallel with the build, which leaves a core idle during its
-    /// first modules.
-    private Process startFormattingCheck() throws IOException, InterruptedException {
-        // A shallow clone lacks the commit, and then all files are checked.
-        Process search = new ProcessBuilder("git", "cat-file", "-e", ALL_FORMATTED + "^{commit}")
+    /// Returns [#ALL_CHECKED], or nothing if all files are to be checked: at night, and in a shallow
+    /// clone that lacks the commit.
+    private Optional<String> checkedCommit(TestOptions options) throws IOException, InterruptedException {
+        Process search = new ProcessBuilder("git", "cat-file", "-e", ALL_CHECKED + "^{commit}")
                 .directory(checkout.toFile())
                 .start();
-        String since = "-Dformatting.since=" + (search.waitFor() == 0 ? ALL_FORMATTED : "NONE");
+        boolean isUsable = search.waitFor() == 0 && options.level() != TestOptions.Level.THOROUGH;
+        return isUsable ? Optional.of(ALL_CHECKED) : Optional.empty();
+    }
+
+    /// Starts the formatting check in parallel with the build, which leaves a core idle during its
+    /// first modules.
+    private Process startFormattingCheck(Optional<String> checkedCommit) throws IOException {
+        String since = "-Dformatting.since=" + checkedCommit.orElse("NONE");
         Process process = new ProcessBuilder(maven(), "-B", "-q", "-N", since, "spotless:check")
                 .directory(checkout.toFile())
                 .redirectErrorStream(true)
@@ -232,12 +245,15 @@ final class TestRun {
         }
     }
 
-    private List<MavenModule> changedSince(String base, MavenModules modules) throws IOException, InterruptedException {
-        List<String> files = Stream.concat(
+    private List<String> changedFiles(String base) throws IOException, InterruptedException {
+        return Stream.concat(
                         outputOf(List.of("git", "diff", "--name-only", "--no-renames", base, "--")).stream(),
                         outputOf(List.of("git", "ls-files", "--others", "--exclude-standard")).stream())
                 .toList();
-        List<MavenModule> affected = modules.affectedBy(files);
+    }
+
+    private List<MavenModule> changedSince(String base, MavenModules modules) throws IOException, InterruptedException {
+        List<MavenModule> affected = modules.affectedBy(changedFiles(base));
         if (affected.isEmpty()) {
             throw new IllegalArgumentException(
                     "no test depends on the changes since " + base + "; name another revision after --changed");

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,5 +25,15 @@ class AnalysedClassesTest {
         assertThat(analysed).exists();
         assertThat(recompiled).doesNotExist();
         assertThat(neverAnalysed).doesNotExist();
+    }
+
+    @Test
+    void theAnalysisLeavesOutUnchangedAndGeneratedSources() {
+        String excluded = AnalysedClasses.allExcept(List.of("raft/Log.java", "raft/package-info.java", "README.md"));
+
+        assertThat(List.of("/checkout/raft/Log.java", "/checkout/raft/package-info.java"))
+                .noneMatch(path -> path.matches(excluded));
+        assertThat(List.of("/checkout/raft/RaftLog.java", "/checkout/api/target/generated-sources/Log.java"))
+                .allMatch(path -> path.matches(excluded));
     }
 }

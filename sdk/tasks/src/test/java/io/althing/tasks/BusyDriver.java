@@ -44,7 +44,8 @@ final class BusyDriver {
                 .orElseThrow()
                 .getPeakUsage()
                 .getUsed();
-        System.err.println("The old generation had at most " + (usedBytes >> 20) + " MiB, and " + collections + " collections.");
+        System.err.println(
+                "The old generation had at most " + (usedBytes >> 20) + " MiB, and " + collections + " collections.");
         System.out.println(usedBytes >> 20);
     }
 
