@@ -10,4 +10,9 @@ public record JournalOptions(int segmentBytes, int recordMaxBytes) {
     /// `althing.segment.bytes` gives its size, as in the soak test.
     public static final JournalOptions DEFAULT =
             new JournalOptions(Integer.getInteger("althing.segment.bytes", 64 << 20), 16 << 20);
+
+    /// Returns these options with segments of at most `bytes`.
+    public JournalOptions withSegmentsUpTo(long bytes) {
+        return new JournalOptions((int) Math.min(segmentBytes, bytes), recordMaxBytes);
+    }
 }

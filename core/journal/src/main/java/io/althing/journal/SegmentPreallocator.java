@@ -23,6 +23,9 @@ final class SegmentPreallocator {
     /// long.
     private static final int PIECE_BYTES = 1 << 20;
 
+    /// No file is prepared unless the disk has room for this many segments.
+    private static final int FREE_SEGMENTS_MIN = 8;
+
     /// A file for the next segment.
     ///
     /// @param sizeBytes how many bytes are already filled with zeros and synced
@@ -82,6 +85,10 @@ final class SegmentPreallocator {
             }
             if (disk.exists(path)) {
                 disk.delete(path);
+            }
+            if (disk.space(path).freeBytes() < (long) FREE_SEGMENTS_MIN * sizeBytes) {
+                release();
+                return;
             }
             fill(disk.open(path, Disk.Open.CREATE), 0);
         } catch (IOException e) {

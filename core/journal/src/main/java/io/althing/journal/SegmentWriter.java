@@ -174,7 +174,8 @@ final class SegmentWriter {
         if (needed <= allocated) {
             return;
         }
-        long target = needed + nextAllocation;
+        // On a small or nearly full disk, take little space in advance.
+        long target = needed + Math.clamp(disk.space(directory).freeBytes() / 1024, PREALLOCATE_MIN, nextAllocation);
         for (long at = allocated; at < target; at += PREALLOCATE_MIN) {
             journalSegment.file().zero(at, (int) Math.min(PREALLOCATE_MIN, target - at));
         }

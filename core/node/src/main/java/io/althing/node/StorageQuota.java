@@ -3,7 +3,6 @@ package io.althing.node;
 import io.althing.store.StoreUsage;
 import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.encoding.KeyspaceId;
-import java.nio.file.Path;
 import java.util.Map;
 
 /// The limits on the data of each feature. A feature that is full refuses growth, and does not
@@ -12,29 +11,17 @@ import java.util.Map;
 /// @param bytesMax the quota for the current and old versions of etcd's keys; 0 or less for none
 /// @param featureBytes the quotas that differ from the default, by the name of the module; negative
 ///     for none. The default is at most half of `bytesMax`
-public record StorageQuota(long bytesMax, Map<String, Long> featureBytes) {
+/// @param sharedBytes the most that all features with a default quota get together
+public record StorageQuota(long bytesMax, Map<String, Long> featureBytes, long sharedBytes) {
     public static final StorageQuota NONE = new StorageQuota(0);
-
-    /// The quota of etcd, which applies if the size of the disk is unknown.
-    private static final long FALLBACK_BYTES = 2L << 30;
-
-    /// Returns the default quota of etcd's keys, which is a quarter of the disk. The rest is for
-    /// the other features, the journal and snapshots. The quota depends on the size of the disk,
-    /// not on its free space, so that members with equal disks have equal quotas, also after a
-    /// restart.
-    ///
-    /// @param dataDirectory the member's data directory, which need not exist yet
-    public static long defaultBytes(Path dataDirectory) {
-        Path existing = dataDirectory.toAbsolutePath();
-        while (!existing.toFile().exists() && existing.getParent() instanceof Path parent) {
-            existing = parent;
-        }
-        long diskBytes = existing.toFile().getTotalSpace();
-        return diskBytes <= 0 ? FALLBACK_BYTES : diskBytes / 4;
-    }
 
     public StorageQuota {
         featureBytes = Map.copyOf(featureBytes);
+    }
+
+    /// Creates a quota whose features share twice the quota of etcd's keys.
+    public StorageQuota(long bytesMax, Map<String, Long> featureBytes) {
+        this(bytesMax, featureBytes, 2 * Math.clamp(bytesMax, 0, Long.MAX_VALUE / 2));
     }
 
     /// Creates a quota with the defaults for all features.
@@ -44,10 +31,9 @@ public record StorageQuota(long bytesMax, Map<String, Long> featureBytes) {
 
     /// Returns the current quota of a keyspace in bytes, or 0 if it has none.
     ///
-    /// The features with a default quota divide `bytesMax` into equal guaranteed parts. Beyond its
-    /// part, a feature draws on a common pool of another `bytesMax`, up to half of `bytesMax` in
-    /// total. So these features together never get more than twice `bytesMax`, and no feature can
-    /// take the guaranteed part of another.
+    /// The features with a default quota divide half of `sharedBytes` into equal guaranteed parts.
+    /// Beyond its part, a feature draws on the other half as a common pool, up to half of
+    /// `bytesMax` in total. So no feature can take the guaranteed part of another.
     public long bytesMax(KeyspaceUsage usage, StoreUsage all) {
         long guaranteedBytes = guaranteedBytes(usage, all);
         if (!hasDefault(usage) || guaranteedBytes == 0) {
@@ -57,7 +43,7 @@ public record StorageQuota(long bytesMax, Map<String, Long> featureBytes) {
                 .filter(other -> other.keyspace() != usage.keyspace() && hasDefault(other))
                 .mapToLong(other -> Math.max(0, countedBytes(other) - guaranteedBytes))
                 .sum();
-        long poolBytes = Math.max(0, bytesMax - takenBytes);
+        long poolBytes = Math.max(0, sharedBytes / 2 - takenBytes);
         return guaranteedBytes + Math.min(poolBytes, Math.ceilDiv(bytesMax, 2) - guaranteedBytes);
     }
 
@@ -65,7 +51,7 @@ public record StorageQuota(long bytesMax, Map<String, Long> featureBytes) {
     /// it has no quota.
     long guaranteedBytes(KeyspaceUsage usage, StoreUsage all) {
         if (hasDefault(usage)) {
-            return Math.max(0, Math.ceilDiv(bytesMax, Math.max(2, all.modules().size())));
+            return Math.ceilDiv(sharedBytes / 2, Math.max(2, all.modules().size()));
         }
         return Math.max(
                 0, usage.keyspace() == KeyspaceId.CLIENTS ? bytesMax : featureBytes.getOrDefault(usage.name(), 0L));

@@ -437,8 +437,8 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
     }
 
     @Override
-    public void defragment() {
-        engine.defragment();
+    public boolean defragment() {
+        return engine.defragment();
     }
 
     @Override

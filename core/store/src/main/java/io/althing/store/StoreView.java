@@ -170,5 +170,7 @@ public interface StoreView {
 
     /// Returns unused disk space to the operating system. This takes as long as rewriting all data,
     /// so never call it on a thread that others wait for.
-    void defragment();
+    ///
+    /// @return false if the disk had too little room to return all unused space
+    boolean defragment();
 }

@@ -161,7 +161,7 @@ public final class AlthingServer implements AutoCloseable {
             if (archiver != null) {
                 undo.push(archiver::close);
             }
-            MemberVolumes volumes = MemberVolumes.of(config.dataDirectory(), config.journalDirectory());
+            MemberVolumes volumes = runtime.volumes();
             ClientListener clients = ClientListener.open(
                     config, ready.tls(), member, runtime.network(), runtime.certificates(), protocols, volumes);
             AutoCompaction.start(

@@ -8,8 +8,8 @@ import java.lang.foreign.ValueLayout;
 ///
 /// [Runtime#halt] is not enough for that. It runs the destructors of native libraries, and RocksDB
 /// then waits for its flushes and compactions. That wait never ends if one of them hangs on a
-/// failed disk, or reports an error to the JVM that has already stopped. The process would keep its
-/// ports open without responding, and no supervisor would restart it.
+/// failed disk. The process would keep its ports open without responding, and no supervisor would
+/// restart it.
 final class ImmediateExit {
     private ImmediateExit() {}
 

@@ -127,10 +127,13 @@ public final class Main {
         logSettings(settings, log);
         supervisor.start();
         Thread stop = Thread.ofPlatform().name("stop").unstarted(() -> {
-            supervisor.close();
+            boolean isStoreClosed = supervisor.stop();
             log.log(System.Logger.Level.INFO, "event=stopped name={0}", config.name());
             // A requested stop is a success, so exit with 0 instead of a code that depends on the signal.
-            Runtime.getRuntime().halt(0);
+            if (isStoreClosed) {
+                Runtime.getRuntime().halt(0);
+            }
+            ImmediateExit.with(0);
         });
         Runtime.getRuntime().addShutdownHook(stop);
         try {

@@ -125,7 +125,8 @@ final class MemberSupervisor implements AutoCloseable {
             pause = checkInterval;
         }
         DiskState diagnosis = server.member().metrics().diskHealth.state;
-        members = server.member().members();
+        // After a failed write, the others may be just as full. The member must then return to apply the deletions.
+        members = diagnosis == DiskState.FULL ? server.member().members() : List.of();
         try {
             server.disconnect();
             if (memberRun.failure.get() instanceof Throwable failure) {
@@ -221,14 +222,20 @@ final class MemberSupervisor implements AutoCloseable {
         return closed.getCount() == 0;
     }
 
-    /// Stops the member gracefully if it is running, and makes [#run] return.
-    @Override
-    public void close() {
+    /// Stops the member gracefully if it is running, and makes [#run] return. Returns false if it
+    /// was not running; another thread may then still be closing or opening its files.
+    boolean stop() {
         closed.countDown();
         AlthingServer server = running.getAndSet(null);
         if (server != null) {
             server.close();
         }
+        return server != null;
+    }
+
+    @Override
+    public void close() {
+        stop();
     }
 
     /// Receives the fatal errors of one run of the member, from its start until it withdraws.

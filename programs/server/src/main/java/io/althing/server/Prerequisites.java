@@ -1,7 +1,10 @@
 package io.althing.server;
 
 import io.althing.backup.storage.BackupStorage;
+import io.althing.journal.disk.LocalDisk;
+import io.althing.node.DiskBudget;
 import io.althing.node.MemberStartException;
+import io.althing.node.StorageQuota;
 import io.althing.node.environment.Peer;
 import io.althing.node.transport.NettyChannels;
 import io.althing.platform.settings.ListenUrl;
@@ -29,8 +32,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The resources that a member needs besides its data directory: keys and certificates, free
-/// addresses, and storage for backups. They are checked before the data directory is touched, and
-/// all problems are reported together.
+/// addresses, large enough disks, and storage for backups. They are checked before the data
+/// directory is touched, and all problems are reported together.
 ///
 /// @param tls the TLS state of the client ports; null if clients are served without TLS
 /// @param backupStorage the storage for backups; null if no backup is configured
@@ -54,6 +57,7 @@ record Prerequisites(@Nullable ClientTls tls, @Nullable BackupStorage backupStor
             peers.close();
         }
         checkAddresses(config, missing);
+        checkDisks(config, missing);
         if (!missing.isEmpty()) {
             found.close();
             throw new MemberStartException(String.join("\n", missing));
@@ -68,6 +72,31 @@ record Prerequisites(@Nullable ClientTls tls, @Nullable BackupStorage backupStor
             missing.add(String.valueOf(e.getMessage()));
             return null;
         }
+    }
+
+    /// Checks that the disks are large enough for the settings. The default quotas always fit.
+    private static void checkDisks(ServerConfig config, List<String> missing) {
+        StorageQuota quota = config.storageQuota();
+        DiskBudget data = DiskBudget.of(new LocalDisk(), config.dataDirectory());
+        double quotaBytes = quota.bytesMax() == data.keysQuotaBytes() ? 0 : Math.max(0, quota.bytesMax());
+        for (long bytes : quota.featureBytes().values()) {
+            quotaBytes += Math.max(0, bytes);
+        }
+        if (isLargeEnough(config, config.dataDirectory(), (long) quotaBytes, missing)) {
+            isLargeEnough(config, config.journalDirectory(), 0, missing);
+        }
+    }
+
+    private static boolean isLargeEnough(ServerConfig config, Path directory, long quotaBytes, List<String> missing) {
+        long totalBytes = DiskBudget.of(new LocalDisk(), directory).totalBytes();
+        long neededBytes = DiskBudget.neededBytes(quotaBytes, config.requestMaxBytes());
+        if (totalBytes < neededBytes) {
+            missing.add("the disk of " + directory + " has a size of " + (totalBytes >> 20)
+                    + " MiB, but these settings need " + Math.ceilDiv(neededBytes, 1 << 20)
+                    + " MiB: use a larger disk, or lower --quota-backend-bytes, --feature-quota-bytes or"
+                    + " --max-request-bytes");
+        }
+        return totalBytes >= neededBytes;
     }
 
     /// Checks that all listen addresses are free, by binding them briefly. Each address stays bound

@@ -18,6 +18,21 @@ public interface Disk {
         READ
     }
 
+    /// The space of one file system.
+    ///
+    /// @param device a number that is equal for directories on the same file system
+    /// @param freeBytes the space that this process may still use
+    record Space(long device, long freeBytes, long totalBytes) {
+        /// Stands for a file system that does not report its size. It counts as 10 GiB, and is
+        /// never full.
+        public static final Space UNKNOWN = new Space(0, Long.MAX_VALUE / 4, 10L << 30);
+    }
+
+    /// Returns the space of the file system that holds a path. The path need not exist yet.
+    default Space space(Path path) {
+        return Space.UNKNOWN;
+    }
+
     DiskFile open(Path file, Open how) throws IOException;
 
     /// Maps a small file into memory, and creates it filled with zeros if needed. Changes of the

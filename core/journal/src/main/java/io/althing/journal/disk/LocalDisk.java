@@ -38,6 +38,24 @@ public final class LocalDisk implements Disk {
     }
 
     @Override
+    public Space space(Path path) {
+        Path existing = path.toAbsolutePath();
+        while (!Files.exists(existing) && existing.getParent() instanceof Path parent) {
+            existing = parent;
+        }
+        try {
+            long device = IS_POSIX ? (Long) Files.getAttribute(existing, "unix:dev") : 0;
+            long totalBytes = existing.toFile().getTotalSpace();
+            return totalBytes <= 0
+                    ? new Space(device, Space.UNKNOWN.freeBytes(), Space.UNKNOWN.totalBytes())
+                    : new Space(device, existing.toFile().getUsableSpace(), totalBytes);
+        } catch (IOException _) {
+            // The next read or write reports the error of the disk.
+            return Space.UNKNOWN;
+        }
+    }
+
+    @Override
     public DiskFile open(Path file, Open how) throws IOException {
         Set<? extends OpenOption> options = switch (how) {
             case CREATE -> Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);

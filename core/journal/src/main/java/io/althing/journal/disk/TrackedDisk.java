@@ -9,13 +9,46 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// Wraps a disk and remembers its open files and locks, so that [#abandon] can release them as the
 /// end of the process would. The owners of the files cannot do that after a failed write, because
-/// an orderly close writes to the files. Thread-safe.
+/// an orderly close writes to the files.
+///
+/// A write that fails for lack of space is repeated after a [Reserve] has made room. Unlike a sync,
+/// a write to a given position can be repeated safely. Thread-safe.
 public final class TrackedDisk implements Disk {
+    /// Space that is kept for the time when the disk is full.
+    public interface Reserve {
+        /// Releases space if less than `bytes` is free on the disk of `path`, and returns whether
+        /// any space was released.
+        boolean makeRoom(Path path, long bytes);
+    }
+
+    private interface Writing<T> {
+        T run() throws IOException;
+    }
+
     private final Disk disk;
+    private final Reserve reserve;
     private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
 
-    public TrackedDisk(Disk disk) {
+    public TrackedDisk(Disk disk, Reserve reserve) {
         this.disk = disk;
+        this.reserve = reserve;
+    }
+
+    private <T> T withRoom(Path file, long bytes, Writing<T> writing) throws IOException {
+        while (true) {
+            try {
+                return writing.run();
+            } catch (IOException e) {
+                if (!reserve.makeRoom(file, bytes)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    @Override
+    public Space space(Path path) {
+        return disk.space(path);
     }
 
     /// Closes all files and releases all locks, without any write or sync.
@@ -32,9 +65,9 @@ public final class TrackedDisk implements Disk {
 
     @Override
     public DiskFile open(Path file, Open how) throws IOException {
-        DiskFile opened = disk.open(file, how);
+        DiskFile opened = how == Open.CREATE ? withRoom(file, 0, () -> disk.open(file, how)) : disk.open(file, how);
         open.add(opened);
-        return new TrackedFile(opened, open);
+        return new TrackedFile(opened, file, this);
     }
 
     @Override
@@ -49,7 +82,7 @@ public final class TrackedDisk implements Disk {
 
     @Override
     public ByteBuffer map(Path file, int bytes) throws IOException {
-        return disk.map(file, bytes);
+        return withRoom(file, bytes, () -> disk.map(file, bytes));
     }
 
     @Override
@@ -87,7 +120,7 @@ public final class TrackedDisk implements Disk {
         disk.syncDirectory(directory);
     }
 
-    private record TrackedFile(DiskFile file, Set<AutoCloseable> open) implements DiskFile {
+    private record TrackedFile(DiskFile file, Path path, TrackedDisk owner) implements DiskFile {
         @Override
         public long size() throws IOException {
             return file.size();
@@ -100,12 +133,19 @@ public final class TrackedDisk implements Disk {
 
         @Override
         public void write(ByteBuffer from, long position) throws IOException {
-            file.write(from, position);
+            int start = from.position();
+            owner.withRoom(path, from.remaining(), () -> {
+                file.write(from.position(start), position);
+                return true;
+            });
         }
 
         @Override
         public void zero(long position, int length) throws IOException {
-            file.zero(position, length);
+            owner.withRoom(path, length, () -> {
+                file.zero(position, length);
+                return true;
+            });
         }
 
         @Override
@@ -120,7 +160,7 @@ public final class TrackedDisk implements Disk {
 
         @Override
         public void close() throws IOException {
-            open.remove(file);
+            owner.open.remove(file);
             file.close();
         }
     }

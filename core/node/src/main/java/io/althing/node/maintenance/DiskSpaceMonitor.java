@@ -1,6 +1,7 @@
 package io.althing.node.maintenance;
 
 import io.althing.node.ClusterHealth.MemberHealth;
+import io.althing.node.DiskBudget;
 import io.althing.node.Member;
 import io.althing.node.environment.SerialScheduler;
 import io.althing.node.metrics.DiskHealth;
@@ -10,7 +11,6 @@ import io.althing.store.cluster.FullDisks;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.Command;
 import io.althing.store.engine.EngineClosedException;
-import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,19 +20,19 @@ import java.util.Set;
 /// journal and other programs use space too. All members store the same data, so their disks tend
 /// to fill up together.
 ///
-/// If the free space of one member falls below a *reserve*, it raises an alarm, and
+/// If the free space of one member falls below the reserve of its [DiskBudget], it raises an alarm, and
 /// [DiskHealthMonitor] makes it step aside. New data is refused only if the voters without such an
-/// alarm are no majority. While the alarm is raised, space that a compaction has freed is returned
-/// to the file system. The alarm ends automatically when twice the reserve is free; after a restart
-/// of the member, the reserve itself is enough. Used on one thread only.
+/// alarm are no majority. While the alarm is raised, the journal keeps fewer entries, and space
+/// that a compaction has freed is returned to the file system. The alarm ends automatically when a
+/// quarter more than the reserve is free; after a restart of the member, the reserve itself is
+/// enough. Used on one thread only.
 public final class DiskSpaceMonitor {
-    /// The free space below which the alarm is raised on a normal volume. The storage engine needs
-    /// this much temporary space to merge its files.
-    private static final long RESERVE_BYTES_MAX = 1L << 30;
+    /// A member withdraws only after this many checks in a row have found its disk exhausted. If
+    /// all disks fill up at once, the other members have raised their alarms by then.
+    private static final int EXHAUSTED_CHECKS_MIN = 3;
 
-    /// On a small volume, the alarm is raised when the free space falls below the volume's size
-    /// divided by this number.
-    private static final int RESERVE_SHARE = 10;
+    /// A defragmentation that had too little room is repeated after this many checks.
+    private static final int RETRY_CHECKS = 30;
 
     /// The two possible values of [DiskSpace#directory].
     static final String DATA = "data";
@@ -46,8 +46,8 @@ public final class DiskSpaceMonitor {
     private final SerialScheduler scheduler;
     private final Volumes volumes;
 
-    /// The directories whose free space has fallen below the reserve, and has not yet risen to
-    /// twice the reserve.
+    /// The directories whose free space has fallen below the reserve, and has not yet risen
+    /// enough to end the alarm.
     private final Set<String> lowDirectories = new HashSet<>();
 
     /// The compacted revision when the store's files were last defragmented.
@@ -56,46 +56,36 @@ public final class DiskSpaceMonitor {
     /// The result of [#compactedBytes] when the store's files were last defragmented.
     private long defragmentedBytes;
 
+    private int exhaustedChecks;
+
+    /// The checks until an incomplete defragmentation is repeated; 0 if the last one was complete.
+    private int checksUntilRetry;
+
     /// The file systems that the member writes to.
     public interface Volumes {
-        /// Returns the free and the total space of each file system.
-        ///
-        /// @throws IOException if the space cannot be determined
-        List<DiskSpace> space() throws IOException;
+        /// Returns the space of each file system, beginning with that of the data directory.
+        List<DiskSpace> space();
+
+        /// Lets the reserve files grow a little, if they are too small for this much data.
+        default void fillReserve(long dataBytes) {}
     }
 
     /// The space of one file system.
     ///
     /// @param directory what the file system holds: `data` or `journal`
-    /// @param freeBytes the space that this process may still use
+    /// @param freeBytes the space that this process may still use, including its reserve file
     /// @param totalBytes the size of the file system
     public record DiskSpace(String directory, long freeBytes, long totalBytes) {
-        long reserveBytes() {
-            return Math.min(RESERVE_BYTES_MAX, totalBytes / RESERVE_SHARE);
+        public DiskBudget budget() {
+            return new DiskBudget(totalBytes);
         }
 
         boolean isLow() {
-            return freeBytes < reserveBytes();
+            return budget().isLow(freeBytes);
         }
 
         boolean isFreed() {
-            return freeBytes >= 2 * reserveBytes();
-        }
-
-        /// Returns how much space must be freed to end the alarm, but at least a quarter of the
-        /// reserve, so that defragmentations stay rare.
-        long missingBytes() {
-            return Math.max(reserveBytes() / 4, 2 * reserveBytes() - freeBytes);
-        }
-
-        /// Returns whether so little is free that the member should stop writing if it can.
-        boolean isExhausted() {
-            return freeBytes < reserveBytes() / 4;
-        }
-
-        /// Returns whether enough is free for a member that has withdrawn to start again.
-        public boolean allowsReturn() {
-            return freeBytes >= reserveBytes() / 2;
+            return budget().missingBytes(freeBytes) <= 0;
         }
 
         /// Returns advice for the operator. It differs for the journal's disk, because compacting
@@ -113,31 +103,42 @@ public final class DiskSpaceMonitor {
         this.volumes = volumes;
     }
 
-    /// Checks the volumes every second.
+    /// Checks the volumes every second, and before each flush of the store. So the alarm comes in
+    /// time however fast clients write.
+    ///
+    /// @param scheduler the member's background thread
     public static void start(Member member, SerialScheduler scheduler, Volumes volumes) {
-        new DiskSpaceMonitor(member, scheduler, volumes).scheduleNext();
+        var monitor = new DiskSpaceMonitor(member, scheduler, volumes);
+        member.metrics().diskHealth.beforeFlush = () -> monitor.updateAlarm(volumes.space());
+        monitor.scheduleNext();
     }
 
     private void scheduleNext() {
         scheduler.schedule(EVERY_NANOS, () -> {
             try {
+                StoreView store = member.store();
+                volumes.fillReserve(store.size().fileBytes() + member.metrics().journalFileBytes.get());
                 List<DiskSpace> all = volumes.space();
-                check(all);
                 checkExhaustion(all);
-            } catch (IOException | EngineClosedException _) {
-                // Ignore both exceptions. A disk error is reported by the next write, and a closed store is being
-                // replaced by a snapshot.
+                if (updateAlarm(all) && isDefragmentationDue(store, all)) {
+                    defragment(store);
+                }
+            } catch (EngineClosedException _) {
+                // A snapshot is replacing the store.
             }
             scheduleNext();
         });
     }
 
-    private void check(List<DiskSpace> all) {
+    /// Raises or clears this member's alarm, and returns whether a raised alarm stays.
+    private boolean updateAlarm(List<DiskSpace> all) {
         StoreView store = member.store();
         MemberAlarm own = new MemberAlarm(member.status().memberId(), MemberAlarm.Kind.DISK_FULL);
         boolean isRaised = store.alarms().contains(own);
         all.stream().filter(DiskSpace::isLow).forEach(each -> lowDirectories.add(each.directory()));
         all.stream().filter(DiskSpace::isFreed).forEach(each -> lowDirectories.remove(each.directory()));
+        // The journal's disk is the last, whether it is a separate one or not.
+        member.metrics().diskHealth.isJournalDiskLow = lowDirectories.contains(all.getLast().directory());
         if (!isRaised && all.stream().anyMatch(DiskSpace::isLow)) {
             all.stream()
                     .filter(DiskSpace::isLow)
@@ -147,25 +148,37 @@ public final class DiskSpaceMonitor {
             all.forEach(diskSpace ->
                     log(System.Logger.Level.INFO, "disk_space_freed", diskSpace, "the disk has enough space again"));
             member.write(new Command.ClearAlarm(own), outcome -> {});
-        } else if (isRaised && isDefragmentationDue(store, all)) {
-            // Defragment explicitly, because the engine frees the space by itself only while new data is written.
-            defragmentedRevision = store.compactedRevision();
-            defragmentedBytes = compactedBytes(store);
-            store.defragment();
+        }
+        return isRaised && !lowDirectories.isEmpty();
+    }
+
+    /// Defragments explicitly, because the engine does not merge its files on a nearly full disk.
+    private void defragment(StoreView store) {
+        defragmentedRevision = store.compactedRevision();
+        defragmentedBytes = compactedBytes(store);
+        checksUntilRetry = store.defragment() ? 0 : RETRY_CHECKS;
+        if (checksUntilRetry > 0) {
+            DiskSpace data = volumes.space().getFirst();
+            log(System.Logger.Level.WARNING, "defragmentation_incomplete", data, data.remedy());
         }
     }
 
-    /// A defragmentation rewrites all files of the store. It follows each compaction of etcd's
-    /// keys. The other features are compacted up to once a second, so their compactions cause a
-    /// defragmentation only if new data is refused and they have freed enough to end the alarm.
+    /// A defragmentation rewrites the files that have deleted data. It follows each compaction of
+    /// etcd's keys. The other features are compacted up to once a second, so their compactions
+    /// cause a defragmentation only if new data is refused and they have freed enough to end the
+    /// alarm.
     private boolean isDefragmentationDue(StoreView store, List<DiskSpace> all) {
+        if (checksUntilRetry > 0 && --checksUntilRetry == 0) {
+            return true;
+        }
         if (defragmentedRevision < store.compactedRevision()) {
             return store.isCompactionDone();
         }
         long freedBytes = compactedBytes(store) - defragmentedBytes;
+        DiskSpace data = all.getFirst();
         return lowDirectories.contains(DATA)
                 && store.fullDisks().refusesNewData()
-                && all.stream().anyMatch(disk -> disk.directory().equals(DATA) && freedBytes >= disk.missingBytes());
+                && freedBytes >= Math.max(data.budget().fileBytes(), data.budget().missingBytes(data.freeBytes()));
     }
 
     /// Returns the size of all old versions that compactions have ever deleted.
@@ -179,7 +192,9 @@ public final class DiskSpaceMonitor {
     /// as long as the cluster needs it for a majority.
     private void checkExhaustion(List<DiskSpace> all) {
         DiskHealth disk = member.metrics().diskHealth;
-        if (all.stream().noneMatch(DiskSpace::isExhausted)) {
+        boolean isExhausted = all.stream().anyMatch(each -> each.budget().isExhausted(each.freeBytes()));
+        exhaustedChecks = isExhausted ? exhaustedChecks + 1 : 0;
+        if (exhaustedChecks < EXHAUSTED_CHECKS_MIN) {
             disk.isOutOfSpace = false;
             return;
         }
@@ -197,7 +212,7 @@ public final class DiskSpaceMonitor {
                 event,
                 diskSpace.directory(),
                 Long.toString(diskSpace.freeBytes()),
-                Long.toString(diskSpace.reserveBytes()),
+                Long.toString(diskSpace.budget().reserveBytes()),
                 note);
     }
 }

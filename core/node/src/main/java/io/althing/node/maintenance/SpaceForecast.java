@@ -5,7 +5,6 @@ import io.althing.node.StorageQuota;
 import io.althing.node.environment.SerialScheduler;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.store.data.KeyspaceUsage;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -62,12 +61,7 @@ public final class SpaceForecast {
                     update(usage, member.quota().bytesMax(usage, member.store().usage()));
             publish(metrics.featureSecondsUntilFull, usage.name(), seconds);
         }
-        try {
-            volumes.space().forEach(disk -> publish(metrics.diskSecondsUntilFull, disk.directory(), update(disk)));
-        } catch (IOException _) {
-            // Disk errors are reported by the code that writes to the disk.
-            metrics.diskSecondsUntilFull.clear();
-        }
+        volumes.space().forEach(disk -> publish(metrics.diskSecondsUntilFull, disk.directory(), update(disk)));
     }
 
     private static void publish(Map<String, Long> times, String name, double seconds) {
@@ -107,7 +101,7 @@ public final class SpaceForecast {
     double update(DiskSpaceMonitor.DiskSpace disk) {
         GrowthSamples samples = disks.computeIfAbsent(disk.directory(), _ -> new GrowthSamples(LONG_PART));
         samples.add(disk.totalBytes() - disk.freeBytes());
-        return secondsUntilFull(disk.freeBytes() - disk.reserveBytes(), samples);
+        return secondsUntilFull(disk.freeBytes() - disk.budget().reserveBytes(), samples);
     }
 
     private static double secondsUntilFull(long freeBytes, GrowthSamples samples) {

@@ -7,4 +7,10 @@ public final class DiskHealth {
     /// Whether the reserve of free space is almost used up, while a majority of other voters has
     /// space and has caught up.
     public volatile boolean isOutOfSpace;
+
+    /// Whether the journal's disk is so full that the journal keeps fewer entries.
+    public volatile boolean isJournalDiskLow;
+
+    /// Checks the free space. It is run on the background thread before each regular flush.
+    public volatile Runnable beforeFlush = () -> {};
 }

@@ -4,7 +4,7 @@ import io.althing.raft.membership.MemberId;
 import io.althing.store.cluster.StandbyReport;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
+import java.util.function.BooleanSupplier;
 
 /// Keeps the journal from being compacted while its entries are still needed. Thread-safe.
 ///
@@ -12,10 +12,6 @@ import java.util.function.LongSupplier;
 /// afterwards. Without them, the peer would need one snapshot after another. It also keeps the
 /// entries that the backup has not yet archived, or that a standby has not yet read.
 final class LogRetention {
-    /// Above this size of the journal, entries are no longer kept for the backup, so that a failed
-    /// backup storage cannot fill the disk. The backup then starts again with a full backup.
-    private static final long ARCHIVE_BYTES_MAX = 1L << 30;
-
     /// How long the entries are kept after a snapshot was delivered. A peer that has not caught up
     /// by then may need another snapshot.
     private static final long AFTER_NANOS = 30_000_000_000L;
@@ -57,15 +53,17 @@ final class LogRetention {
 
     /// Returns the highest index up to which the journal may be compacted.
     ///
-    /// @param journalBytes the journal's size; called only if there is a backup or a standby
-    synchronized long compactionMax(long nowNanos, LongSupplier journalBytes) {
+    /// @param hasRoom whether the journal is within its part of the disk. Otherwise no entries are
+    ///     kept for a backup or a standby, which then starts again with a full copy. It is called
+    ///     only if there is a backup or a standby
+    synchronized long compactionMax(long nowNanos, BooleanSupplier hasRoom) {
         holds.values().removeIf(hold -> hold.untilNanos != Long.MAX_VALUE && hold.untilNanos - nowNanos <= 0);
         long max = Long.MAX_VALUE;
         for (Hold hold : holds.values()) {
             max = Math.min(max, hold.index);
         }
         long neededAfter = Math.min(archivedIndex, standbyIndex);
-        boolean isHeldForArchive = neededAfter != Long.MAX_VALUE && journalBytes.getAsLong() <= ARCHIVE_BYTES_MAX;
+        boolean isHeldForArchive = neededAfter != Long.MAX_VALUE && hasRoom.getAsBoolean();
         return isHeldForArchive ? Math.min(max, neededAfter - 1) : max;
     }
 }

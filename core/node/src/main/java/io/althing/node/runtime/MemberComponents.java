@@ -1,6 +1,7 @@
 package io.althing.node.runtime;
 
 import io.althing.journal.Journal;
+import io.althing.node.DiskBudget;
 import io.althing.node.LeaderInfo;
 import io.althing.node.Member;
 import io.althing.node.MemberOptions;
@@ -110,7 +111,7 @@ final class MemberComponents {
                 core::postInput,
                 logRetention,
                 options,
-                StoreFlusher.KEPT_BYTES_MAX);
+                DiskBudget.of(environment.disk(), options.journalDirectory()));
         this.clusterMembership = newClusterMembership(directory);
         clusterMembership.restore(raft.status().configuration(), store);
         this.removalShutdown = new RemovalShutdown(

@@ -1,6 +1,7 @@
 package io.althing.node.runtime;
 
 import io.althing.journal.Journal;
+import io.althing.node.DiskBudget;
 import io.althing.node.MemberOptions;
 import io.althing.node.environment.Environment;
 import io.althing.raft.RaftInput;
@@ -20,14 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// Entries are removed from the journal only after the store's flush has returned. Some more are
 /// kept for members that are slightly behind.
 final class StoreFlusher {
-    /// A flush is also due after this many bytes of entries, which limits the time that a restart
-    /// needs to replay them.
-    private static final long DUE_BYTES = 64L << 20;
-
-    /// The approximate limit for the size of the entries that are kept for lagging members. If
-    /// entries are large, fewer are kept.
-    static final long KEPT_BYTES_MAX = 512L << 20;
-
     private final Environment environment;
     private final Journal journal;
     private final JournalWriter writer;
@@ -36,7 +29,12 @@ final class StoreFlusher {
     private final LogRetention logRetention;
     private final long dueEntries;
     private final long keptEntries;
-    private final long keptBytesMax;
+    private final DiskBudget journalBudget;
+
+    /// A flush is also due after this many bytes of entries. That limits the size of the journal,
+    /// and the time that a restart needs to replay it.
+    private final long dueBytes;
+
     private final ConcurrentSkipListMap<Long, Configuration> configurations = new ConcurrentSkipListMap<>();
 
     /// The applied index at which the last flush was started. Used on the apply thread only.
@@ -44,15 +42,15 @@ final class StoreFlusher {
 
     private long bytesSince;
 
+    /// Whether the journal's disk was nearly full when the last flush was started.
+    private boolean wasLow;
+
     /// The applied index that has been reported to Raft. The store may already show later entries
     /// to readers.
     private volatile long appliedIndex;
 
     private volatile boolean isRunning;
 
-    /// Creates the flusher.
-    ///
-    /// @param keptBytesMax [#KEPT_BYTES_MAX], or less in tests
     StoreFlusher(
             Environment environment,
             Journal journal,
@@ -61,7 +59,7 @@ final class StoreFlusher {
             Consumer<RaftInput> core,
             LogRetention logRetention,
             MemberOptions options,
-            long keptBytesMax) {
+            DiskBudget journalBudget) {
         this.environment = environment;
         this.journal = journal;
         this.writer = writer;
@@ -70,7 +68,9 @@ final class StoreFlusher {
         this.logRetention = logRetention;
         this.dueEntries = options.flushEntries();
         this.keptEntries = options.catchUpEntries();
-        this.keptBytesMax = keptBytesMax;
+        this.journalBudget = journalBudget;
+        this.dueBytes = Math.min(
+                journalBudget.fileBytes(), DiskBudget.of(environment.disk(), options.directory()).fileBytes());
         this.flushedIndex = store.get().applied().index();
         environment.metrics().journalFileBytes.set(journal.sizeBytes());
         configurations.put(journal.start().position().index(), journal.start().configuration());
@@ -91,9 +91,13 @@ final class StoreFlusher {
     void applied(long index, long bytes) {
         appliedIndex = index;
         bytesSince += bytes;
-        if (index - flushedIndex >= dueEntries || bytesSince >= DUE_BYTES) {
+        if (index - flushedIndex >= dueEntries || bytesSince >= dueBytes || isLow() != wasLow) {
             flushSoon();
         }
+    }
+
+    private boolean isLow() {
+        return environment.metrics().diskHealth.isJournalDiskLow;
     }
 
     /// Flushes the store and compacts the journal, unless that is under way. Called on the apply
@@ -102,6 +106,7 @@ final class StoreFlusher {
         if (!isRunning) {
             flushedIndex = appliedIndex;
             bytesSince = 0;
+            wasLow = isLow();
             isRunning = true;
             environment.background().execute(this::flush);
         }
@@ -127,6 +132,7 @@ final class StoreFlusher {
     }
 
     private void flush() {
+        environment.metrics().diskHealth.beforeFlush.run();
         Store.Applied durable = flush(store.get());
         if (durable == null) {
             isRunning = false;
@@ -135,17 +141,19 @@ final class StoreFlusher {
         logRetention.standbys(store.get().sites().own().standbys(), durable.timeMillis());
         long durableIndex = Math.min(appliedIndex, durable.index());
         writer.runAfterSync(() -> {
-            long heldIndex =
-                    logRetention.compactionMax(environment.monotonicClock().nanoTime(), journal::sizeBytes);
+            long heldIndex = logRetention.compactionMax(
+                    environment.monotonicClock().nanoTime(),
+                    () -> journal.sizeBytes() <= journalBudget.heldJournalBytes(isLow()));
             compact(Math.min(durableIndex - kept(), heldIndex));
             environment.metrics().journalFileBytes.set(journal.sizeBytes());
             isRunning = false;
         });
     }
 
+    /// Returns how many entries are kept for lagging members. If entries are large, fewer are kept.
     private long kept() {
         long entries = journal.lastIndex() - journal.start().position().index();
-        double share = Math.min(1, (double) keptBytesMax / journal.sizeBytes());
+        double share = Math.min(1, (double) journalBudget.keptJournalBytes(isLow()) / journal.sizeBytes());
         return Math.min(keptEntries, (long) (entries * share));
     }
 

@@ -3,6 +3,7 @@ package io.althing.node.snapshot;
 import io.althing.node.environment.PeerMessage;
 import io.althing.node.environment.PeerMessage.FileInfo;
 import io.althing.node.environment.PeerMessage.SnapshotAckStatus;
+import io.althing.node.metrics.LogThrottle;
 import io.althing.node.metrics.SnapshotTransferMetrics;
 import io.althing.raft.log.SnapshotMetadata;
 import io.althing.raft.membership.MemberId;
@@ -10,6 +11,7 @@ import io.althing.store.engine.EngineDirectory;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,13 +68,19 @@ public final class SnapshotReceiver {
         }
 
         long sizeBytes() {
-            return begin.files().stream().mapToLong(FileInfo::sizeBytes).sum();
+            return SnapshotReceiver.sizeBytes(begin);
         }
+    }
+
+    private static long sizeBytes(PeerMessage.SnapshotBegin begin) {
+        return begin.files().stream().mapToLong(FileInfo::sizeBytes).sum();
     }
 
     private record Done(MemberId from, long transferId) {}
 
     private final Supplier<EngineDirectory.Staging> stage;
+    private final LongFunction<String> whyNoRoom;
+    private final LogThrottle throttle = new LogThrottle();
     private final SnapshotSender.MessageSender messageSender;
     private final Received received;
     private final Function<MemberId, String> names;
@@ -80,13 +88,18 @@ public final class SnapshotReceiver {
     private @Nullable Transfer transfer;
     private @Nullable Done done;
 
+    /// Creates the receiver.
+    ///
+    /// @param whyNoRoom returns why the disk cannot take this many bytes, or an empty string
     public SnapshotReceiver(
             Supplier<EngineDirectory.Staging> stage,
+            LongFunction<String> whyNoRoom,
             SnapshotSender.MessageSender messageSender,
             Received received,
             Function<MemberId, String> names,
             SnapshotTransferMetrics metrics) {
         this.stage = stage;
+        this.whyNoRoom = whyNoRoom;
         this.messageSender = messageSender;
         this.received = received;
         this.names = names;
@@ -103,6 +116,14 @@ public final class SnapshotReceiver {
             return;
         }
         abandon();
+        String lack = whyNoRoom.apply(sizeBytes(begin));
+        if (!lack.isEmpty()) {
+            if (throttle.admit("no room", nowNanos) >= 0) {
+                LOG.log(System.Logger.Level.ERROR, "event=snapshot_refused from={0} why=\"{1}\"", names.apply(from), lack);
+            }
+            messageSender.send(from, SnapshotSender.rejected(begin.transferId()));
+            return;
+        }
         Transfer fresh = new Transfer(from, begin, stage.get(), nowNanos);
         transfer = fresh;
         metrics.receiving(from, nowNanos);

@@ -2,6 +2,7 @@ package io.althing.node.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.journal.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ class MemberVolumesTest {
     @Test
     void oneFileSystemIsReportedOnce() throws IOException {
         Path journal = Files.createDirectory(data.resolve("journal"));
-        assertThat(MemberVolumes.of(data, journal).space()).singleElement().satisfies(diskSpace -> {
+        assertThat(new MemberVolumes(new LocalDisk(), data, journal).space()).singleElement().satisfies(diskSpace -> {
             assertThat(diskSpace.directory()).isEqualTo("data");
             assertThat(diskSpace.freeBytes()).isPositive();
         });
@@ -26,7 +27,7 @@ class MemberVolumesTest {
     void aJournalOnAnotherFileSystemIsReportedToo() throws IOException {
         Path other = Path.of("/proc");
         Assumptions.assumeTrue(Files.isDirectory(other), "no /proc here");
-        assertThat(MemberVolumes.of(data, other).space())
+        assertThat(new MemberVolumes(new LocalDisk(), data, other).space())
                 .extracting(DiskSpaceMonitor.DiskSpace::directory)
                 .containsExactly("data", "journal");
     }

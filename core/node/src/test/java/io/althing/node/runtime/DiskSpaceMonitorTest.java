@@ -108,7 +108,7 @@ class DiskSpaceMonitorTest {
         DiskSpaceMonitor.start(
                 counting(Member.class, member),
                 cluster.virtualEnvironment.scheduler(new VirtualEnvironment.MemberRun()),
-                () -> List.of(new DiskSpace("data", 900_000, 10_000_000)));
+                () -> List.of(new DiskSpace("data", 150_000, 10_000_000)));
 
         overwriteAndCompact(cluster, member, 6);
         assertThat(defragmentations).isZero();
@@ -161,9 +161,9 @@ class DiskSpaceMonitorTest {
         assertThat(becomes(cluster, true)).isTrue();
         assertThat(isPut(cluster)).isFalse();
 
-        freeBytes = 99 * MIB;
-        assertThat(becomes(cluster, false)).as("less than twice the reserve").isFalse();
-        freeBytes = 100 * MIB;
+        freeBytes = 62 * MIB;
+        assertThat(becomes(cluster, false)).as("less than 1.25 reserves").isFalse();
+        freeBytes = 63 * MIB;
         assertThat(becomes(cluster, false)).isTrue();
         assertThat(isPut(cluster)).isTrue();
     }
@@ -182,7 +182,7 @@ class DiskSpaceMonitorTest {
         freeBytes = 100 * MIB;
         assertThat(becomes(cluster, false)).isTrue();
 
-        freeBytes = 99 * MIB;
+        freeBytes = 62 * MIB;
         journalFreeBytes = 9 * MIB;
         assertThat(becomes(cluster, true)).isTrue();
         journalFreeBytes = 20 * MIB;

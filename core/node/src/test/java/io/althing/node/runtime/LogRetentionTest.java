@@ -6,8 +6,6 @@ import io.althing.raft.membership.MemberId;
 import org.junit.jupiter.api.Test;
 
 class LogRetentionTest {
-    private static final long GIB = 1L << 30;
-
     private final LogRetention logRetention = new LogRetention();
 
     @Test
@@ -21,15 +19,15 @@ class LogRetentionTest {
     @Test
     void entriesAreKeptUntilTheyAreArchived() {
         logRetention.archived(100);
-        assertThat(logRetention.compactionMax(0, () -> GIB)).isEqualTo(99);
+        assertThat(logRetention.compactionMax(0, () -> true)).isEqualTo(99);
         logRetention.begin(new MemberId(2), 50);
-        assertThat(logRetention.compactionMax(0, () -> GIB)).isEqualTo(50);
+        assertThat(logRetention.compactionMax(0, () -> true)).isEqualTo(50);
     }
 
     @Test
     void aBackupThatIsTooFarBehindIsIgnored() {
         logRetention.archived(100);
         logRetention.begin(new MemberId(2), 150);
-        assertThat(logRetention.compactionMax(0, () -> GIB + 1)).isEqualTo(150);
+        assertThat(logRetention.compactionMax(0, () -> false)).isEqualTo(150);
     }
 }

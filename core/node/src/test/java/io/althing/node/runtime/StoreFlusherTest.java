@@ -8,6 +8,7 @@ import io.althing.journal.JournalIdentity;
 import io.althing.journal.JournalOptions;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.BootstrapInfo;
+import io.althing.node.DiskBudget;
 import io.althing.node.MemberOptions;
 import io.althing.node.StorageQuota;
 import io.althing.node.environment.Environment;
@@ -113,7 +114,7 @@ class StoreFlusherTest {
                 _ -> {},
                 new LogRetention(),
                 options,
-                KEPT_BYTES_MAX);
+                new DiskBudget(20 * KEPT_BYTES_MAX));
     }
 
     private void write(int index, Journal journal) throws JournalException {

@@ -52,6 +52,7 @@ class SnapshotTransferTest {
             directory.open();
             receiver = new SnapshotReceiver(
                     directory::stage,
+                    _ -> whyNoRoom,
                     (to, message) -> transmit(self, message),
                     (point, staging, began) -> arrived.add(staging),
                     MemberId::toString,
@@ -66,6 +67,8 @@ class SnapshotTransferTest {
     }
 
     private static final byte[] KEY = {'k'};
+
+    private String whyNoRoom = "";
 
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(Comparator.comparingLong(Task::atNanos).thenComparingLong(Task::order));
@@ -104,6 +107,15 @@ class SnapshotTransferTest {
         assertThat(ended).extracting(Ended::isDelivered).containsExactly(true);
         int total = 20 * MIB / (512 << 10);
         assertThat(chunks() - sentBefore).isLessThan(total * 3 / 4);
+    }
+
+    @Test
+    void aSnapshotThatDoesNotFitOnTheDiskIsRefused() {
+        whyNoRoom = "the disk is full";
+        send(sender(0), PEER, MIB);
+        run(SECOND);
+        assertThat(ended).extracting(Ended::isDelivered).containsExactly(false);
+        assertThat(receiving(PEER).arrived).isEmpty();
     }
 
     @Test

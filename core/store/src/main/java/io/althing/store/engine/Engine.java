@@ -37,8 +37,8 @@ public interface Engine extends AutoCloseable {
     long sizeBytes();
 
     /// Frees the space of deleted data now, instead of later in the background. This can take a
-    /// long time.
-    void defragment();
+    /// long time. Returns false if the disk had too little room to free all of it.
+    boolean defragment();
 
     @Override
     void close();

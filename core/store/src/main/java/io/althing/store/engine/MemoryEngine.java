@@ -63,8 +63,9 @@ final class MemoryEngine implements Engine {
     }
 
     @Override
-    public void defragment() {
+    public boolean defragment() {
         // Deleted data takes no space in memory.
+        return true;
     }
 
     @Override

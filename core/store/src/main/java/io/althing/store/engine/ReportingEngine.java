@@ -56,11 +56,11 @@ public final class ReportingEngine implements Engine {
         return new ReportingCursor(engine.scan(column, from, to));
     }
 
-    /// Reports only damage, because a defragmentation can also fail for lack of space.
+    /// Reports only damage, because a defragmentation can also fail because of the disk.
     @Override
-    public void defragment() {
+    public boolean defragment() {
         try {
-            engine.defragment();
+            return engine.defragment();
         } catch (EngineFailure e) {
             throw e.isDamage() ? report(e) : e;
         }

@@ -31,12 +31,19 @@ public final class RocksDbDirectory implements EngineDirectory {
     private final Path staging;
     private final Path ready;
     private final Path retired;
+    private final EngineSpace space;
 
     // What was opened last, for [#abandon]. The previous engine or copy was closed before that.
     private volatile @Nullable RocksDbEngine lastEngine;
     private volatile @Nullable DirectoryStaging lastStaging;
 
+    /// Creates a directory whose engine may use all of the disk.
     public RocksDbDirectory(Path directory) {
+        this(directory, EngineSpace.UNLIMITED);
+    }
+
+    public RocksDbDirectory(Path directory, EngineSpace space) {
+        this.space = space;
         this.directory = directory;
         this.engine = directory.resolve("engine");
         this.staging = directory.resolve("staging");
@@ -58,7 +65,7 @@ public final class RocksDbDirectory implements EngineDirectory {
             DurableFiles.deleteMatching(directory, "checkpoint-*");
             Files.createDirectories(engine);
             DurableFiles.sync(directory);
-            RocksDbEngine opened = RocksDbEngine.open(engine, directory);
+            RocksDbEngine opened = RocksDbEngine.open(engine, directory, space);
             lastEngine = opened;
             return opened;
         } catch (IOException e) {
@@ -68,7 +75,7 @@ public final class RocksDbDirectory implements EngineDirectory {
 
     @Override
     public Engine reopen() {
-        RocksDbEngine opened = RocksDbEngine.open(engine, directory);
+        RocksDbEngine opened = RocksDbEngine.open(engine, directory, space);
         lastEngine = opened;
         return opened;
     }
@@ -156,7 +163,7 @@ public final class RocksDbDirectory implements EngineDirectory {
         @Override
         public Engine open() {
             closeChannel();
-            return RocksDbEngine.open(staging, directory);
+            return RocksDbEngine.open(staging, directory, space);
         }
 
         @Override

@@ -11,8 +11,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.AbstractEventListener;
-import org.rocksdb.BackgroundErrorReason;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
@@ -21,15 +19,14 @@ import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Status;
 import org.rocksdb.WriteOptions;
 
 /// An engine that stores its data in RocksDB, with one column family for each column. RocksDB's
 /// write-ahead log is disabled, so data is durable only after a flush.
 ///
-/// If a background flush or compaction fails, the error is remembered and fails later writes and
-/// flushes. RocksDB might retry by itself, but after a failed fsync the page cache no longer shows
-/// what is on disk.
+/// If a flush or a merge fails in the background, RocksDB fails all later writes and flushes. Only
+/// after a lack of space does it try again, with new files. The engine has no listener in Java,
+/// because a thread of RocksDB that calls a JVM which is stopping never returns.
 final class RocksDbEngine implements Engine {
     /// Counts across engines, because the checkpoints of a replaced engine may still be in use.
     private static final AtomicLong CHECKPOINT_NUMBER = new AtomicLong();
@@ -37,10 +34,14 @@ final class RocksDbEngine implements Engine {
     /// RocksDB requires a default family; it stays empty.
     private static final int DEFAULT_FAMILIES = 1;
 
+    /// The room for the files that RocksDB writes when it is opened.
+    private static final long OPEN_BYTES = 512 << 10;
+
     private final Path directory;
     private final Path checkpoints;
     private final RocksDbOptions options;
-    private final BackgroundErrors backgroundErrors;
+    private final EngineSpace space;
+    private final RocksDbMerges merges;
     private final RocksDB database;
     private final List<ColumnFamilyHandle> families;
 
@@ -56,11 +57,18 @@ final class RocksDbEngine implements Engine {
     private final CloseLock closeLock = new CloseLock();
     private final ExpectedSize batchSize = new ExpectedSize(RocksDbBatch.ENCODED_BYTES_MAX);
 
-    private RocksDbEngine(Path directory, Path checkpoints) throws RocksDBException {
+    /// The bytes that were written since the last call of [#flush].
+    private final AtomicLong unflushedBytes = new AtomicLong();
+
+    /// The bytes that were written since the free space was checked. Used by the writer only.
+    private long uncheckedBytes;
+
+    private RocksDbEngine(Path directory, Path checkpoints, EngineSpace space) throws RocksDBException {
         this.directory = directory;
         this.checkpoints = checkpoints;
-        this.backgroundErrors = new BackgroundErrors();
-        this.options = new RocksDbOptions(backgroundErrors);
+        this.space = space;
+        space.makeRoom(OPEN_BYTES);
+        this.options = new RocksDbOptions(space);
         var descriptors = new ArrayList<ColumnFamilyDescriptor>();
         descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options.column));
         for (var column : Column.values()) {
@@ -72,9 +80,9 @@ final class RocksDbEngine implements Engine {
             this.database = RocksDB.open(options.database, directory.toString(), descriptors, families);
         } catch (RocksDBException e) {
             options.close();
-            backgroundErrors.close();
             throw e;
         }
+        this.merges = new RocksDbMerges(database, families, options, space);
         this.familyIds = Stream.of(Column.values())
                 .mapToInt(column -> family(column).getID())
                 .toArray();
@@ -84,10 +92,10 @@ final class RocksDbEngine implements Engine {
     ///
     /// @param checkpoints the directory for checkpoints. It must be on the same file system, so
     ///     that checkpoints are hard links instead of copies
-    static RocksDbEngine open(Path directory, Path checkpoints) {
+    static RocksDbEngine open(Path directory, Path checkpoints, EngineSpace space) {
         NativeLibrary.load();
         try {
-            return new RocksDbEngine(directory, checkpoints);
+            return new RocksDbEngine(directory, checkpoints, space);
         } catch (RocksDBException e) {
             throw new EngineFailure("cannot open the store in " + directory + hint(directory), e);
         }
@@ -161,7 +169,14 @@ final class RocksDbEngine implements Engine {
     public void write(Batch batch) {
         closeLock.enter();
         try (var changes = ((RocksDbBatch) batch).changes()) {
-            backgroundErrors.check();
+            long sizeBytes = changes.getDataSize();
+            unflushedBytes.addAndGet(sizeBytes);
+            uncheckedBytes += sizeBytes;
+            // RocksDB flushes by itself when its memtables are full.
+            if (uncheckedBytes >= options.fileBytes / 8) {
+                uncheckedBytes = 0;
+                prepareFlush(unflushedBytes.get());
+            }
             database.write(writes, changes);
         } catch (RocksDBException e) {
             throw new EngineFailure("cannot write to the store in " + directory, e);
@@ -174,8 +189,8 @@ final class RocksDbEngine implements Engine {
     public void flush() {
         closeLock.enter();
         try (var wait = new FlushOptions().setWaitForFlush(true)) {
+            prepareFlush(unflushedBytes.getAndSet(0));
             database.flush(wait, families);
-            backgroundErrors.check();
         } catch (RocksDBException e) {
             throw new EngineFailure("cannot flush the store in " + directory, e);
         } finally {
@@ -183,14 +198,19 @@ final class RocksDbEngine implements Engine {
         }
     }
 
+    /// Makes room for a flush, and for the merges that may follow it.
+    private void prepareFlush(long bytes) {
+        // At most two sets of memtables exist, and a file is a little larger than its rows.
+        space.makeRoom(Math.min(bytes, 2 * options.fileBytes) / 4 * 5);
+        merges.adapt();
+    }
+
     @Override
-    public void defragment() {
+    public boolean defragment() {
+        flush();
         closeLock.enter();
         try {
-            for (ColumnFamilyHandle family : families) {
-                database.compactRange(family);
-            }
-            backgroundErrors.check();
+            return merges.reclaim();
         } catch (RocksDBException e) {
             throw new EngineFailure("cannot defragment the store in " + directory, e);
         } finally {
@@ -206,6 +226,7 @@ final class RocksDbEngine implements Engine {
             // A process that died during a transfer may have left this directory. Opening the engine directory
             // deletes such remains, but a second engine can use the same name.
             DurableFiles.delete(target);
+            prepareFlush(unflushedBytes.get());
             maker.createCheckpoint(target.toString());
             return DirectoryCheckpoint.of(target);
         } catch (RocksDBException e) {
@@ -241,7 +262,6 @@ final class RocksDbEngine implements Engine {
         pageReads.close();
         writes.close();
         options.close();
-        backgroundErrors.close();
     }
 
     /// Closes the engine without writing the data that is only in memory, as a crash would. Does
@@ -265,29 +285,5 @@ final class RocksDbEngine implements Engine {
 
     private ColumnFamilyHandle family(Column column) {
         return families.get(DEFAULT_FAMILIES + column.ordinal());
-    }
-
-    private static final class BackgroundErrors extends AbstractEventListener {
-        private volatile @Nullable RocksDBException first;
-
-        BackgroundErrors() {
-            super(EnabledEventCallback.ON_BACKGROUND_ERROR);
-        }
-
-        @Override
-        public void onBackgroundError(BackgroundErrorReason reason, Status error) {
-            if (first == null) {
-                first = new RocksDBException(
-                        reason + ": " + error.getCodeString() + " " + error.getState(),
-                        error.getCode() == Status.Code.IOError ? error : null);
-            }
-        }
-
-        void check() throws RocksDBException {
-            RocksDBException seen = first;
-            if (seen != null) {
-                throw new RocksDBException(seen.getMessage(), seen.getStatus());
-            }
-        }
     }
 }

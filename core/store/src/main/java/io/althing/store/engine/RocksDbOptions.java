@@ -1,31 +1,36 @@
 package io.althing.store.engine;
 
-import java.util.List;
 import java.util.Properties;
-import org.rocksdb.AbstractEventListener;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.Env;
 import org.rocksdb.Filter;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileManager;
 
 /// The options with which RocksDB is opened. Outside the heap, it needs about 150 MB, and up to
 /// 15 MB for each GB of its files.
 final class RocksDbOptions implements AutoCloseable {
     private static final long MIB = 1 << 20;
 
-    /// The limit for the memtables of all columns together. Atomic flush writes all of them at the
-    /// same time.
-    private static final long MEMTABLES_BYTES = 64 * MIB;
-
     private static final long BLOCK_CACHE_BYTES = 32 * MIB;
 
     private static final int FILTER_BITS_PER_KEY = 10;
 
+    /// The size of a file, and the limit for the memtables of all columns together. Atomic flush
+    /// writes all of them at the same time.
+    final long fileBytes;
+
+    /// Whether RocksDB starts no merges by itself, because the disk is nearly full.
+    final boolean isStopped;
+
+    final SstFileManager files;
     final DBOptions database;
     final ColumnFamilyOptions column;
 
@@ -40,7 +45,10 @@ final class RocksDbOptions implements AutoCloseable {
     private final Cache blockCache;
     private final Filter filter = new BloomFilter(FILTER_BITS_PER_KEY);
 
-    RocksDbOptions(AbstractEventListener listener) {
+    RocksDbOptions(EngineSpace space) throws RocksDBException {
+        fileBytes = space.fileBytes();
+        isStopped = space.mergeRoomBytes() == 0;
+        files = new SstFileManager(Env.getDefault());
         blockCache = new LRUCache(BLOCK_CACHE_BYTES);
         // RocksDB would write the name of the host into each file, and has no setter for this option.
         var withoutHost = new Properties();
@@ -52,15 +60,18 @@ final class RocksDbOptions implements AutoCloseable {
                 .setCreateMissingColumnFamilies(true)
                 .setAtomicFlush(true)
                 .setParanoidChecks(true)
-                .setDbWriteBufferSize(MEMTABLES_BYTES)
+                .setDbWriteBufferSize(fileBytes)
                 .setMaxBackgroundJobs(2)
                 .setMaxOpenFiles(512)
                 .setBytesPerSync(MIB)
-                .setMaxLogFileSize(4 * MIB)
+                .setMaxLogFileSize(fileBytes / 16)
+                .setMaxManifestFileSize(fileBytes / 4)
                 .setKeepLogFileNum(2)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setStatsDumpPeriodSec(0)
-                .setListeners(List.of(listener));
+                // Space that is taken in advance would be missing on a nearly full disk.
+                .setAllowFAllocate(false)
+                .setSstFileManager(files);
         var onDeletions = new Properties();
         onDeletions.setProperty(
                 "table_properties_collectors",
@@ -85,7 +96,16 @@ final class RocksDbOptions implements AutoCloseable {
                 .setFormatVersion(5);
         return options.setTableFormatConfig(table)
                 .setCompressionType(compression)
-                .setWriteBufferSize(MEMTABLES_BYTES)
+                .setWriteBufferSize(fileBytes)
+                .setArenaBlockSize(Math.min(MIB, fileBytes / 32))
+                // A merge then reads about six files: four flushed ones and the first level, or one file and what it
+                // overlaps in the next level.
+                .setTargetFileSizeBase(fileBytes)
+                .setMaxBytesForLevelBase(2 * fileBytes)
+                .setMaxCompactionBytes(3 * fileBytes)
+                .setSoftPendingCompactionBytesLimit(0)
+                .setHardPendingCompactionBytesLimit(0)
+                .setDisableAutoCompactions(isStopped)
                 .setOptimizeFiltersForHits(true)
                 .setMemtablePrefixBloomSizeRatio(0.02)
                 .setMemtableWholeKeyFiltering(true)
@@ -102,6 +122,7 @@ final class RocksDbOptions implements AutoCloseable {
         index.close();
         changes.close();
         database.close();
+        files.close();
         blockCache.close();
         filter.close();
     }

@@ -254,7 +254,7 @@ class EngineDirectoryTest {
 
     private static void engineDirectory(Path place, String content) throws IOException {
         Files.createDirectories(place);
-        try (var engine = RocksDbEngine.open(place, place)) {
+        try (var engine = RocksDbEngine.open(place, place, EngineSpace.UNLIMITED)) {
             put(engine, "k", content);
             engine.flush();
         }

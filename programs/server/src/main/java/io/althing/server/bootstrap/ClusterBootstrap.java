@@ -1,7 +1,9 @@
 package io.althing.server.bootstrap;
 
 import io.althing.journal.JournalOptions;
+import io.althing.journal.disk.LocalDisk;
 import io.althing.node.BootstrapInfo;
+import io.althing.node.DiskBudget;
 import io.althing.node.MemberIds;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
@@ -178,7 +180,7 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
                 config.electionTimeout(),
                 config.snapshotCount(),
                 config.catchUpEntries(),
-                JournalOptions.DEFAULT,
+                JournalOptions.DEFAULT.withSegmentsUpTo(DiskBudget.of(new LocalDisk(), journal).fileBytes()),
                 StoreOptions.DEFAULT,
                 config.requestMaxBytes(),
                 config.snapshotSendRateBytes(),

@@ -4,7 +4,6 @@ import io.althing.journal.disk.Disk;
 import io.althing.journal.disk.DiskFile;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.Member;
-import io.althing.node.maintenance.DiskSpaceMonitor;
 import io.althing.node.maintenance.MemberVolumes;
 import io.althing.node.metrics.DiskState;
 import io.althing.server.config.ServerConfig;
@@ -34,7 +33,8 @@ public final class DiskProbe {
     /// Checks the disks. The member may start if the state is [DiskState#OK]. With little free
     /// space, it may start only if the other voters need it for a majority.
     ///
-    /// @param members the members of the cluster when this member withdrew; empty if unknown
+    /// @param members the members of the cluster if this member withdrew because they had more
+    ///     space; otherwise empty
     public Result check(List<Member.MemberView> members) {
         if (!hasIdentity()) {
             // Without this check, the member would begin a new life in the empty mount point.
@@ -60,12 +60,11 @@ public final class DiskProbe {
 
     /// Returns whether a disk is known to have too little free space.
     public boolean isFull() {
-        try {
-            return !MemberVolumes.of(config.dataDirectory(), config.journalDirectory()).space().stream()
-                    .allMatch(DiskSpaceMonitor.DiskSpace::allowsReturn);
-        } catch (IOException _) {
-            return false;
-        }
+        return !volumes().space().stream().allMatch(each -> each.budget().allowsReturn(each.freeBytes()));
+    }
+
+    private MemberVolumes volumes() {
+        return new MemberVolumes(disk, config.dataDirectory(), config.journalDirectory());
     }
 
     private boolean respondsAMajority(List<Member.MemberView> members) {
@@ -85,6 +84,7 @@ public final class DiskProbe {
     private void writeProbe(Path directory) throws IOException {
         Path path = directory.resolve("probe.new");
         Files.deleteIfExists(path);
+        volumes().makeRoom(path, PROBE_BYTES);
         try (DiskFile file = disk.open(path, Disk.Open.CREATE)) {
             file.zero(0, PROBE_BYTES);
             file.sync();

@@ -8,6 +8,7 @@ import io.althing.node.environment.Environment;
 import io.althing.node.environment.FatalErrorHandler;
 import io.althing.node.environment.Peer;
 import io.althing.node.environment.SingleThreadScheduler;
+import io.althing.node.maintenance.MemberVolumes;
 import io.althing.node.metrics.EventLoopGuard;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.transport.NettyPeerNetwork;
@@ -38,7 +39,8 @@ public final class MemberRuntime implements AutoCloseable {
     private final ExecutorService readers;
     private final NettyPeerNetwork network;
     private final @Nullable NettyPeerTls tls;
-    private final TrackedDisk disk = new TrackedDisk(new LocalDisk());
+    private final MemberVolumes volumes;
+    private final TrackedDisk disk;
     private final RocksDbDirectory engines;
     private final Environment environment;
 
@@ -52,7 +54,9 @@ public final class MemberRuntime implements AutoCloseable {
             UnaryOperator<Environment> change) {
         this.network = network;
         this.tls = tls;
-        this.engines = new RocksDbDirectory(options.directory().resolve("store"));
+        this.volumes = new MemberVolumes(new LocalDisk(), options.directory(), options.journalDirectory());
+        this.disk = new TrackedDisk(new LocalDisk(), volumes);
+        this.engines = new RocksDbDirectory(options.directory().resolve("store"), volumes);
         this.readers = Executors.newFixedThreadPool(
                 READERS,
                 Thread.ofPlatform()
@@ -119,6 +123,10 @@ public final class MemberRuntime implements AutoCloseable {
             String role, SingleThreadScheduler scheduler, NodeMetrics nodeMetrics) {
         nodeMetrics.queue(role, scheduler::waiting);
         return scheduler;
+    }
+
+    public MemberVolumes volumes() {
+        return volumes;
     }
 
     public NettyPeerNetwork network() {

@@ -1,5 +1,7 @@
 package io.althing.server.config;
 
+import io.althing.journal.disk.LocalDisk;
+import io.althing.node.DiskBudget;
 import io.althing.node.StorageQuota;
 import io.althing.node.environment.Peer;
 import io.althing.node.maintenance.CompactionPolicy;
@@ -248,9 +250,11 @@ public final class ServerConfigParser {
     /// disables the quota.
     private StorageQuota quota(Path directory) {
         long bytes = number(Setting.QUOTA_BACKEND_BYTES, Long.MIN_VALUE, Long.MAX_VALUE);
-        return new StorageQuota(
-                bytes == 0 ? StorageQuota.defaultBytes(directory) : bytes,
-                FeatureQuotas.parse(list(Setting.FEATURE_QUOTA_BYTES), configErrors));
+        Map<String, Long> features = FeatureQuotas.parse(list(Setting.FEATURE_QUOTA_BYTES), configErrors);
+        DiskBudget budget = DiskBudget.of(new LocalDisk(), directory);
+        return bytes == 0
+                ? new StorageQuota(budget.keysQuotaBytes(), features, budget.featuresQuotaBytes())
+                : new StorageQuota(bytes, features);
     }
 
     private void checkMonitored(ServerTlsOptions tls) {

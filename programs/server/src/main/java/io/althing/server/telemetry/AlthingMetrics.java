@@ -25,7 +25,6 @@ import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
 import io.althing.store.module.WorkClass;
 import io.althing.store.watch.WatchHub;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -331,12 +330,7 @@ public final class AlthingMetrics implements MetricsSource {
         certificates.forEach((side, end) -> out.sample(end.get().getEpochSecond(), "side", side));
         out.gauge("althing_plaintext_listener", "Addresses off loopback that are listened on without TLS.");
         plaintext.forEach(each -> out.sample(1, "side", each.side(), "url", each.url()));
-        try {
-            List<DiskSpaceMonitor.DiskSpace> all = volumes.space();
-            out.gauge("althing_disk_free_bytes", "Free space on the disk of a directory: data or journal.");
-            all.forEach(each -> out.sample(each.freeBytes(), "directory", each.directory()));
-        } catch (IOException _) {
-            // Omit this metric. Disk errors are reported by the code that writes to the disk.
-        }
+        out.gauge("althing_disk_free_bytes", "Free space on the disk of a directory: data or journal.");
+        volumes.space().forEach(each -> out.sample(each.freeBytes(), "directory", each.directory()));
     }
 }

@@ -142,7 +142,10 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                 }
                 member.metrics().defragmenting.incrementAndGet();
                 try {
-                    member.store().defragment();
+                    if (!member.store().defragment()) {
+                        call.onError(EtcdErrors.defragmentationIncomplete());
+                        return;
+                    }
                 } finally {
                     member.metrics().defragmenting.decrementAndGet();
                 }

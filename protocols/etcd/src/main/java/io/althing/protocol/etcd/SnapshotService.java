@@ -1,5 +1,6 @@
 package io.althing.protocol.etcd;
 
+import io.althing.node.DiskBudget;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.node.encryption.FileCipher;
@@ -9,6 +10,7 @@ import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.snapshot.EncryptedSnapshot;
 import io.althing.protocol.etcd.snapshot.SnapshotWriter;
 import io.althing.store.StoreSnapshot;
+import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.data.Limit;
 import io.althing.store.engine.EngineClosedException;
 import io.etcd.jetcd.api.SnapshotResponse;
@@ -103,12 +105,18 @@ final class SnapshotService implements AutoCloseable {
         try {
             Files.createDirectories(
                     temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            // The file is not compressed, so it can be larger than the store's files.
+            long dataBytes = member.store().usage().all().stream()
+                    .mapToLong(KeyspaceUsage::totalBytes)
+                    .sum();
+            requireRoom(Math.max(dataBytes, member.store().size().fileBytes()));
             long revision;
             try (StoreSnapshot snapshot = member.store().snapshot()) {
                 revision = snapshot.applied().revision();
                 SnapshotWriter.write(snapshot, file, call::isCancelled);
             }
             if (cipher.get().hasKeys()) {
+                requireRoom(Files.size(file));
                 EncryptedSnapshot.write(file, revision, cipher.get(), encrypted);
                 Files.move(encrypted, file, StandardCopyOption.REPLACE_EXISTING);
             }
@@ -129,6 +137,13 @@ final class SnapshotService implements AutoCloseable {
         } finally {
             delete(file);
             delete(encrypted);
+        }
+    }
+
+    private void requireRoom(long bytes) throws IOException {
+        String lack = DiskBudget.whyNoRoomForCopy(temporary, bytes);
+        if (!lack.isEmpty()) {
+            throw new IOException(lack);
         }
     }
 

@@ -113,6 +113,13 @@ public final class EtcdErrors {
         return new RequestException(ErrorKind.INTERNAL, "althing: cannot create a snapshot: " + cause.getMessage());
     }
 
+    public static RequestException defragmentationIncomplete() {
+        return new RequestException(
+                ErrorKind.RESOURCE_EXHAUSTED,
+                "althing: the member's disk has too little room to finish the defragmentation: delete more keys and"
+                        + " compact, or free disk space");
+    }
+
     public static RequestException badPassword(String reason) {
         return invalid("althing: " + reason);
     }

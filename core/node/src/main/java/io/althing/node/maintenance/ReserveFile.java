@@ -1,0 +1,68 @@
+package io.althing.node.maintenance;
+
+import io.althing.journal.disk.Disk;
+import io.althing.journal.disk.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.SplittableRandom;
+
+/// A file without any data, which keeps space from other programs. The member shortens it when it
+/// needs that space. The methods ignore errors, because a member can run without the file, and the
+/// next write of data reports a failed disk. Thread-safe.
+final class ReserveFile {
+    /// Each piece is synced, because a concurrent sync of the journal waits for all unwritten data.
+    private static final int PIECE_BYTES = 1 << 20;
+
+    private final Disk disk;
+    private final Path path;
+
+    ReserveFile(Disk disk, Path directory) {
+        this.disk = disk;
+        this.path = directory.resolve("reserve");
+    }
+
+    long sizeBytes() {
+        if (!disk.exists(path)) {
+            return 0;
+        }
+        try (DiskFile file = disk.open(path, Disk.Open.READ)) {
+            return file.size();
+        } catch (IOException _) {
+            return 0;
+        }
+    }
+
+    /// Appends `bytes`, but at most one piece. Returns whether the file has grown.
+    synchronized boolean grow(long bytes) {
+        if (bytes <= 0) {
+            return false;
+        }
+        try (DiskFile file = disk.open(path, disk.exists(path) ? Disk.Open.EXISTING : Disk.Open.CREATE)) {
+            // Zeros would take no space on a file system that compresses.
+            byte[] piece = new byte[(int) Math.min(bytes, PIECE_BYTES)];
+            new SplittableRandom(file.size()).nextBytes(piece);
+            file.write(ByteBuffer.wrap(piece), file.size());
+            file.sync();
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /// Returns up to `bytes` to the file system. Returns whether the file has become shorter.
+    synchronized boolean release(long bytes) {
+        long sizeBytes = bytes <= 0 ? 0 : sizeBytes();
+        if (sizeBytes == 0) {
+            return false;
+        }
+        try (DiskFile file = disk.open(path, Disk.Open.EXISTING)) {
+            file.truncate(Math.max(0, sizeBytes - bytes));
+            // Some file systems reuse the space only when the change is durable.
+            file.sync();
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+}

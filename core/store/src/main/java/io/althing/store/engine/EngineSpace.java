@@ -1,0 +1,30 @@
+package io.althing.store.engine;
+
+import java.util.function.LongPredicate;
+
+/// The part of a disk that an engine may use. The defaults are for an engine whose disk has no
+/// owner, such as that of a restore. Implementations are thread-safe.
+public interface EngineSpace {
+    EngineSpace UNLIMITED = new EngineSpace() {};
+
+    /// Returns the size of one file of the engine. A merge needs room for about six files.
+    default long fileBytes() {
+        return 64 << 20;
+    }
+
+    /// Returns how many bytes the merges that the engine starts by itself may write now. It is 0 if
+    /// the disk is nearly full.
+    default long mergeRoomBytes() {
+        return Long.MAX_VALUE / 4;
+    }
+
+    /// Frees space for a write that cannot wait, as far as the reserve allows.
+    default void makeRoom(long bytes) {}
+
+    /// Lends the reserve to work that frees space, and returns the result of the work.
+    ///
+    /// @param work is given the number of bytes by which it may let the files grow meanwhile
+    default boolean withReserve(LongPredicate work) {
+        return work.test(mergeRoomBytes());
+    }
+}
