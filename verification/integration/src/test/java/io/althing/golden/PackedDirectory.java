@@ -23,8 +23,8 @@ import java.util.zip.InflaterInputStream;
 record PackedDirectory(Path file) {
     private static final String FILE = "\nfile ";
 
-    /// RocksDB does not read these files, and they describe the machine.
-    private static final String LEFT_OUT = "LOG.*|OPTIONS-.*";
+    /// No member reads these files, and they describe the machine.
+    private static final String LEFT_OUT = "LOG.*|OPTIONS-.*|reserve";
 
     record State(long index, long revision, long hash) {
         static State of(Store store) {

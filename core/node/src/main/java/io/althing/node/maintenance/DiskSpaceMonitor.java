@@ -117,7 +117,8 @@ public final class DiskSpaceMonitor {
         scheduler.schedule(EVERY_NANOS, () -> {
             try {
                 StoreView store = member.store();
-                volumes.fillReserve(store.size().fileBytes() + member.metrics().journalFileBytes.get());
+                volumes.fillReserve(store.size().fileBytes()
+                        + member.metrics().journalFileBytes.get());
                 List<DiskSpace> all = volumes.space();
                 checkExhaustion(all);
                 if (updateAlarm(all) && isDefragmentationDue(store, all)) {
@@ -138,7 +139,8 @@ public final class DiskSpaceMonitor {
         all.stream().filter(DiskSpace::isLow).forEach(each -> lowDirectories.add(each.directory()));
         all.stream().filter(DiskSpace::isFreed).forEach(each -> lowDirectories.remove(each.directory()));
         // The journal's disk is the last, whether it is a separate one or not.
-        member.metrics().diskHealth.isJournalDiskLow = lowDirectories.contains(all.getLast().directory());
+        member.metrics().diskHealth.isJournalDiskLow =
+                lowDirectories.contains(all.getLast().directory());
         if (!isRaised && all.stream().anyMatch(DiskSpace::isLow)) {
             all.stream()
                     .filter(DiskSpace::isLow)
@@ -178,7 +180,8 @@ public final class DiskSpaceMonitor {
         DiskSpace data = all.getFirst();
         return lowDirectories.contains(DATA)
                 && store.fullDisks().refusesNewData()
-                && freedBytes >= Math.max(data.budget().fileBytes(), data.budget().missingBytes(data.freeBytes()));
+                && freedBytes
+                        >= Math.max(data.budget().fileBytes(), data.budget().missingBytes(data.freeBytes()));
     }
 
     /// Returns the size of all old versions that compactions have ever deleted.

@@ -36,7 +36,8 @@ public final class MemberVolumes implements DiskSpaceMonitor.Volumes, TrackedDis
         this.disk = disk;
         this.data = new Volume(DiskSpaceMonitor.DATA, dataDirectory, new ReserveFile(disk, dataDirectory));
         var journal = new Volume(DiskSpaceMonitor.JOURNAL, journalDirectory, new ReserveFile(disk, journalDirectory));
-        boolean isShared = disk.space(dataDirectory).device() == disk.space(journalDirectory).device();
+        boolean isShared = disk.space(dataDirectory).device()
+                == disk.space(journalDirectory).device();
         this.all = isShared ? List.of(data) : List.of(data, journal);
     }
 
@@ -87,7 +88,9 @@ public final class MemberVolumes implements DiskSpaceMonitor.Volumes, TrackedDis
     @Override
     public long mergeRoomBytes() {
         DiskSpace space = space(data);
-        return space.isLow() ? 0 : Math.max(0, unusedBytes(data) - space.budget().flushRoomBytes());
+        return space.isLow()
+                ? 0
+                : Math.max(0, unusedBytes(data) - space.budget().flushRoomBytes());
     }
 
     @Override

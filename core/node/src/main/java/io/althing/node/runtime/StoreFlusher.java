@@ -70,7 +70,8 @@ final class StoreFlusher {
         this.keptEntries = options.catchUpEntries();
         this.journalBudget = journalBudget;
         this.dueBytes = Math.min(
-                journalBudget.fileBytes(), DiskBudget.of(environment.disk(), options.directory()).fileBytes());
+                journalBudget.fileBytes(),
+                DiskBudget.of(environment.disk(), options.directory()).fileBytes());
         this.flushedIndex = store.get().applied().index();
         environment.metrics().journalFileBytes.set(journal.sizeBytes());
         configurations.put(journal.start().position().index(), journal.start().configuration());

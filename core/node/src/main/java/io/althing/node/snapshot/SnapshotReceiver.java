@@ -119,7 +119,11 @@ public final class SnapshotReceiver {
         String lack = whyNoRoom.apply(sizeBytes(begin));
         if (!lack.isEmpty()) {
             if (throttle.admit("no room", nowNanos) >= 0) {
-                LOG.log(System.Logger.Level.ERROR, "event=snapshot_refused from={0} why=\"{1}\"", names.apply(from), lack);
+                LOG.log(
+                        System.Logger.Level.ERROR,
+                        "event=snapshot_refused from={0} why=\"{1}\"",
+                        names.apply(from),
+                        lack);
             }
             messageSender.send(from, SnapshotSender.rejected(begin.transferId()));
             return;

@@ -17,10 +17,12 @@ class MemberVolumesTest {
     @Test
     void oneFileSystemIsReportedOnce() throws IOException {
         Path journal = Files.createDirectory(data.resolve("journal"));
-        assertThat(new MemberVolumes(new LocalDisk(), data, journal).space()).singleElement().satisfies(diskSpace -> {
-            assertThat(diskSpace.directory()).isEqualTo("data");
-            assertThat(diskSpace.freeBytes()).isPositive();
-        });
+        assertThat(new MemberVolumes(new LocalDisk(), data, journal).space())
+                .singleElement()
+                .satisfies(diskSpace -> {
+                    assertThat(diskSpace.directory()).isEqualTo("data");
+                    assertThat(diskSpace.freeBytes()).isPositive();
+                });
     }
 
     @Test

@@ -133,7 +133,8 @@ final class RocksDbMerges {
     }
 
     private void merge(ColumnFamilyHandle family) throws RocksDBException {
-        try (var options = new CompactRangeOptions().setExclusiveManualCompaction(true).setAllowWriteStall(true)) {
+        try (var options =
+                new CompactRangeOptions().setExclusiveManualCompaction(true).setAllowWriteStall(true)) {
             database.compactRange(family, null, null, options);
         }
     }

@@ -180,7 +180,8 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
                 config.electionTimeout(),
                 config.snapshotCount(),
                 config.catchUpEntries(),
-                JournalOptions.DEFAULT.withSegmentsUpTo(DiskBudget.of(new LocalDisk(), journal).fileBytes()),
+                JournalOptions.DEFAULT.withSegmentsUpTo(
+                        DiskBudget.of(new LocalDisk(), journal).fileBytes()),
                 StoreOptions.DEFAULT,
                 config.requestMaxBytes(),
                 config.snapshotSendRateBytes(),

@@ -88,7 +88,10 @@ class FullDiskTest {
                 try {
                     Files.deleteIfExists(reserve);
                     disks.fill(0);
-                    althing.kv().withTimeout(Duration.ofSeconds(1)).put(Bytes.of("key"), value(MIB)).await();
+                    althing.kv()
+                            .withTimeout(Duration.ofSeconds(1))
+                            .put(Bytes.of("key"), value(MIB))
+                            .await();
                 } catch (AlthingException | IOException _) {
                     // The write is meant to fail.
                 }
@@ -171,16 +174,20 @@ class FullDiskTest {
         long lease;
         try (Althing althing = cluster.connect()) {
             for (int i = 0; i < keys; i++) {
-                assertThat(isPut(althing, (i % deletedShare == 0 ? "logs/" : "kept/") + i)).isTrue();
+                assertThat(isPut(althing, (i % deletedShare == 0 ? "logs/" : "kept/") + i))
+                        .isTrue();
             }
             lease = althing.leases().grant(Duration.ofHours(1)).await().id();
             // The file grows in the background, to a quarter of the data here.
             for (int member = 0; member < cluster.size(); member++) {
                 Path reserve = disks.dataDirectory(member).resolve("reserve");
-                Polling.await("the reserve file is complete", () -> reserve.toFile().length() >= dataBytes / 4);
+                Polling.await(
+                        "the reserve file is complete", () -> reserve.toFile().length() >= dataBytes / 4);
             }
             disks.fill(leftBytes);
-            Polling.await("all members raise the alarm", () -> althing.maintenance().alarms().await().size() == cluster.size());
+            Polling.await(
+                    "all members raise the alarm",
+                    () -> althing.maintenance().alarms().await().size() == cluster.size());
         }
 
         if (leftBytes == 0) {
@@ -210,7 +217,9 @@ class FullDiskTest {
         String section = page.substring(from, page.indexOf("\n## ", from))
                 .replaceAll("(?m)^<!--.*-->$", "")
                 .replace("compact 1734", "compact $(./althing ctl test revision)");
-        List<Command> commands = PageCommands.of(section).stream().filter(each -> each.use() == Use.RUN).toList();
+        List<Command> commands = PageCommands.of(section).stream()
+                .filter(each -> each.use() == Use.RUN)
+                .toList();
         assertThat(commands).hasSize(4);
         var members = new PageCluster() {
             @Override
