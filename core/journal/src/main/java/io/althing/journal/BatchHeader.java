@@ -35,18 +35,18 @@ record BatchHeader(long sequence, int bytes, long durableThrough) {
         return new BatchHeader(in.getLong(), in.getInt(), in.getLong());
     }
 
-    /// Searches for the next valid batch header at or after the offset `from`, without relying on
-    /// the chain of checksums. Returns null if there is none.
+    /// Searches for the first valid batch header in a part of a segment, without relying on the
+    /// chain of checksums. Returns null if there is none.
     ///
-    /// @param segmentBytes the content of the segment, from its beginning
-    static @Nullable Found find(ByteBuffer segmentBytes, int from, long segment) {
-        for (int at = from; at + RECORD_BYTES <= segmentBytes.limit(); at++) {
-            if (segmentBytes.getInt(at + PAYLOAD_AT) == MARK
-                    && segmentBytes.getInt(at + PAYLOAD_AT + PAYLOAD_BYTES - 4)
-                            == ownChecksum(segmentBytes, at + PAYLOAD_AT, segment, at)) {
+    /// @param offset the offset of `part` in the segment
+    static @Nullable Found find(ByteBuffer part, int offset, long segment) {
+        for (int at = 0; at + RECORD_BYTES <= part.limit(); at++) {
+            if (part.getInt(at + PAYLOAD_AT) == MARK
+                    && part.getInt(at + PAYLOAD_AT + PAYLOAD_BYTES - 4)
+                            == ownChecksum(part, at + PAYLOAD_AT, segment, (long) offset + at)) {
                 byte[] payload = new byte[PAYLOAD_BYTES];
-                segmentBytes.get(at + PAYLOAD_AT, payload);
-                return new Found(at, decode(payload));
+                part.get(at + PAYLOAD_AT, payload);
+                return new Found(offset + at, decode(payload));
             }
         }
         return null;

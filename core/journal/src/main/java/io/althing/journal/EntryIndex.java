@@ -1,5 +1,9 @@
 package io.althing.journal;
 
+import io.althing.raft.log.LogEntry;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,7 +15,21 @@ final class EntryIndex {
     ///
     /// @param length the size of the whole record in bytes
     /// @param chain the checksum of the previous record, which is needed to verify this one
-    record Location(JournalSegment journalSegment, int offset, int length, int chain) {}
+    record Location(JournalSegment journalSegment, int offset, int length, int chain) {
+        static Location of(JournalSegment journalSegment, SegmentScan.Located located) {
+            return new Location(journalSegment, located.offset(), located.record().sizeBytes(), located.chainBefore());
+        }
+
+        /// Reads the entry, or returns null if its record is not intact.
+        @Nullable
+        LogEntry read(JournalRecord.Checksum checksum, JournalOptions options) throws IOException {
+            ByteBuffer bytes = ByteBuffer.allocate(length);
+            journalSegment.file().read(bytes, offset);
+            JournalRecord record = JournalRecord.decode(
+                    bytes.flip(), 0, checksum, chain, journalSegment.number(), offset, options.recordMaxBytes());
+            return record == null ? null : JournalState.entry(record);
+        }
+    }
 
     private final List<Location> locations = new ArrayList<>();
     private long firstIndex;

@@ -7,7 +7,6 @@ import io.althing.raft.log.LogPosition;
 import io.althing.raft.log.SnapshotMetadata;
 import io.althing.raft.log.TermRun;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,8 +36,9 @@ public final class Journal implements AutoCloseable {
     private final SegmentWriter writer;
     private @Nullable SegmentPreallocator segmentPreallocator;
     private @Nullable JournalWriteError failure;
+    private volatile JournalEnd syncedEnd;
 
-    private Journal(
+    Journal(
             Disk disk,
             Path directory,
             JournalIdentity identity,
@@ -57,6 +57,12 @@ public final class Journal implements AutoCloseable {
         firstRecords.addAll(found.unsyncedRecords);
         this.writer = new SegmentWriter(disk, directory, identity, this::onWritten, next, firstRecords);
         journalSegments.add(writer.segment());
+        this.syncedEnd = writtenEnd();
+    }
+
+    /// Returns whether a directory contains a segment.
+    public static boolean exists(Disk disk, Path directory) throws IOException {
+        return !JournalSegment.names(disk, directory).isEmpty();
     }
 
     /// Creates a journal in an empty directory, starting after `start`; durable when this returns.
@@ -68,27 +74,16 @@ public final class Journal implements AutoCloseable {
             JournalRecovery fresh = new JournalRecovery(disk, directory, identity, options);
             fresh.state.start(start);
             fresh.index.clear(start.position().index() + 1);
-            SegmentHeader first = new SegmentHeader(identity, 1, 0, 0);
-            return new Journal(disk, directory, identity, options, fresh, first);
+            return fresh.open();
         } catch (IOException e) {
             throw new JournalException("cannot create a journal in " + directory + ": " + e.getMessage(), e);
         }
     }
 
-    /// Opens an existing journal. If the last write is incomplete, it is dropped, and a copy of it
-    /// is kept in a `.broken` file.
-    ///
-    /// @throws JournalException if the journal belongs to another member, or if acknowledged data
-    ///     is damaged. The message is one line that names the problem, the file, the offset and
-    ///     what to do
+    /// Opens an existing journal whose synced end is not known; see [JournalRecovery].
     public static Journal open(Disk disk, Path directory, JournalIdentity identity, JournalOptions options)
             throws JournalException {
-        try {
-            JournalRecovery found = new JournalRecovery(disk, directory, identity, options);
-            return new Journal(disk, directory, identity, options, found, found.read());
-        } catch (IOException e) {
-            throw new JournalException("cannot open the journal in " + directory + ": " + e.getMessage(), e);
-        }
+        return JournalRecovery.read(disk, directory, identity, options, null).open();
     }
 
     /// Makes `executor` prepare the file of the next segment in the background, so that switching
@@ -164,6 +159,17 @@ public final class Journal implements AutoCloseable {
     /// Makes every append so far durable.
     public void sync() {
         write("sync", writer::sync);
+        syncedEnd = writtenEnd();
+    }
+
+    /// Returns where the journal ended at its last sync. Keep it outside the journal, and pass
+    /// it to [JournalRecovery#read], which can then detect that the end is missing. Thread-safe.
+    public JournalEnd syncedEnd() {
+        return syncedEnd;
+    }
+
+    private JournalEnd writtenEnd() {
+        return new JournalEnd(writer.segment().number(), writer.end(), state.lastIndex());
     }
 
     private void roll() throws IOException {
@@ -203,9 +209,9 @@ public final class Journal implements AutoCloseable {
         List<LogEntry> entries = new ArrayList<>();
         JournalRecord.Checksum checksum = new JournalRecord.Checksum();
         for (EntryIndex.Location location : index.from(fromIndex, maxBytes)) {
-            ByteBuffer bytes = ByteBuffer.allocate(location.length());
+            LogEntry entry;
             try {
-                location.journalSegment().file().read(bytes, location.offset());
+                entry = location.read(checksum, options);
             } catch (ClosedChannelException e) {
                 // A compaction has deleted the segment during the read.
                 return List.of();
@@ -215,22 +221,14 @@ public final class Journal implements AutoCloseable {
                                 + ": " + e.getMessage(),
                         e);
             }
-            JournalRecord record = JournalRecord.decode(
-                    bytes.flip(),
-                    0,
-                    checksum,
-                    location.chain(),
-                    location.journalSegment().number(),
-                    location.offset(),
-                    options.recordMaxBytes());
-            if (record == null) {
+            if (entry == null) {
                 if (index.from(fromIndex, 1).isEmpty()) {
                     return List.of();
                 }
                 throw JournalRecovery.damaged(
                         location.journalSegment().path(), location.offset(), "an entry that was written is unreadable");
             }
-            entries.add(readFilter.apply(JournalState.entry(record)));
+            entries.add(readFilter.apply(entry));
         }
         return entries;
     }
@@ -245,6 +243,7 @@ public final class Journal implements AutoCloseable {
             index.dropBefore(state.start().position().index() + 1);
             dropSegments();
         });
+        syncedEnd = writtenEnd();
     }
 
     /// Deletes all entries, and restarts the log after `point`. The change is durable and atomic:
@@ -258,6 +257,7 @@ public final class Journal implements AutoCloseable {
             roll();
             dropSegments();
         });
+        syncedEnd = writtenEnd();
     }
 
     private void dropSegments() throws IOException {

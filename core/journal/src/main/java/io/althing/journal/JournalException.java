@@ -1,7 +1,7 @@
 package io.althing.journal;
 
-/// The journal cannot be opened or read. The message is one line for the operator: the problem, the
-/// file, and what to do.
+/// The journal cannot be opened or read. The message is one line for the operator: the problem and
+/// the file.
 public final class JournalException extends Exception {
     private static final long serialVersionUID = 1L;
 

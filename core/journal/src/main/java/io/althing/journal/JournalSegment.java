@@ -1,5 +1,9 @@
 package io.althing.journal;
 
+import io.althing.journal.disk.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
 import io.althing.journal.disk.DiskFile;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -18,5 +22,38 @@ record JournalSegment(long number, Path path, DiskFile file) {
 
     static long number(String name) {
         return Long.parseUnsignedLong(name, 0, 16, 16);
+    }
+
+    /// Returns the names of the segments, the oldest first. The directory need not exist.
+    static List<String> names(Disk disk, Path directory) throws IOException {
+        return disk.exists(directory)
+                ? disk.list(directory).stream().filter(JournalSegment::isSegment).toList()
+                : List.of();
+    }
+
+    /// Opens all segments for reading. After a failure, `opened` has the segments to close.
+    static void openAll(Disk disk, Path directory, List<JournalSegment> opened) throws IOException {
+        for (String name : names(disk, directory)) {
+            Path path = directory.resolve(name);
+            opened.add(new JournalSegment(number(name), path, disk.open(path, Disk.Open.READ)));
+        }
+    }
+
+    /// Closes segments that were only read.
+    static void closeAll(List<JournalSegment> segments) {
+        for (JournalSegment segment : segments) {
+            try {
+                segment.file.close();
+            } catch (IOException _) {
+                // Nothing was written, so nothing can be lost.
+            }
+        }
+    }
+
+    /// Reads the header, and fails like [SegmentHeader#decode].
+    SegmentHeader header() throws IOException, JournalException {
+        ByteBuffer bytes = ByteBuffer.allocate(SegmentHeader.BYTES);
+        file.read(bytes, 0);
+        return SegmentHeader.decode(path, bytes.flip());
     }
 }

@@ -1,5 +1,6 @@
 package io.althing.journal;
 
+import java.io.IOException;
 import io.althing.raft.log.LogEntry;
 import io.althing.raft.log.LogPosition;
 import java.nio.ByteBuffer;
@@ -24,10 +25,10 @@ public final class SegmentReader {
     /// @throws JournalException if the segment has another format
     /// @throws IllegalArgumentException if the bytes do not start with the header of a segment
     public static void read(Path file, byte[] content, Consumer<LogPosition> tails, Consumer<LogEntry> entries)
-            throws JournalException {
+            throws JournalException, IOException {
         SegmentHeader header = SegmentHeader.decode(file, ByteBuffer.wrap(content));
-        SegmentScan scan = SegmentScan.of(ByteBuffer.wrap(content), header, JournalOptions.DEFAULT.recordMaxBytes());
-        for (SegmentScan.Batch batch : scan.batches()) {
+        SegmentScan scan = SegmentScan.of(content, header, JournalOptions.DEFAULT.recordMaxBytes());
+        while (scan.next() instanceof SegmentScan.Batch batch) {
             for (SegmentScan.Located located : batch.records()) {
                 JournalRecord record = located.record();
                 switch (record.kind()) {

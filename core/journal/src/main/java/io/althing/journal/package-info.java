@@ -11,7 +11,9 @@
 ///
 /// **Recovery.** Each batch records how much of its segment had been synced before it. With that,
 /// [JournalRecovery] can tell a *torn tail*, which is an incomplete last write that is safely
-/// dropped, from damage to acknowledged data, which stops the member.
+/// dropped, from damage to acknowledged data, which stops the member. The last batches have no
+/// later batch, so the member also keeps a [JournalEnd] outside the journal. [JournalSalvage] reads
+/// what is left of a damaged journal.
 ///
 /// This package knows the bytes of the log on disk. It knows nothing about the rules of Raft, about
 /// threads, or about the meaning of the entries.

@@ -106,7 +106,7 @@ final class MemoryDisk implements Disk {
 
     @Override
     public boolean exists(Path path) {
-        return names.containsKey(path);
+        return names.keySet().stream().anyMatch(name -> name.startsWith(path));
     }
 
     @Override

@@ -99,9 +99,15 @@ public record BootstrapInfo(
                 .toList();
     }
 
-    /// Initializes the store of an initial member, if it is empty.
+    /// Returns the applied index that an empty store has after [#initializeStore].
+    public long initializedIndex() {
+        return isInitialMember && restoredState == 0 ? INITIAL_POSITION.index() : 0;
+    }
+
+    /// Initializes the store of an initial member, if it is empty. The store of a restored member
+    /// begins with the restored data instead.
     public void initializeStore(Store store) {
-        if (store.applied().index() > 0 || !isInitialMember) {
+        if (store.applied().index() > 0 || initializedIndex() == 0) {
             return;
         }
         store.bootstrap(INITIAL_POSITION.term(), INITIAL_POSITION.index(), initialMemberRecords());

@@ -1,5 +1,6 @@
 package io.althing.server;
 
+import io.althing.server.bootstrap.ForcedNewCluster;
 import io.althing.agent.AgentProcess;
 import io.althing.agent.drift.DriftAgent;
 import io.althing.agent.drift.DriftOptions;
@@ -125,6 +126,11 @@ public final class Main {
         LogSetup.configure(config.logs(), config.name(), supervisor::term);
         System.Logger log = System.getLogger(Main.class.getName());
         logSettings(settings, log);
+        if (config.acceptsDataLoss()) {
+            // Exit afterwards, so that the flag cannot stay in a unit file and accept a later loss unnoticed.
+            ForcedNewCluster.acceptDataLoss(config);
+            return;
+        }
         supervisor.start();
         Thread stop = Thread.ofPlatform().name("stop").unstarted(() -> {
             boolean isStoreClosed = supervisor.stop();

@@ -180,6 +180,7 @@ class MemberSupervisorTest {
                 real.peerNetwork(),
                 real.core(),
                 real.journal(),
+                real.journalEnd(),
                 real.apply(),
                 real.leases(),
                 real.background(),

@@ -47,10 +47,7 @@ class BenchComparisonsTest {
     void dataThatIsLargerThanTheHeapIsAccepted(String feature) throws IOException {
         var rows = new ArrayList<String>();
         var flags = List.of("--features", feature, "--items", "20000", "--value-bytes", "4000", "--rate-millis", "1");
-        // The heap is an eighth of the smallest supported one. A start reads a whole segment of the journal into the
-        // heap, so the segments must shrink by the same factor.
-        var options = List.of("-Xmx64m", "-Dalthing.segment.bytes=" + (8 << 20), QUICK_COMPILER);
-        LargeData.run(flags, PROGRAM, options, rows::add);
+        LargeData.run(flags, PROGRAM, List.of("-Xmx64m", QUICK_COMPILER), rows::add);
         assertThat(String.join("\n", rows))
                 .containsPattern("items accepted \\| 20,000 in \\d+ s \\|")
                 .contains("blocked an event loop | 0 |");

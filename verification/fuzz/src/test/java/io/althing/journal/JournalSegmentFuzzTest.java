@@ -2,6 +2,8 @@ package io.althing.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.althing.fuzz.Corpus;
 import java.nio.ByteBuffer;
@@ -28,15 +30,21 @@ class JournalSegmentFuzzTest {
         } catch (IllegalArgumentException | JournalException _) {
             return;
         }
-        SegmentScan scan = SegmentScan.of(ByteBuffer.wrap(input), header, RECORD_BYTES_MAX);
-        assertThat(scan.end()).isBetween(SegmentHeader.BYTES, input.length);
-        assertThat(scan.syncedEnd()).isLessThanOrEqualTo(input.length);
-        int before = SegmentHeader.BYTES;
-        for (SegmentScan.Batch batch : scan.batches()) {
-            assertThat(batch.end()).isGreaterThan(before);
-            before = batch.end();
+        SegmentScan scan = SegmentScan.of(input, header, RECORD_BYTES_MAX);
+        try {
+            int before = SegmentHeader.BYTES;
+            do {
+                while (scan.next() instanceof SegmentScan.Batch batch) {
+                    assertThat(batch.end()).isGreaterThan(before).isEqualTo(scan.end());
+                    assertThat(batch.syncedEnd()).isLessThan(batch.end());
+                    before = batch.end();
+                }
+                assertThat(scan.end()).isBetween(before, input.length);
+                assertThat(scan.dataEnd()).isBetween(scan.end(), input.length);
+            } while (scan.skipDamage() != null);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        assertThat(before).isEqualTo(scan.end());
     }
 
     /// The header is valid; the rest is fuzzed.

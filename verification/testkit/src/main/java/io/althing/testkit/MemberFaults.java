@@ -28,6 +28,7 @@ final class MemberFaults {
                 own,
                 threadPause.around(real.core()),
                 threadPause.around(real.journal()),
+                threadPause.around(real.journalEnd()),
                 threadPause.around(real.apply()),
                 threadPause.around(real.leases()),
                 threadPause.around(real.background()),

@@ -147,6 +147,7 @@ final class ThreadedCluster {
                     this,
                     new WithoutTicks(core),
                     new WithoutTicks(thread("journal")),
+                    new WithoutTicks(thread("journal-end")),
                     new WithoutTicks(thread("apply")),
                     new WithoutTicks(thread("lease")),
                     new WithoutTicks(thread("background")),

@@ -15,6 +15,8 @@ import java.util.random.RandomGenerator;
 /// @param core the executor for Raft, the queues of requests, and timers. Its tasks must never
 ///     block
 /// @param journal the executor that writes and syncs the journal
+/// @param journalEnd the executor that records how far the journal is synced. It has no other work,
+///     so that nothing delays that record
 /// @param apply the executor that applies committed entries
 /// @param leases the executor for the timers of leases
 /// @param background the executor that flushes the store, reads old entries from the journal, and
@@ -32,6 +34,7 @@ public record Environment(
         PeerNetwork peerNetwork,
         SerialScheduler core,
         SerialScheduler journal,
+        SerialScheduler journalEnd,
         SerialScheduler apply,
         SerialScheduler leases,
         SerialScheduler background,

@@ -1,5 +1,8 @@
 package io.althing.node.recovery;
 
+import java.util.zip.CRC32C;
+import io.althing.journal.Journal;
+import io.althing.node.CorruptDataException;
 import io.althing.journal.JournalIdentity;
 import io.althing.journal.disk.Disk;
 import io.althing.journal.disk.DiskFile;
@@ -16,7 +19,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /// A member's data directory, which is locked while this object is in use. It contains:
@@ -24,6 +26,7 @@ import java.util.random.RandomGenerator;
 /// - `lock`: held while a member uses the directory
 /// - `identity`: the ids of cluster, member and directory, and how the member joined the cluster
 /// - `journal/`: the Raft log, unless it is configured to be elsewhere
+/// - `journal-end`: see [JournalEndFile]
 /// - `store/`: the engine's files
 /// - `skipped-commands`, `applying`: see [SkippedCommands] and [ReplayTrail]
 /// - `damaged`: exists if the data must no longer be used, and says why; see [Quarantine]
@@ -38,6 +41,7 @@ public record DataDirectory(
     private static final String STARTED_BEFORE =
             "if the cluster's members have changed since, start with --initial-cluster-state existing";
     private static final String INITIAL_MEMBER = "seed=";
+    private static final String CHECKSUM = "checksum";
     private static final String REPLACED_MEMBER = "in-place-of=";
 
     Path store() {
@@ -58,18 +62,13 @@ public record DataDirectory(
             Path file = root.resolve("identity");
             if (disk.exists(file)) {
                 String text = read(disk, file);
-                StoredIdentity found = parse(file, text, DataDirectory::storedIdentity);
+                StoredIdentity found = parse(file, text);
                 check(root, found.identity(), options.clusterId(), options.self());
                 checkJournal(root, journal, text);
                 Quarantine.check(disk, root);
                 return new DataDirectory(root, journal, found.identity(), found.bootstrap(), false, lock);
             }
-            if (disk.exists(root.resolve("journal")) || disk.exists(root.resolve("store"))) {
-                throw new MemberStartException(
-                        "data directory " + root + " holds data but no identity file: it is damaged; "
-                                + "restore the file from a copy, or move the directory away and add this member as"
-                                + " a new one");
-            }
+            checkIsUnused(disk, root, journal);
             JournalIdentity fresh = new JournalIdentity(
                     options.clusterId(), options.self().value(), new UUID(random.nextLong(), random.nextLong()));
             write(disk, root, journal, fresh, options.bootstrap());
@@ -85,15 +84,26 @@ public record DataDirectory(
 
     /// Returns the identity in a directory; empty if there is none.
     ///
-    /// @throws MemberStartException if it cannot be read
+    /// @throws MemberStartException if it cannot be read, or is missing beside data
     public static Optional<StoredIdentity> storedIdentity(Disk disk, Path root) throws MemberStartException {
         Path file = root.resolve("identity");
         try {
-            return disk.exists(file)
-                    ? Optional.of(parse(file, read(disk, file), DataDirectory::storedIdentity))
-                    : Optional.empty();
+            if (disk.exists(file)) {
+                return Optional.of(parse(file, read(disk, file)));
+            }
+            checkIsUnused(disk, root, root.resolve("journal"));
+            return Optional.empty();
         } catch (IOException e) {
             throw new MemberStartException("cannot read " + file + ": " + e.getMessage(), e);
+        }
+    }
+
+    /// Checks that a directory without an identity file has no data.
+    private static void checkIsUnused(Disk disk, Path root, Path journal) throws IOException, MemberStartException {
+        if (Journal.exists(disk, journal) || disk.exists(root.resolve("store"))) {
+            Quarantine.check(disk, root);
+            throw new CorruptDataException(
+                    "data directory " + root + ", with its journal in " + journal + ", holds data but no identity file");
         }
     }
 
@@ -171,10 +181,9 @@ public record DataDirectory(
     /// Writes the identity atomically.
     static void write(Disk disk, Path root, Path journal, JournalIdentity identity, BootstrapInfo bootstrapInfo)
             throws IOException {
-        StringBuilder text =
-                new StringBuilder("version=" + FORMAT + "\ncluster=" + hex(identity.clusterId()) + "\nmember="
-                        + hex(identity.memberId()) + "\ndirectory=" + identity.directory() + "\nfounder="
-                        + bootstrapInfo.isInitialMember() + "\n");
+        StringBuilder text = new StringBuilder("cluster=" + hex(identity.clusterId()) + "\nmember="
+                + hex(identity.memberId()) + "\ndirectory=" + identity.directory() + "\nfounder="
+                + bootstrapInfo.isInitialMember() + "\n");
         String elsewhere = elsewhere(root, journal);
         if (!elsewhere.isEmpty()) {
             text.append("journal=").append(elsewhere).append('\n');
@@ -197,17 +206,29 @@ public record DataDirectory(
                     .append(String.join(" ", initialMember.peerUrls()))
                     .append('\n');
         }
-        replace(disk, root.resolve("identity"), text.toString());
+        // The checksum comes early, so that a truncated file still has it.
+        String head = "version=" + FORMAT + "\n" + CHECKSUM + "=" + checksum(text.toString()) + "\n";
+        replace(disk, root.resolve("identity"), (head + text).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Returns the checksum of an identity file. It leaves out the path of the journal, because
+    /// operators edit that line.
+    private static String checksum(String text) {
+        var crc = new CRC32C();
+        text.lines()
+                .filter(line -> !line.matches("(version|journal|" + CHECKSUM + ")=.*"))
+                .forEach(line -> crc.update((line + "\n").getBytes(StandardCharsets.UTF_8)));
+        return hex(crc.getValue());
     }
 
     /// Writes a file atomically and durably.
-    static void replace(Disk disk, Path file, String text) throws IOException {
+    static void replace(Disk disk, Path file, byte[] content) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".new");
         if (disk.exists(temporary)) {
             disk.delete(temporary);
         }
         try (DiskFile out = disk.open(temporary, Disk.Open.CREATE)) {
-            out.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
+            out.write(ByteBuffer.wrap(content), 0);
             out.sync();
         }
         disk.rename(temporary, file);
@@ -220,10 +241,6 @@ public record DataDirectory(
             in.read(bytes, 0);
             return new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8);
         }
-    }
-
-    private static StoredIdentity storedIdentity(String text) {
-        return new StoredIdentity(identity(text), bootstrap(text));
     }
 
     private static JournalIdentity identity(String text) {
@@ -269,16 +286,16 @@ public record DataDirectory(
         }
     }
 
-    private static <T> T parse(Path file, String text, Function<String, T> parser) throws MemberStartException {
+    private static StoredIdentity parse(Path file, String text) throws MemberStartException {
         try {
             checkFormat(file, Integer.parseInt(value(text, "version")));
-            return parser.apply(text);
+            // Version 1.0 writes no checksum.
+            if (text.contains("\n" + CHECKSUM + "=") && !value(text, CHECKSUM).equals(checksum(text))) {
+                throw new IllegalArgumentException("it does not match its checksum");
+            }
+            return new StoredIdentity(identity(text), bootstrap(text));
         } catch (IllegalArgumentException e) {
-            throw new MemberStartException(
-                    "identity file " + file + " is damaged (" + e.getMessage()
-                            + "): restore it from a copy, or move the data directory away and add this member as a"
-                            + " new one",
-                    e);
+            throw new CorruptDataException("identity file " + file + " is damaged: " + e.getMessage(), e);
         }
     }
 

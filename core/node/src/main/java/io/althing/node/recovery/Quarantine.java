@@ -20,6 +20,7 @@ import java.util.random.RandomGenerator;
 /// its place, which starts empty. The damaged files are kept in a `quarantine-N` subdirectory.
 public final class Quarantine {
     private static final String MARKER = "damaged";
+    private static final String INTERRUPTED = "the replacement of its files was interrupted";
     private static final int MARKER_BYTES_MAX = 1 << 12;
 
     private static final System.Logger LOG = System.getLogger(Quarantine.class.getName());
@@ -47,15 +48,15 @@ public final class Quarantine {
         disk.syncDirectory(root);
     }
 
-    static void check(Disk disk, Path root) throws CorruptDataException, IOException {
+    static void check(Disk disk, Path root) throws MemberStartException, IOException {
         Path file = root.resolve(MARKER);
         if (disk.exists(file)) {
-            try (DiskFile in = disk.open(file, Disk.Open.READ)) {
-                ByteBuffer text = ByteBuffer.allocate((int) Math.min(in.size(), MARKER_BYTES_MAX));
-                in.read(text, 0);
-                throw new CorruptDataException("data directory " + root + " must not be used: "
-                        + new String(text.array(), 0, text.position(), StandardCharsets.UTF_8));
-            }
+            String reason = DataDirectory.read(disk, file);
+            String message = "data directory " + root + " must not be used: " + reason;
+            // An interrupted replacement has lost nothing, and a repair would mix its two sets of files.
+            throw reason.startsWith(INTERRUPTED)
+                    ? new MemberStartException(message)
+                    : new CorruptDataException(message);
         }
     }
 
@@ -76,6 +77,7 @@ public final class Quarantine {
             Path quarantine = nextQuarantine(disk, root);
             disk.createDirectories(quarantine);
             move(disk, root.resolve("store"), quarantine.resolve("store"));
+            move(disk, root.resolve(JournalEndFile.NAME), quarantine.resolve(JournalEndFile.NAME));
             move(disk, successor.journalDirectory(), journalQuarantine(root, successor.journalDirectory(), quarantine));
             syncJournalParent(disk, root, successor.journalDirectory());
             disk.syncDirectory(quarantine);
@@ -115,29 +117,32 @@ public final class Quarantine {
             Path quarantine = nextQuarantine(disk, root);
             Path journalQuarantine = journalQuarantine(root, journal, quarantine);
             disk.createDirectories(quarantine);
-            markDamaged(
-                    disk,
-                    root,
-                    "the replacement of its files was interrupted. Old files: " + quarantine + " and "
-                            + journalQuarantine
-                            + " (journal). New files: " + replacement + " and " + newJournal
-                            + " (journal). To continue, move journal, store and identity of one set to their"
-                            + " places, delete the file " + root.resolve(MARKER) + " and start the member again");
+            Path marker = root.resolve(MARKER);
+            String damage = disk.exists(marker) ? DataDirectory.read(disk, marker) : null;
+            String note = INTERRUPTED + ". Old files: " + quarantine + " and " + journalQuarantine
+                    + " (journal). New files: " + replacement + " and " + newJournal
+                    + " (journal). To continue, move journal, store and identity of one set to their"
+                    + " places, delete the file " + marker + " and start the member again";
+            DataDirectory.replace(disk, marker, note.getBytes(StandardCharsets.UTF_8));
             try {
-                disk.rename(journal, journalQuarantine);
+                move(disk, journal, journalQuarantine);
             } catch (IOException e) {
-                disk.delete(root.resolve(MARKER));
+                if (damage == null) {
+                    disk.delete(marker);
+                } else {
+                    DataDirectory.replace(disk, marker, damage.getBytes(StandardCharsets.UTF_8));
+                }
                 throw new IOException("the journal cannot be moved to " + journalQuarantine + ": " + e.getMessage(), e);
             }
             disk.rename(newJournal, journal);
             syncJournalParent(disk, root, journal);
-            for (String part : List.of("store", "identity")) {
-                disk.rename(root.resolve(part), quarantine.resolve(part));
-                disk.rename(replacement.resolve(part), root.resolve(part));
+            for (String part : List.of("store", "identity", JournalEndFile.NAME)) {
+                move(disk, root.resolve(part), quarantine.resolve(part));
+                move(disk, replacement.resolve(part), root.resolve(part));
             }
             disk.syncDirectory(quarantine);
             disk.syncDirectory(root);
-            disk.delete(root.resolve(MARKER));
+            disk.delete(marker);
             disk.syncDirectory(root);
             return quarantine;
         } finally {

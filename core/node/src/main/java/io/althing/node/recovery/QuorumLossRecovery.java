@@ -1,111 +1,141 @@
 package io.althing.node.recovery;
 
-import io.althing.journal.Journal;
 import io.althing.journal.JournalException;
+import io.althing.journal.JournalRecovery;
+import io.althing.journal.JournalSalvage;
 import io.althing.journal.disk.Disk;
 import io.althing.node.ApplyStep;
+import io.althing.node.CorruptDataException;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
 import io.althing.raft.log.LogEntry;
+import io.althing.raft.log.LogPosition;
 import io.althing.store.Store;
-import io.althing.store.engine.EngineDirectory;
+import io.althing.store.engine.EngineFailure;
+import io.althing.store.engine.RocksDbDirectory;
 import io.althing.store.module.StateMachineModules;
 import java.io.IOException;
-import java.util.List;
+import java.nio.file.Path;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
-/// Recovers the data of one member after the majority of its cluster is permanently lost. It
-/// applies every entry in the journal, even those not known to be committed. These include all
-/// acknowledged entries that reached this disk, and no other member is left to contradict them.
-public final class QuorumLossRecovery implements AutoCloseable {
-    private static final int READ_BYTES_MAX = 8 << 20;
+/// Recovers the data of one member when no majority of its cluster can help. It applies every entry
+/// in the journal, even those not known to be committed. These include all acknowledged entries
+/// that reached this disk, and no other member is left to contradict them.
+///
+/// It works on a copy of the store, so the member's journal and store do not change. If they are
+/// damaged, the result is the latest state that the intact parts give without a gap in the log.
+public final class QuorumLossRecovery {
+    private final MemberOptions options;
+    private final Disk disk;
+    private final StateMachineModules modules;
+    private final RocksDbDirectory engines;
 
-    private final DataDirectory directory;
-    private final Journal journal;
-    private final LogReplay logReplay;
-
-    private QuorumLossRecovery(DataDirectory directory, Journal journal, LogReplay logReplay) {
-        this.directory = directory;
-        this.journal = journal;
-        this.logReplay = logReplay;
+    /// Receives the recovered store, which is closed afterwards.
+    public interface Result {
+        /// Uses the store.
+        ///
+        /// @param highestIndex the highest index of any intact entry in the journal
+        void accept(Store store, long highestIndex) throws IOException;
     }
 
-    /// Opens a member's data directory, and applies its whole journal to its store.
+    public QuorumLossRecovery(MemberOptions options, Disk disk, StateMachineModules modules) {
+        this.options = options;
+        this.disk = disk;
+        this.modules = modules;
+        this.engines = new RocksDbDirectory(options.directory().resolve("store"));
+    }
+
+    /// Checks the data directory as a start does. Returns its damage, or null if it is intact.
     ///
-    /// @throws MemberStartException if the directory is in use, belongs to another member, or is
-    ///     damaged
-    public static QuorumLossRecovery open(
-            MemberOptions options,
-            Disk disk,
-            EngineDirectory engines,
-            RandomGenerator random,
-            StateMachineModules modules)
-            throws MemberStartException {
-        DataDirectory directory = DataDirectory.open(disk, options, random);
-        LogReplay logReplay = null;
+    /// @throws MemberStartException if the directory is in use, or belongs to another member
+    public @Nullable CorruptDataException findDamage(RandomGenerator random) throws MemberStartException {
         try {
-            logReplay = new LogReplay(engines.open(), modules);
-            QuorumLossRecovery quorumLossRecovery = new QuorumLossRecovery(
-                    directory, StartupRecovery.openJournal(disk, directory, options, logReplay.store()), logReplay);
-            quorumLossRecovery.skip(disk, options);
-            quorumLossRecovery.replayJournal();
-            return quorumLossRecovery;
-        } catch (MemberStartException e) {
-            if (logReplay != null) {
-                logReplay.close();
+            DataDirectory directory = DataDirectory.open(disk, options, random);
+            try (JournalRecovery _ = StartupRecovery.check(disk, engines, modules, directory, options)) {
+                return null;
+            } finally {
+                DataDirectory.release(directory.lock());
             }
-            DataDirectory.release(directory.lock());
-            throw e;
+        } catch (CorruptDataException e) {
+            return e;
+        }
+    }
+
+    /// Applies the journal to a copy of the store.
+    ///
+    /// @param work a directory for the copy, which is deleted afterwards
+    /// @throws MemberStartException if the store is damaged, and the journal cannot rebuild it
+    public void recover(Path work, Result result) throws MemberStartException, IOException {
+        AutoCloseable lock = DataDirectory.lock(disk, options.directory());
+        try {
+            var copy = new RocksDbDirectory(work);
+            engines.copyTo(copy);
+            EngineFailure storeDamage = damageOf(copy);
+            if (storeDamage != null) {
+                disk.deleteTree(work);
+            }
+            try (var replay = new LogReplay(copy.open(), modules)) {
+                options.bootstrap().initializeStore(replay.store());
+                long highestIndex = replayJournal(replay, storeDamage);
+                result.accept(replay.store(), highestIndex);
+            }
+        } catch (JournalException e) {
+            throw new MemberStartException(String.valueOf(e.getMessage()), e);
+        } finally {
+            DataDirectory.release(lock);
+            disk.deleteTree(work);
+        }
+    }
+
+    private static @Nullable EngineFailure damageOf(RocksDbDirectory store) {
+        try {
+            store.inspect().close();
+            return null;
+        } catch (EngineFailure e) {
+            if (!e.isDamage()) {
+                throw e;
+            }
+            return e;
+        }
+    }
+
+    private long replayJournal(LogReplay replay, @Nullable EngineFailure storeDamage)
+            throws IOException, JournalException, MemberStartException {
+        Store.Applied applied = replay.store().applied();
+        var position = new LogPosition(applied.term(), applied.index());
+        try (var journal = JournalSalvage.read(disk, options.journalDirectory(), options.journal(), position)) {
+            long next = applied.index() + 1;
+            if (storeDamage != null && journal.entry(next) == null) {
+                throw new MemberStartException(
+                        "no consistent state can be recovered from " + options.directory() + ": the store is damaged,"
+                                + " and the journal does not reach back to the first entry. Restore a backup or a"
+                                + " snapshot: see `althing ctl snapshot restore --help`",
+                        storeDamage);
+            }
+            SkippedCommands skipped = skip(journal, applied.index());
+            while (journal.entry(next++) instanceof LogEntry entry) {
+                replay.apply(skipped.mark(entry));
+            }
+            replay.publish();
+            return journal.highestIndex();
         }
     }
 
     /// Skips the commands that the operator has named. No other member is left to agree.
-    private void skip(Disk disk, MemberOptions options) throws MemberStartException {
-        long appliedIndex = store().applied().index();
-        var skipped = SkippedCommands.open(disk, options.directory(), journal, appliedIndex);
-        try {
-            for (ApplyStep step : options.skippedSteps()) {
-                if (skipped.steps().contains(step)) {
-                    continue;
-                }
-                if (step.index() <= appliedIndex
-                        || journal.read(step.index(), 1).stream()
-                                .noneMatch(entry -> SkippedCommands.isPending(step, entry))) {
-                    throw new MemberStartException("--skip-command " + step + " names no command that this member"
-                            + " has yet to apply: copy the value from the line event=apply_held of its log");
-                }
-                skipped.add(step);
+    private SkippedCommands skip(JournalSalvage journal, long appliedIndex) throws MemberStartException, IOException {
+        var skipped = SkippedCommands.open(disk, options.directory(), appliedIndex);
+        for (ApplyStep step : options.skippedSteps()) {
+            if (skipped.steps().contains(step)) {
+                continue;
             }
-        } catch (IOException | JournalException e) {
-            throw new MemberStartException("cannot skip a command: " + e.getMessage(), e);
-        }
-    }
-
-    private void replayJournal() throws MemberStartException {
-        try {
-            long next = logReplay.store().applied().index() + 1;
-            while (next <= journal.lastIndex()) {
-                List<LogEntry> entries = journal.read(next, READ_BYTES_MAX);
-                if (entries.isEmpty()) {
-                    throw new MemberStartException("the journal lacks entry " + next);
-                }
-                entries.forEach(logReplay::apply);
-                next = entries.getLast().index() + 1;
+            LogEntry entry = journal.entry(step.index());
+            if (entry == null || !SkippedCommands.isPending(step, skipped.mark(entry))) {
+                throw new MemberStartException("--skip-command " + step + " names no command that this member"
+                        + " has yet to apply: copy the value from the line event=apply_held of its log");
             }
-            logReplay.publish();
-        } catch (JournalException e) {
-            throw new MemberStartException(String.valueOf(e.getMessage()), e);
+            skipped.add(step);
         }
-    }
-
-    public Store store() {
-        return logReplay.store();
-    }
-
-    @Override
-    public void close() {
-        logReplay.close();
-        journal.close();
-        DataDirectory.release(directory.lock());
+        return skipped;
     }
 }

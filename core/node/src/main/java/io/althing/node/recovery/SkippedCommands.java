@@ -1,6 +1,6 @@
 package io.althing.node.recovery;
 
-import io.althing.journal.Journal;
+import java.nio.charset.StandardCharsets;
 import io.althing.journal.disk.Disk;
 import io.althing.node.ApplyStep;
 import io.althing.node.MemberStartException;
@@ -43,8 +43,8 @@ public final class SkippedCommands {
         this.endedIndex = appliedIndex;
     }
 
-    /// Loads the file, and makes the journal mark the entries that it returns.
-    public static SkippedCommands open(Disk disk, Path directory, Journal journal, long appliedIndex)
+    /// Loads the file. Pass every entry that is read from the journal through [#mark].
+    public static SkippedCommands open(Disk disk, Path directory, long appliedIndex)
             throws MemberStartException {
         Path file = directory.resolve("skipped-commands");
         try {
@@ -54,9 +54,7 @@ public final class SkippedCommands {
                             .map(ApplyStep::parse)
                             .toList()
                     : List.of();
-            var skipped = new SkippedCommands(disk, file, steps, appliedIndex);
-            journal.readThrough(skipped::mark);
-            return skipped;
+            return new SkippedCommands(disk, file, steps, appliedIndex);
         } catch (IOException | IllegalArgumentException e) {
             throw new MemberStartException("cannot use " + file + ": " + e.getMessage(), e);
         }
@@ -81,8 +79,8 @@ public final class SkippedCommands {
                 return SkipState.APPLIED;
             }
             List<ApplyStep> all = Stream.concat(steps.stream(), Stream.of(step)).toList();
-            DataDirectory.replace(
-                    disk, file, all.stream().map(each -> each + "\n").collect(Collectors.joining()));
+            String text = all.stream().map(each -> each + "\n").collect(Collectors.joining());
+            DataDirectory.replace(disk, file, text.getBytes(StandardCharsets.UTF_8));
             if (running != null && isPending(step, running)) {
                 isRunningAbandoned = true;
             }
@@ -114,7 +112,8 @@ public final class SkippedCommands {
         endedIndex = index;
     }
 
-    private LogEntry mark(LogEntry logEntry) {
+    /// Returns the entry with marks for the steps that are skipped in it.
+    public LogEntry mark(LogEntry logEntry) {
         LogEntry marked = logEntry;
         for (ApplyStep step : steps) {
             if (isPending(step, marked)) {

@@ -1,5 +1,11 @@
 package io.althing.node.recovery;
 
+import io.althing.journal.JournalEnd;
+import io.althing.journal.JournalRecovery;
+import io.althing.store.engine.EngineDirectory;
+import io.althing.store.module.StateMachineModules;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import io.althing.journal.Journal;
 import io.althing.journal.JournalException;
 import io.althing.journal.disk.Disk;
@@ -27,7 +33,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /// Opens the store and the journal when a member starts, and makes them consistent with each other.
-/// It refuses damaged files.
+/// [#check] refuses damaged files before anything is written.
 public final class StartupRecovery {
     private static final int READ_BYTES_MAX = 8 << 20;
 
@@ -38,52 +44,105 @@ public final class StartupRecovery {
 
     private StartupRecovery() {}
 
-    public static Store openStore(Environment environment, DataDirectory directory, MemberOptions options)
+    /// Checks the store and the journal, and that they fit together. It changes no file.
+    ///
+    /// @return the checked journal; null if the directory has never had a journal, as far as the
+    ///     files show. Only then may the store be missing
+    /// @throws CorruptDataException if the member may have lost votes or entries
+    public static @Nullable JournalRecovery check(
+            Disk disk,
+            EngineDirectory engines,
+            StateMachineModules modules,
+            DataDirectory directory,
+            MemberOptions options)
             throws MemberStartException {
         try {
-            Engine engine = environment.engines().open();
-            try {
-                // Check the feature level (the version of the stored format) first, because data of a newer version
-                // would look damaged.
-                String refusal = FeatureGate.refusal(StoreLoader.featureLevel(engine), options);
-                if (refusal != null) {
-                    engine.close();
-                    throw new MemberStartException(refusal);
+            boolean hasJournal = Journal.exists(disk, directory.journal());
+            long appliedIndex = 0;
+            if (hasJournal || !engines.isEmpty()) {
+                try (Store store = openStore(engines::inspect, modules, directory, options)) {
+                    appliedIndex = store.applied().index();
                 }
-                Store store = Store.open(engine, environment.modules(), options.store());
-                store.onReadFailure(failure -> environment
-                        .fatalErrorHandler()
-                        .halt("a read of the store failed: " + failure.getMessage(), failure));
-                return store;
-            } catch (IllegalArgumentException e) {
-                engine.close();
-                throw new MemberStartException(
-                        "the store in " + directory.store() + " cannot be opened: " + e.getMessage(), e);
             }
+            SkippedCommands.open(disk, directory.root(), appliedIndex);
+            JournalEnd synced = JournalEndFile.read(disk, directory);
+            if (hasJournal) {
+                JournalRecovery journal =
+                        JournalRecovery.read(disk, directory.journal(), directory.identity(), options.journal(), synced);
+                checkContinues(journal, appliedIndex, directory);
+                return journal;
+            }
+            if (synced != null || !BootstrapInfo.isInitialIndex(appliedIndex)) {
+                throw new CorruptDataException("the journal in " + directory.journal()
+                        + " is gone, but the log had reached entry "
+                        + Math.max(appliedIndex, synced == null ? 0 : synced.lastIndex()));
+            }
+            return null;
+        } catch (JournalException e) {
+            throw refusal(e);
+        } catch (IOException e) {
+            throw new MemberStartException("cannot read data directory " + directory.root() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static void checkContinues(JournalRecovery journal, long appliedIndex, DataDirectory directory)
+            throws CorruptDataException {
+        if (Math.max(appliedIndex, directory.bootstrap().initializedIndex()) < journal.startIndex()) {
+            journal.close();
+            throw new CorruptDataException("the store in " + directory.store() + " is damaged or was replaced: it has"
+                    + " applied the log up to index " + appliedIndex + ", but the journal starts after "
+                    + journal.startIndex());
+        }
+    }
+
+    /// Opens the store for writing, after [#check].
+    public static Store openStore(Environment environment, DataDirectory directory, MemberOptions options)
+            throws MemberStartException {
+        Store store = openStore(environment.engines()::open, environment.modules(), directory, options);
+        store.onReadFailure(failure ->
+                environment.fatalErrorHandler().halt("a read of the store failed: " + failure.getMessage(), failure));
+        return store;
+    }
+
+    private static Store openStore(
+            Supplier<Engine> opener, StateMachineModules modules, DataDirectory directory, MemberOptions options)
+            throws MemberStartException {
+        Engine unused = null;
+        try {
+            Engine engine = opener.get();
+            unused = engine;
+            // Check the feature level (the version of the stored format) first, because data of a newer version
+            // would look damaged.
+            if (FeatureGate.refusal(StoreLoader.featureLevel(engine), options) instanceof String refusal) {
+                throw new MemberStartException(refusal);
+            }
+            Store store = Store.open(engine, modules, options.store());
+            unused = null;
+            return store;
+        } catch (IllegalArgumentException e) {
+            throw new MemberStartException(
+                    "the store in " + directory.store() + " cannot be opened: " + e.getMessage(), e);
         } catch (EngineFailure e) {
             if (e.isDamage()) {
                 throw new CorruptDataException(
                         "the store in " + directory.store() + " is damaged: " + e.getMessage(), e);
             }
             throw e;
+        } finally {
+            if (unused != null) {
+                unused.close();
+            }
         }
     }
 
-    /// Opens the journal, or creates it on a member's first start.
+    /// Opens the journal for writing, or creates it on a member's first start.
     ///
-    /// @param store the opened store; the log must reach at least its applied index
-    public static Journal openJournal(Disk disk, DataDirectory directory, MemberOptions options, Store store)
+    /// @param checked the result of [#check]
+    public static Journal openJournal(
+            Disk disk, DataDirectory directory, MemberOptions options, Store store, @Nullable JournalRecovery checked)
             throws MemberStartException {
         try {
-            if (isEmpty(disk, directory)) {
-                if (!directory.isNew()
-                        && !BootstrapInfo.isInitialIndex(store.applied().index())) {
-                    throw new CorruptDataException(
-                            "the journal in " + directory.journal() + " is gone but the store is at index "
-                                    + store.applied().index()
-                                    + ": votes and acknowledged entries may be lost; "
-                                    + "move its data directory away and add this member as a new one");
-                }
+            if (checked == null) {
                 return Journal.create(
                         disk,
                         directory.journal(),
@@ -91,28 +150,11 @@ public final class StartupRecovery {
                         options.journal(),
                         directory.bootstrap().start());
             }
-            Journal journal = Journal.open(disk, directory.journal(), directory.identity(), options.journal());
-            reconcile(journal, store, directory);
+            Journal journal = checked.open();
+            reconcile(journal, store);
             return journal;
         } catch (JournalException e) {
             throw refusal(e);
-        } catch (IOException e) {
-            throw new MemberStartException(
-                    "cannot open the journal in " + directory.journal() + ": " + e.getMessage(), e);
-        }
-    }
-
-    /// Returns whether a directory from an earlier start has no journal, and its store has applied
-    /// nothing. That happens after a crash during the very first start, but also if the files were
-    /// deleted.
-    public static boolean isJournalMissing(Disk disk, DataDirectory directory, Store store)
-            throws MemberStartException {
-        try {
-            return !directory.isNew()
-                    && BootstrapInfo.isInitialIndex(store.applied().index())
-                    && isEmpty(disk, directory);
-        } catch (IOException e) {
-            throw new MemberStartException("cannot read directory " + directory.journal() + ": " + e.getMessage(), e);
         }
     }
 
@@ -121,24 +163,11 @@ public final class StartupRecovery {
         return e.isDamage() ? new CorruptDataException(message, e) : new MemberStartException(message, e);
     }
 
-    private static boolean isEmpty(Disk disk, DataDirectory directory) throws IOException {
-        return !disk.exists(directory.journal())
-                || disk.list(directory.journal()).isEmpty();
-    }
-
     /// Makes the journal consistent with the store. A crash during the installation of a snapshot
     /// can leave the store ahead of the journal, and the journal is then reset to the store's
     /// position.
-    private static void reconcile(Journal journal, Store store, DataDirectory directory) throws MemberStartException {
+    private static void reconcile(Journal journal, Store store) {
         Store.Applied applied = store.applied();
-        if (applied.index() < journal.start().position().index()) {
-            throw new CorruptDataException(
-                    "the store in " + directory.store() + " has applied up to index " + applied.index()
-                            + " but the journal starts after "
-                            + journal.start().position().index()
-                            + ": the store was damaged or replaced; move the data directory away and add this"
-                            + " member as a new one");
-        }
         // Also reset a longer journal that has another term at the store's index, because its entries from there on
         // were never committed.
         if (applied.index() > journal.lastIndex()
@@ -157,7 +186,7 @@ public final class StartupRecovery {
                 List<LogEntry> read = journal.read(next, READ_BYTES_MAX);
                 if (read.isEmpty()) {
                     throw new CorruptDataException("the journal lacks entry " + next + " although it reaches to "
-                            + journal.lastIndex() + "; move the data directory away and add this member as a new one");
+                            + journal.lastIndex());
                 }
                 for (LogEntry entry : read) {
                     // Drop old entries from memory only before adding a command, so that the last command always

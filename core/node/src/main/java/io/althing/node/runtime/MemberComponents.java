@@ -1,5 +1,6 @@
 package io.althing.node.runtime;
 
+import io.althing.node.recovery.JournalEndFile;
 import io.althing.journal.Journal;
 import io.althing.node.DiskBudget;
 import io.althing.node.LeaderInfo;
@@ -43,6 +44,7 @@ final class MemberComponents {
     private final Environment environment;
     private final Journal journal;
     private final JournalWriter journalWriter;
+    private final JournalEndFile journalEnd;
     private final Applier applier;
     private final ApplyMonitor applyMonitor;
     private final SnapshotManager snapshotManager;
@@ -75,14 +77,15 @@ final class MemberComponents {
         this.environment = environment;
         this.store = store;
         this.journal = journal;
+        this.journalEnd = new JournalEndFile(environment.disk(), directory, journal);
         this.elections = new ElectionLogger(
                 options.name(), this::nameOf, environment.monotonicClock(), environment.metrics().elections);
         long incarnation = environment.random().nextLong();
         var skipped = SkippedCommands.open(
                 environment.disk(),
                 options.directory(),
-                journal,
                 store.applied().index());
+        journal.readThrough(skipped::mark);
         this.applyMonitor = newApplyMonitor();
         RecoveredState recovered = StartupRecovery.recovered(journal, store);
         Raft raft = newRaft(recovered);
@@ -247,6 +250,7 @@ final class MemberComponents {
             environment.peerNetwork().start(directory.identity().directory(), peerEventHandler);
             core.wake();
         });
+        journalEnd.follow(environment.journalEnd());
         leases.start();
         snapshotManager.start();
         applier.startMaintenance();
@@ -270,6 +274,7 @@ final class MemberComponents {
         SerialSchedulers.runAndWait(environment.background(), () -> {});
         SerialSchedulers.runAndWait(journalWriter::runAfterSync, journal::close);
         SerialSchedulers.runLast(environment.journal(), () -> {});
+        SerialSchedulers.runLast(environment.journalEnd(), journalEnd::close);
         // Let the background thread close the file that it was preparing for the next journal segment.
         SerialSchedulers.runLast(environment.background(), () -> {});
     }

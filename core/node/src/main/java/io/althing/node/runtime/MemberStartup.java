@@ -1,5 +1,6 @@
 package io.althing.node.runtime;
 
+import io.althing.journal.JournalRecovery;
 import io.althing.journal.Journal;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.MemberOptions;
@@ -36,13 +37,18 @@ public final class MemberStartup {
         DataDirectory directory = DataDirectory.open(environment.disk(), options, environment.random());
         List<AutoCloseable> opened = new ArrayList<>(List.of(directory.lock()));
         try {
-            Store store = StartupRecovery.openStore(environment, directory, options);
-            opened.addFirst(store);
-            if (StartupRecovery.isJournalMissing(environment.disk(), directory, store)) {
+            JournalRecovery checked = StartupRecovery.check(
+                    environment.disk(), environment.engines(), environment.modules(), directory, options);
+            if (checked != null) {
+                opened.addFirst(checked);
+            } else if (!directory.isNew()) {
+                // Either the first start has crashed, or all files with data were deleted.
                 directory = directory.withNewDirectoryId(environment.disk(), environment.random());
             }
+            Store store = StartupRecovery.openStore(environment, directory, options);
+            opened.addFirst(store);
             directory.bootstrap().initializeStore(store);
-            Journal journal = StartupRecovery.openJournal(environment.disk(), directory, options, store);
+            Journal journal = StartupRecovery.openJournal(environment.disk(), directory, options, store, checked);
             opened.addFirst(journal);
             journal.prepareSegments(environment.background());
             journal.findings().forEach(finding -> LOG.log(System.Logger.Level.WARNING, finding));

@@ -62,6 +62,7 @@ class StoreFlusherTest {
                 scheduler,
                 scheduler,
                 scheduler,
+                scheduler,
                 scheduler::execute,
                 (reason, cause) -> {
                     throw new AssertionError(reason, cause);

@@ -148,6 +148,7 @@ final class VirtualCluster {
                 scheduler,
                 scheduler,
                 scheduler,
+                scheduler,
                 scheduler::execute,
                 new StopHandler(id, memberRun),
                 new NodeMetrics(Long.MAX_VALUE),

@@ -7,6 +7,19 @@ public interface EngineDirectory {
     /// of an unfinished [Staging].
     Engine open();
 
+    /// Opens the engine that [#open] would open, for reading only. It changes no file, and creates
+    /// no engine.
+    ///
+    /// @throws EngineFailure if there is no engine, or if it is damaged
+    default Engine inspect() {
+        return open();
+    }
+
+    /// Returns whether there is no file with data, as before the first flush.
+    default boolean isEmpty() {
+        return false;
+    }
+
     /// Starts to receive a copy of another engine. Only one copy can be received at a time. The
     /// current engine does not change before [Staging#promote].
     Staging stage();

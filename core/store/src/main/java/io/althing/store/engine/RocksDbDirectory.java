@@ -58,7 +58,10 @@ public final class RocksDbDirectory implements EngineDirectory {
 
     RocksDbEngine openEngine() {
         try {
-            Files.createDirectories(directory);
+            if (!Files.exists(directory)) {
+                Files.createDirectories(directory);
+                DurableFiles.sync(directory.resolve(".."));
+            }
             finishPromotion();
             DurableFiles.delete(staging);
             DurableFiles.delete(directory.resolve("aside"));
@@ -71,6 +74,26 @@ public final class RocksDbDirectory implements EngineDirectory {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot prepare " + directory + " for the store: " + e.getMessage(), e);
         }
+    }
+
+    @Override
+    public Engine inspect() {
+        return RocksDbEngine.inspect(current());
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return !RocksDbFiles.hasTables(current());
+    }
+
+    /// Copies the engine into an empty directory, mostly as hard links, so that a recovery can
+    /// work on the copy. The engine must be closed, and may be damaged.
+    public void copyTo(RocksDbDirectory target) throws IOException {
+        RocksDbFiles.copy(current(), target.engine);
+    }
+
+    private Path current() {
+        return Files.exists(ready) ? ready : engine;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.althing.store.engine;
 
+import java.util.EnumSet;
+import io.althing.store.data.UnreadableDataException;
 import io.althing.store.data.ExpectedSize;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,6 +39,10 @@ final class RocksDbEngine implements Engine {
     /// The room for the files that RocksDB writes when it is opened.
     private static final long OPEN_BYTES = 512 << 10;
 
+    /// Up to this size, [#inspect] reads all tables. It would delay the start of a larger store by
+    /// seconds, so damage in a larger store is found when the damaged block is read.
+    private static final long VERIFIED_BYTES_MAX = 256 << 20;
+
     private final Path directory;
     private final Path checkpoints;
     private final RocksDbOptions options;
@@ -63,7 +69,9 @@ final class RocksDbEngine implements Engine {
     /// The bytes that were written since the free space was checked. Used by the writer only.
     private long uncheckedBytes;
 
-    private RocksDbEngine(Path directory, Path checkpoints, EngineSpace space) throws RocksDBException {
+    private RocksDbEngine(Path directory, Path checkpoints, EngineSpace space, boolean isReadOnly) throws RocksDBException {
+        // A new database would delete the tables that it finds.
+        boolean mayCreate = !isReadOnly && !RocksDbFiles.hasTables(directory);
         this.directory = directory;
         this.checkpoints = checkpoints;
         this.space = space;
@@ -76,8 +84,11 @@ final class RocksDbEngine implements Engine {
                     new ColumnFamilyDescriptor(column.name().getBytes(StandardCharsets.UTF_8), options.of(column)));
         }
         this.families = new ArrayList<>();
+        options.database.setCreateIfMissing(mayCreate).setCreateMissingColumnFamilies(mayCreate);
         try {
-            this.database = RocksDB.open(options.database, directory.toString(), descriptors, families);
+            this.database = isReadOnly
+                    ? RocksDB.openReadOnly(options.database, directory.toString(), descriptors, families)
+                    : RocksDB.open(options.database, directory.toString(), descriptors, families);
         } catch (RocksDBException e) {
             options.close();
             throw e;
@@ -88,17 +99,47 @@ final class RocksDbEngine implements Engine {
                 .toArray();
     }
 
-    /// Opens or creates the engine in `directory`.
+    /// Opens the engine in `directory`, or creates it if the directory has no data.
     ///
     /// @param checkpoints the directory for checkpoints. It must be on the same file system, so
     ///     that checkpoints are hard links instead of copies
     static RocksDbEngine open(Path directory, Path checkpoints, EngineSpace space) {
         NativeLibrary.load();
         try {
-            return new RocksDbEngine(directory, checkpoints, space);
+            return new RocksDbEngine(directory, checkpoints, space, false);
         } catch (RocksDBException e) {
-            throw new EngineFailure("cannot open the store in " + directory + hint(directory), e);
+            throw cannotOpen(directory, e);
         }
+    }
+
+    /// Opens the engine in `directory` for reading, without changing a file.
+    static RocksDbEngine inspect(Path directory) {
+        NativeLibrary.load();
+        RocksDbEngine engine = null;
+        try {
+            engine = new RocksDbEngine(directory, directory, EngineSpace.UNLIMITED, true);
+            if (engine.sizeBytes() <= VERIFIED_BYTES_MAX) {
+                engine.database.verifyChecksum();
+            }
+            return engine;
+        } catch (RocksDBException e) {
+            if (engine != null) {
+                engine.close();
+            }
+            throw cannotOpen(directory, e);
+        }
+    }
+
+    private static EngineFailure cannotOpen(Path directory, RocksDBException failure) {
+        String hint = hint(directory);
+        // RocksDB reports some damage with these codes, such as a manifest that ends before it lists all columns.
+        boolean isDamage = hint.isEmpty()
+                && failure.getStatus() instanceof Status status
+                && EnumSet.of(Status.Code.InvalidArgument, Status.Code.NotFound, Status.Code.NotSupported)
+                        .contains(status.getCode());
+        return new EngineFailure(
+                "cannot open the store in " + directory + hint,
+                isDamage ? new UnreadableDataException(String.valueOf(failure.getMessage())) : failure);
     }
 
     /// Returns advice for the error message if the database has columns that this version does not

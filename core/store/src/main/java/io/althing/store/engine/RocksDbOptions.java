@@ -56,8 +56,6 @@ final class RocksDbOptions implements AutoCloseable {
         // The Raft journal is the write-ahead log, so RocksDB's own is disabled for each write;
         // atomic flush then keeps the columns consistent with each other after a crash.
         database = DBOptions.getDBOptionsFromProps(withoutHost)
-                .setCreateIfMissing(true)
-                .setCreateMissingColumnFamilies(true)
                 .setAtomicFlush(true)
                 .setParanoidChecks(true)
                 .setDbWriteBufferSize(fileBytes)

@@ -21,6 +21,7 @@ import java.time.Duration;
 public final class AutoRepair {
     private static final System.Logger LOG = System.getLogger(AutoRepair.class.getName());
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+    private static final String REPLACE = "move the data directory away and run: althing ctl member replace ";
 
     private AutoRepair() {}
 
@@ -32,11 +33,42 @@ public final class AutoRepair {
     ///     or cannot be reached. The files are not changed in these cases.
     public static ClusterBootstrap run(ServerConfig config, CorruptDataException damage) throws MemberStartException {
         if (!config.isAutoRepair()) {
-            throw damage;
+            throw refusal(config, damage, "--auto-repair is off", REPLACE + config.name());
         }
-        JournalIdentity lost = MemberStartup.storedIdentity(config.dataDirectory())
-                .orElseThrow(() -> damage)
-                .identity();
+        JournalIdentity lost;
+        try {
+            lost = MemberStartup.storedIdentity(config.dataDirectory())
+                    .orElseThrow(() -> damage)
+                    .identity();
+        } catch (CorruptDataException _) {
+            String advice = "restore its identity file from a copy, or " + REPLACE + config.name();
+            throw refusal(config, damage, "the id of this member is unknown", advice);
+        }
+        ClusterBootstrap successor = requestSuccessor(config, lost, damage);
+        try {
+            Path quarantine =
+                    Quarantine.resetForNewMember(new LocalDisk(), successor.options(config), new SecureRandom());
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "event=quarantined reason=\"{0}\" kept={1} member={2} old_id={3} new_id={4}",
+                    damage.getMessage(),
+                    quarantine,
+                    config.name(),
+                    Long.toHexString(lost.memberId()),
+                    successor.self());
+            return successor;
+        } catch (IOException e) {
+            throw new MemberStartException(
+                    damage.getMessage() + "; the damaged files cannot be moved aside: " + e.getMessage(), e);
+        }
+    }
+
+    private static ClusterBootstrap requestSuccessor(
+            ServerConfig config, JournalIdentity lost, CorruptDataException damage) throws MemberStartException {
+        if (config.initialCluster().size() == 1) {
+            String advice = "add them to --initial-cluster, and start this member again";
+            throw refusal(config, damage, "--initial-cluster names no other member", advice);
+        }
         try (InitialPeers initialPeers = InitialPeers.of(config)) {
             ReplacementRequest request =
                     new ReplacementRequest(lost.clusterId(), new MemberId(lost.memberId()), lost.directory());
@@ -49,30 +81,23 @@ public final class AutoRepair {
             BootstrapInfo.ReplacedMember founder = config.isJoining()
                     ? null
                     : ClusterBootstrap.founding(config).asFounder();
-            ClusterBootstrap successor = ClusterBootstrap.expectedMember(clusterInfo, self, founder);
-            Path quarantine =
-                    Quarantine.resetForNewMember(new LocalDisk(), successor.options(config), new SecureRandom());
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "event=quarantined reason=\"{0}\" kept={1} member={2} old_id={3} new_id={4}",
-                    damage.getMessage(),
-                    quarantine,
-                    config.name(),
-                    Long.toHexString(lost.memberId()),
-                    self.id());
-            return successor;
+            return ClusterBootstrap.expectedMember(clusterInfo, self, founder);
         } catch (IOException e) {
-            throw new MemberStartException(
-                    damage.getMessage() + "; no new member can take its place now (" + e.getMessage()
-                            + "). Nothing was changed; " + advice(config),
-                    e);
+            String advice = "start this member again when a majority is healthy. If most members are damaged, start"
+                    + " an intact member with --force-new-cluster";
+            throw refusal(config, damage, String.valueOf(e.getMessage()), advice);
         }
     }
 
-    private static String advice(ServerConfig config) {
-        return config.initialCluster().size() > 1
-                ? "start this member again when the other members are healthy"
-                : "if the cluster has other members, add them to --initial-cluster. If this is its only member,"
-                        + " restore a backup or a snapshot: see `althing ctl snapshot restore --help`";
+    /// Returns the message for a damaged member that cannot repair itself.
+    ///
+    /// @param advice what to do if the cluster has other members
+    private static MemberStartException refusal(
+            ServerConfig config, CorruptDataException damage, String obstacle, String advice) {
+        return new MemberStartException(
+                damage.getMessage() + "; no new member can take its place now (" + obstacle
+                        + "). This start has changed no data in " + config.dataDirectory()
+                        + ". If the cluster has other members, " + advice + ". " + ForcedNewCluster.LAST_RESORT,
+                damage);
     }
 }

@@ -1,5 +1,7 @@
 package io.althing.server.bootstrap;
 
+import io.althing.node.CorruptDataException;
+import org.jspecify.annotations.Nullable;
 import io.althing.journal.disk.Disk;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.BootstrapInfo;
@@ -28,30 +30,40 @@ import java.util.List;
 
 /// Implements `--force-new-cluster`, the recovery from the permanent loss of a majority. The
 /// surviving member continues as the only member of a new cluster, with the data on its disk.
+/// `--accept-data-loss` does the same with the intact parts of damaged files.
 ///
 /// The revision increases by a large step, and all earlier revisions are marked as compacted.
 /// Watches and caches therefore have to reload, and cannot miss a change.
 public final class ForcedNewCluster {
     private static final System.Logger LOG = System.getLogger(ForcedNewCluster.class.getName());
 
+    /// The advice for a damaged member that no other member can repair.
+    static final String LAST_RESORT = "If no member has intact data, restore a backup or a snapshot (see `althing ctl"
+            + " snapshot restore --help`), or continue without the damaged data: run `althing serve` once with this"
+            + " member's flags and --accept-data-loss";
+
     private final ServerConfig config;
-    private final StoredIdentity storedIdentity;
+    private final ClusterBootstrap old;
+    private final QuorumLossRecovery recovery;
     private final Disk disk = new LocalDisk();
     private final SecureRandom random = new SecureRandom();
 
-    private ForcedNewCluster(ServerConfig config, StoredIdentity storedIdentity) {
+    private ForcedNewCluster(ServerConfig config, ClusterBootstrap old) {
         this.config = config;
-        this.storedIdentity = storedIdentity;
+        this.old = old;
+        this.recovery = new QuorumLossRecovery(old.options(config), disk, Features.stateMachines());
     }
 
     /// Converts the data directory so that this member is the only member of a new cluster. Does
     /// nothing if the directory has been converted before, because the flag may still be set at
     /// later starts.
     public static void create(ServerConfig config) throws MemberStartException {
-        StoredIdentity storedIdentity = MemberStartup.storedIdentity(config.dataDirectory())
-                .orElseThrow(() -> new MemberStartException(
-                        "--force-new-cluster needs the data of a member, but " + config.dataDirectory()
-                                + " has none: set --data-dir to the directory of the surviving member"));
+        StoredIdentity storedIdentity;
+        try {
+            storedIdentity = storedIdentity(config, "--force-new-cluster");
+        } catch (CorruptDataException e) {
+            throw damaged(e);
+        }
         BootstrapInfo.ReplacedMember founder = storedIdentity.bootstrap().replacedMember();
         if (founder != null && founder.clusterId() != storedIdentity.identity().clusterId()) {
             LOG.log(
@@ -59,27 +71,79 @@ public final class ForcedNewCluster {
                     "event=force_new_cluster note=\"the new cluster exists; nothing was changed; remove the flag\"");
             return;
         }
+        var forced = new ForcedNewCluster(config, ClusterBootstrap.of(storedIdentity));
+        if (forced.recovery.findDamage(forced.random) instanceof CorruptDataException damage) {
+            throw damaged(damage);
+        }
+        forced.rebuild(null);
+    }
+
+    /// Converts a damaged data directory like [#create], with the data that is still intact.
+    ///
+    /// @throws MemberStartException if the directory is not damaged, or has no consistent state
+    public static void acceptDataLoss(ServerConfig config) throws MemberStartException {
+        ClusterBootstrap old;
+        try {
+            old = ClusterBootstrap.of(storedIdentity(config, "--accept-data-loss"));
+        } catch (CorruptDataException _) {
+            // The identity file is lost, so assume that the flags still describe how the cluster was founded.
+            old = ClusterBootstrap.founding(config);
+        }
+        var forced = new ForcedNewCluster(config, old);
+        CorruptDataException damage = forced.recovery.findDamage(forced.random);
+        if (damage == null) {
+            throw new MemberStartException("no damage was found in data directory " + config.dataDirectory()
+                    + ": start the member without --accept-data-loss");
+        }
+        forced.rebuild(damage);
+    }
+
+    private static StoredIdentity storedIdentity(ServerConfig config, String flag) throws MemberStartException {
+        return MemberStartup.storedIdentity(config.dataDirectory())
+                .orElseThrow(() -> new MemberStartException(flag + " needs the data of a member, but "
+                        + config.dataDirectory() + " has none: set --data-dir to the directory of the surviving member"));
+    }
+
+    private static MemberStartException damaged(CorruptDataException damage) {
+        return new MemberStartException(
+                damage.getMessage() + "; use --force-new-cluster at another member. " + LAST_RESORT, damage);
+    }
+
+    private void rebuild(@Nullable CorruptDataException damage) throws MemberStartException {
         Path root = config.dataDirectory();
         Path staging = root.resolve("new-cluster");
+        Path file = staging.resolve("snapshot.db");
         try {
-            new ForcedNewCluster(config, storedIdentity).rebuild(root, staging);
+            disk.deleteTree(staging);
+            recovery.recover(staging.resolve("store"), (store, highestIndex) -> {
+                try (StoreSnapshot storeSnapshot = store.snapshot()) {
+                    SnapshotWriter.write(storeSnapshot, file, () -> false);
+                }
+                if (damage != null) {
+                    logLoss(damage, store.applied(), highestIndex);
+                }
+            });
+            replaceFiles(root, staging, file);
         } catch (IOException e) {
             throw new MemberStartException("cannot create a new cluster in " + root + ": " + e.getMessage(), e);
         }
     }
 
-    private void rebuild(Path root, Path staging) throws MemberStartException, IOException {
-        disk.deleteTree(staging);
-        disk.createDirectories(staging);
-        Path file = staging.resolve("snapshot.db");
-        ClusterBootstrap old = ClusterBootstrap.of(storedIdentity);
-        MemberOptions survivor = old.options(config);
-        try (QuorumLossRecovery left = QuorumLossRecovery.open(
-                        survivor, disk, new RocksDbDirectory(root.resolve("store")), random, Features.stateMachines());
-                StoreSnapshot storeSnapshot = left.store().snapshot()) {
-            SnapshotWriter.write(storeSnapshot, file, () -> false);
-        }
-        ClusterBootstrap alone = soleMember(old);
+    private static void logLoss(CorruptDataException damage, Store.Applied recovered, long highestIndex) {
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "event=data_loss_accepted reason=\"{0}\" recovered_index={1} recovered_revision={2}"
+                        + " highest_intact_index={3} note=\"all writes after the recovered index are lost; when this"
+                        + " command has ended, start the member without --accept-data-loss\"",
+                damage.getMessage(),
+                Long.toString(recovered.index()),
+                Long.toString(recovered.revision()),
+                Long.toString(highestIndex));
+    }
+
+    /// Replaces the member's files by those of a new cluster with the data of a snapshot file.
+    private void replaceFiles(Path root, Path staging, Path file) throws MemberStartException, IOException {
+        ClusterBootstrap alone = soleMember();
         Path member = staging.resolve("member");
         Path journal = config.journalDirectory();
         // Build the new journal on the disk of the old one, because files cannot be moved to another disk
@@ -112,7 +176,7 @@ public final class ForcedNewCluster {
 
     /// Returns the identity of the only member of the new cluster. Both ids are new, so no member
     /// of the old cluster knows them.
-    private ClusterBootstrap soleMember(ClusterBootstrap old) {
+    private ClusterBootstrap soleMember() {
         long now = InstantSource.system().instant().getEpochSecond();
         MemberId self = MemberIds.addedMember(
                 config.advertisePeerUrls(), now ^ old.self().value());

@@ -73,6 +73,7 @@ public final class MemberRuntime implements AutoCloseable {
                 network,
                 network.scheduler(fatalErrorHandler),
                 scheduler("journal", config, fatalErrorHandler),
+                scheduler("journal-end", config, fatalErrorHandler),
                 scheduler("apply", config, fatalErrorHandler),
                 measured("lease", scheduler("lease", config, fatalErrorHandler), nodeMetrics),
                 measured("background", scheduler("background", config, fatalErrorHandler), nodeMetrics),

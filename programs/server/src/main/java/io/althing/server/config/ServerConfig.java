@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isAutoRepair whether a member with damaged files replaces itself with a new member
 /// @param isForceNewCluster whether the member continues alone, as a new cluster, with the data on
 ///     its disk
+/// @param acceptsDataLoss whether the program rebuilds a damaged data directory instead of serving
 /// @param isReconfigurationStrict whether members may be added and removed only after a majority
 ///     has been connected for some seconds
 /// @param warmUp how long the member must follow the log to be warm; zero to turn that off
@@ -51,6 +52,7 @@ public record ServerConfig(
         boolean isJoining,
         boolean isAutoRepair,
         boolean isForceNewCluster,
+        boolean acceptsDataLoss,
         boolean isReconfigurationStrict,
         Duration heartbeat,
         Duration electionTimeout,

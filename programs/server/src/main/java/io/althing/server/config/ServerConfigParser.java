@@ -92,6 +92,7 @@ public final class ServerConfigParser {
                 isJoining(),
                 isTrue(Setting.AUTO_REPAIR),
                 isTrue(Setting.FORCE_NEW_CLUSTER),
+                isTrue(Setting.ACCEPT_DATA_LOSS),
                 isTrue(Setting.STRICT_RECONFIG_CHECK),
                 Duration.ofMillis(heartbeat),
                 Duration.ofMillis(election),

@@ -21,6 +21,8 @@ public enum Setting {
     INITIAL_CLUSTER_STATE("initial-cluster-state", "new", "new to create a cluster, existing to join one or restart"),
     FORCE_NEW_CLUSTER(
             "force-new-cluster", "false", "continue alone with the data on this disk; all other members are lost"),
+    ACCEPT_DATA_LOSS(
+            "accept-data-loss", "false", "rebuild a damaged data directory from its intact parts, alone, and exit"),
     SKIP_COMMAND("skip-command", "", "commands in the log that --force-new-cluster skips, as the log names them"),
     AUTO_REPAIR("auto-repair", "true", "replace a member that has damaged files by a new one"),
     STRICT_RECONFIG_CHECK(

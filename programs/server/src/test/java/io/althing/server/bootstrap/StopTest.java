@@ -105,6 +105,7 @@ class StopTest {
                 real.peerNetwork(),
                 real.core(),
                 real.journal(),
+                real.journalEnd(),
                 apply,
                 real.leases(),
                 real.background(),

@@ -171,6 +171,7 @@ class RepairTest {
         // With its identity alone.
         erase(cluster.directory(victim).resolve("journal"));
         erase(cluster.directory(victim).resolve("store"));
+        erase(cluster.directory(victim).resolve("journal-end"));
         assertThat(logOfRefusal(victim)).contains("another data directory");
 
         erase(cluster.directory(victim));

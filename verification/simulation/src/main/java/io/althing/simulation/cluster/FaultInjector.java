@@ -26,6 +26,7 @@ public final class FaultInjector {
     private final ClientPause clientPause;
     private final NetworkPartitions networkPartitions;
     private final MembershipFaults changes;
+    private final JournalEndFaults journalEnds;
     private final SortedMap<String, Long> done = new TreeMap<>();
     private int destroyed;
     private boolean isStopped;
@@ -38,6 +39,7 @@ public final class FaultInjector {
         this.clientPause = clientPause;
         this.networkPartitions = new NetworkPartitions(cluster, this::say);
         this.changes = new MembershipFaults(simScheduler, cluster, this::say, () -> isStopped);
+        this.journalEnds = new JournalEndFaults(simScheduler, cluster, this::say, () -> isStopped);
     }
 
     public SortedMap<String, Long> done() {
@@ -141,6 +143,7 @@ public final class FaultInjector {
                     say("deletes a file of the journal of " + name);
                     return victim.disk.loseFile();
                 });
+            case DAMAGE_END -> journalEnds.schedule(victim, amount);
             case TRANSFER ->
                 cluster.leader().map(leader -> transfer(leader, victim, amount)).orElse(false);
             case RECONFIGURE ->

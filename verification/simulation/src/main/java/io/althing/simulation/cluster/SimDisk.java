@@ -1,5 +1,6 @@
 package io.althing.simulation.cluster;
 
+import java.util.Arrays;
 import io.althing.journal.disk.Disk;
 import io.althing.journal.disk.DiskFile;
 import java.io.IOException;
@@ -148,7 +149,7 @@ public final class SimDisk {
     }
 
     /// Damages a random journal file, and returns whether it did so. The last synced write is
-    /// spared, because recovery cannot tell damage there from an incomplete write.
+    /// spared, because it may be less than a second old; see [JournalEndFaults].
     public boolean damage(BiPredicate<SimFile, RandomGenerator> how) {
         List<SimFile> candidates = names.entrySet().stream()
                 .filter(entry -> entry.getKey().toString().endsWith(".journal"))
@@ -177,6 +178,18 @@ public final class SimDisk {
         durableNames.remove(lost);
         isDamaged = true;
         return true;
+    }
+
+    /// Returns the files that the next process sees, by name. Changes of the map are not durable.
+    SortedMap<Path, SimFile> files() {
+        return names;
+    }
+
+    /// Returns the name and a hash of the content of each file.
+    List<String> fingerprints() {
+        return names.entrySet().stream()
+                .map(file -> file.getKey() + " " + Arrays.hashCode(file.getValue().content()))
+                .toList();
     }
 
     private void change(Path name, @Nullable SimFile simFile, @Nullable Path gone) {

@@ -200,6 +200,18 @@ public final class SimFile {
         provenBytes = isNewest ? Math.min(last, lastSyncFrom) : last;
     }
 
+    /// The bytes from `from` to `to` that the last sync of a file has made durable.
+    record LastSync(int from, int to) {}
+
+    LastSync lastSync() {
+        markProven(false);
+        return new LastSync(lastSyncFrom, provenBytes);
+    }
+
+    byte[] content() {
+        return Arrays.copyOf(seen.bytes, seen.size);
+    }
+
     private boolean isDamageable() {
         return provenBytes >= 4 * SECTOR_BYTES && pending.isEmpty();
     }

@@ -74,13 +74,15 @@ public final class SimMember {
     private @Nullable RunningMember node;
     private final NavigableSet<Long> startsNanos = new TreeSet<>();
     private int lives;
-    private boolean isOnForeignDisk;
     private boolean hasStarted;
     private boolean isLeaving;
     private long wallErrorMillis;
 
     /// The error that a fault has added to the wall clock.
     long wallJumpMillis;
+
+    /// What is wrong with the disk during a start that must fail; otherwise null.
+    private @Nullable String mustRefuse;
 
     /// The reason why this machine can no longer be started, or null if it is usable.
     private @Nullable String outOfOrder;
@@ -183,6 +185,7 @@ public final class SimMember {
                 network.socket(id, next),
                 next.executor(2_000),
                 next.diskExecutor(startConditions.diskNanos),
+                next.executor(startConditions.diskNanos, scheduler.randomness().of("journal end " + id, lives)),
                 next.diskExecutor(20_000),
                 next.leaseExecutor(10_000),
                 next.diskExecutor(startConditions.diskNanos),
@@ -237,11 +240,11 @@ public final class SimMember {
             node = MemberStartup.start(options.apply(lives), environment);
             hasStarted = true;
             note("starts, run " + lives);
-            if (isOnForeignDisk) {
-                throw new AssertionError("member " + id + " starts on another's disk");
+            if (mustRefuse != null) {
+                throw new AssertionError("member " + id + " starts on " + mustRefuse);
             }
         } catch (MemberStartException e) {
-            boolean isTransient = isOnForeignDisk || disk.hasFailed() && !disk.isDamaged();
+            boolean isTransient = mustRefuse != null || disk.hasFailed() && !disk.isDamaged();
             if (!isTransient && !disk.isDamaged() && !isLeaving) {
                 throw new AssertionError("member " + id + " does not start: " + e.getMessage(), e);
             }
@@ -296,12 +299,25 @@ public final class SimMember {
     /// swaps the disks back. Both members are down before and after the call.
     void startOnSwappedDisks(SimMember other, StartConditions startConditions) {
         disk.swap(other.disk);
-        for (SimMember each : List.of(this, other)) {
-            each.isOnForeignDisk = true;
-            each.start(startConditions);
-            each.isOnForeignDisk = false;
-        }
+        List.of(this, other).forEach(each -> each.requireRefusal("another's disk", startConditions));
         disk.swap(other.disk);
+    }
+
+    /// Starts the member, and checks that it refuses to start and changes none of its files.
+    void requireRefusal(String problem, StartConditions startConditions) {
+        List<String> before = disk.fingerprints();
+        mustRefuse = problem;
+        start(startConditions);
+        mustRefuse = null;
+        if (!disk.fingerprints().equals(before)) {
+            throw new AssertionError("member " + id + " changes its files although it refuses " + problem);
+        }
+    }
+
+    /// Returns the current process, or null if the member is down.
+    @Nullable
+    SimProcess process() {
+        return simProcess;
     }
 
     void slowDisk(long nanos) {

@@ -84,6 +84,11 @@ public final class SimProcess {
         }
     }
 
+    /// Returns whether the process still runs, and has not been paused since a true time.
+    boolean hasRunSince(long sinceNanos) {
+        return !isOver && pausedUntilNanos < sinceNanos;
+    }
+
     /// Makes each disk operation take up to 200 ms, during the next `nanos`.
     public void slowDisk(long nanos) {
         slow(slowDisk, nanos);
@@ -118,25 +123,32 @@ public final class SimProcess {
 
     /// Returns an executor whose tasks take up to `latencyNanos` each.
     public SerialScheduler executor(long latencyNanos) {
-        return new SimExecutor(latencyNanos, new SlowPhase());
+        return new SimExecutor(latencyNanos, new SlowPhase(), random);
+    }
+
+    /// Returns an executor with its own random numbers, whose tasks do not shift other events.
+    SerialScheduler executor(long latencyNanos, RandomGenerator own) {
+        return new SimExecutor(latencyNanos, new SlowPhase(), own);
     }
 
     /// Returns an executor for disk operations.
     public SerialScheduler diskExecutor(long latencyNanos) {
-        return new SimExecutor(latencyNanos, slowDisk);
+        return new SimExecutor(latencyNanos, slowDisk, random);
     }
 
     /// Returns an executor for the lease timers.
     public SerialScheduler leaseExecutor(long latencyNanos) {
-        return new SimExecutor(latencyNanos, slowLeases);
+        return new SimExecutor(latencyNanos, slowLeases, random);
     }
 
     private final class SimExecutor implements SerialScheduler {
         private final long latencyNanos;
         private final SlowPhase slowPhase;
+        private final RandomGenerator durations;
         private long busyUntilNanos;
 
-        SimExecutor(long latencyNanos, SlowPhase slowPhase) {
+        SimExecutor(long latencyNanos, SlowPhase slowPhase, RandomGenerator durations) {
+            this.durations = durations;
             this.latencyNanos = latencyNanos;
             this.slowPhase = slowPhase;
         }
@@ -171,7 +183,7 @@ public final class SimProcess {
                 return;
             }
             boolean isSlow = slowPhase.untilNanos > scheduler.nowNanos();
-            long takesNanos = random.nextLong(isSlow ? SLOW_NANOS : latencyNanos) + 1;
+            long takesNanos = durations.nextLong(isSlow ? SLOW_NANOS : latencyNanos) + 1;
             busyUntilNanos = Math.max(busyUntilNanos, scheduler.nowNanos()) + takesNanos;
             scheduler.after(busyUntilNanos - scheduler.nowNanos(), () -> run(task));
         }

@@ -104,6 +104,23 @@ final class FaultGenerator {
         if (random.nextInt(3) == 0) {
             clockJumps();
         }
+        if (random.nextInt(5) == 0) {
+            damagedEnds();
+        }
+    }
+
+    /// Adds faults that damage the end of journals. Before half of them the links are cut, so that
+    /// no later write follows the damaged one.
+    private void damagedEnds() {
+        for (long atNanos = random.nextLong(4_000) * MILLI;
+                atNanos < simConditions.safetyNanos();
+                atNanos += random.nextLong(3_000, 8_000) * MILLI) {
+            if (random.nextBoolean()) {
+                add(atNanos, SimFaultKind.PARTITION, 1);
+                add(atNanos + 1_500 * MILLI, SimFaultKind.HEAL, 1);
+            }
+            add(atNanos + 300 * MILLI, SimFaultKind.DAMAGE_END, random.nextInt(simConditions.members() + 1));
+        }
     }
 
     /// Adds faults that make wall clocks jump by one to ten days. About half of the jumps are
@@ -137,6 +154,7 @@ final class FaultGenerator {
                     || simFaultKind == SimFaultKind.WIPE_ON_ACKNOWLEDGEMENT
                     || simFaultKind == SimFaultKind.SLOW_LEASES
                     || simFaultKind == SimFaultKind.CLOCK_JUMP
+                    || simFaultKind == SimFaultKind.DAMAGE_END
                     || (simFaultKind.isDamage() ? !hasDamage : hasDamage && simFaultKind == SimFaultKind.RECONFIGURE);
             if (!isExcluded && random.nextBoolean()) {
                 drawn.add(simFaultKind);

@@ -68,6 +68,10 @@ public enum SimFaultKind {
     MISDIRECTED_WRITE,
     /// Deletes a file of the journal.
     LOSE_FILE,
+    /// Crashes the member and the others that the bits of the amount select one second later, and
+    /// damages the write that is their last one now. They must refuse to start. The damage is then
+    /// undone.
+    DAMAGE_END,
     /// Transfers leadership to the target member. If the amount is odd, a second transfer to the
     /// next member follows at once.
     TRANSFER,
