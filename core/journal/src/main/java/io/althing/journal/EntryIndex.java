@@ -3,9 +3,9 @@ package io.althing.journal;
 import io.althing.raft.log.LogEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Maps the index of each log entry to its location in the segments. The writer changes it while
 /// other threads read through [Journal#read], so it has its own lock. No other lock is taken while
@@ -17,7 +17,8 @@ final class EntryIndex {
     /// @param chain the checksum of the previous record, which is needed to verify this one
     record Location(JournalSegment journalSegment, int offset, int length, int chain) {
         static Location of(JournalSegment journalSegment, SegmentScan.Located located) {
-            return new Location(journalSegment, located.offset(), located.record().sizeBytes(), located.chainBefore());
+            return new Location(
+                    journalSegment, located.offset(), located.record().sizeBytes(), located.chainBefore());
         }
 
         /// Reads the entry, or returns null if its record is not intact.

@@ -1,12 +1,12 @@
 package io.althing.journal;
 
-import java.util.ArrayDeque;
 import io.althing.journal.disk.Disk;
 import io.althing.journal.disk.DiskFile;
 import io.althing.raft.log.LogPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -140,8 +140,8 @@ public final class JournalRecovery implements AutoCloseable {
     /// later segment, its header has already proved that.
     private void checkReaches(JournalEnd synced) throws JournalException {
         JournalSegment newest = journalSegments.getLast();
-        String expected = "the log had been synced up to entry " + synced.lastIndex() + ", at offset "
-                + synced.offset() + " of " + JournalSegment.name(synced.segment());
+        String expected = "the log had been synced up to entry " + synced.lastIndex() + ", at offset " + synced.offset()
+                + " of " + JournalSegment.name(synced.segment());
         if (newest.number() < synced.segment()) {
             throw damaged(newest.path(), tornFrom, "the segments after it are missing, and " + expected);
         }

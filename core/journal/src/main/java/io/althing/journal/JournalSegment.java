@@ -1,11 +1,11 @@
 package io.althing.journal;
 
 import io.althing.journal.disk.Disk;
+import io.althing.journal.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
-import io.althing.journal.disk.DiskFile;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 
 /// An open file of the journal.
@@ -27,7 +27,9 @@ record JournalSegment(long number, Path path, DiskFile file) {
     /// Returns the names of the segments, the oldest first. The directory need not exist.
     static List<String> names(Disk disk, Path directory) throws IOException {
         return disk.exists(directory)
-                ? disk.list(directory).stream().filter(JournalSegment::isSegment).toList()
+                ? disk.list(directory).stream()
+                        .filter(JournalSegment::isSegment)
+                        .toList()
                 : List.of();
     }
 

@@ -1,8 +1,8 @@
 package io.althing.journal;
 
-import java.io.IOException;
 import io.althing.raft.log.LogEntry;
 import io.althing.raft.log.LogPosition;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.function.Consumer;

@@ -108,8 +108,8 @@ final class SegmentScan {
             if (found != null) {
                 end = found.offset();
                 int stored = bytes(end, BatchHeader.RECORD_BYTES).getInt(BatchHeader.RECORD_BYTES - Integer.BYTES);
-                headerAfterDamage = new JournalRecord(
-                        RecordKind.BATCH, 0, 0, found.header().encode(segment, end), stored);
+                headerAfterDamage =
+                        new JournalRecord(RecordKind.BATCH, 0, 0, found.header().encode(segment, end), stored);
                 return found.header();
             }
         }

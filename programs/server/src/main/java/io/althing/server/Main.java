@@ -1,6 +1,5 @@
 package io.althing.server;
 
-import io.althing.server.bootstrap.ForcedNewCluster;
 import io.althing.agent.AgentProcess;
 import io.althing.agent.drift.DriftAgent;
 import io.althing.agent.drift.DriftOptions;
@@ -16,6 +15,7 @@ import io.althing.node.environment.FatalErrorHandler;
 import io.althing.node.recovery.Quarantine;
 import io.althing.platform.feature.Features;
 import io.althing.protocol.etcd.EtcdOptions;
+import io.althing.server.bootstrap.ForcedNewCluster;
 import io.althing.server.bootstrap.PluginSchemas;
 import io.althing.server.config.EtcdOnlyFlags;
 import io.althing.server.config.ProtocolFlags;

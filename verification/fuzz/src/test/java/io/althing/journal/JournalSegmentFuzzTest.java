@@ -2,10 +2,10 @@ package io.althing.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.althing.fuzz.Corpus;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;

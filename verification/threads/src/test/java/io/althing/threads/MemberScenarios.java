@@ -27,7 +27,22 @@ import java.util.function.Consumer;
 final class MemberScenarios {
     /// Shared by all runs of the mailbox, because creating the metrics takes longer than a run.
     private static final Environment CLOCK_AND_METRICS = new Environment(
-            () -> 0, null, null, null, null, null, null, null, null, null, null, null, null, null, new NodeMetrics(0), null);
+            () -> 0,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            new NodeMetrics(0),
+            null);
 
     private MemberScenarios() {}
 

@@ -1,12 +1,11 @@
 package io.althing.node.recovery;
 
-import java.util.zip.CRC32C;
 import io.althing.journal.Journal;
-import io.althing.node.CorruptDataException;
 import io.althing.journal.JournalIdentity;
 import io.althing.journal.disk.Disk;
 import io.althing.journal.disk.DiskFile;
 import io.althing.node.BootstrapInfo;
+import io.althing.node.CorruptDataException;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
 import io.althing.raft.membership.MemberId;
@@ -20,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
+import java.util.zip.CRC32C;
 
 /// A member's data directory, which is locked while this object is in use. It contains:
 ///
@@ -102,8 +102,8 @@ public record DataDirectory(
     private static void checkIsUnused(Disk disk, Path root, Path journal) throws IOException, MemberStartException {
         if (Journal.exists(disk, journal) || disk.exists(root.resolve("store"))) {
             Quarantine.check(disk, root);
-            throw new CorruptDataException(
-                    "data directory " + root + ", with its journal in " + journal + ", holds data but no identity file");
+            throw new CorruptDataException("data directory " + root + ", with its journal in " + journal
+                    + ", holds data but no identity file");
         }
     }
 

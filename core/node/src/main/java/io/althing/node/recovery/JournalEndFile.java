@@ -131,7 +131,7 @@ public final class JournalEndFile {
 
     private static int checksum(ByteBuffer copy) {
         var crc = new CRC32C();
-        crc.update(copy.array(), 0, COPY_BYTES - Integer.BYTES);
+        crc.update(copy.slice(0, COPY_BYTES - Integer.BYTES));
         return (int) crc.getValue();
     }
 }

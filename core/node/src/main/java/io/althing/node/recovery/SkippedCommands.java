@@ -1,6 +1,5 @@
 package io.althing.node.recovery;
 
-import java.nio.charset.StandardCharsets;
 import io.althing.journal.disk.Disk;
 import io.althing.node.ApplyStep;
 import io.althing.node.MemberStartException;
@@ -10,6 +9,7 @@ import io.althing.raft.log.EntryKind;
 import io.althing.raft.log.LogEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -44,8 +44,7 @@ public final class SkippedCommands {
     }
 
     /// Loads the file. Pass every entry that is read from the journal through [#mark].
-    public static SkippedCommands open(Disk disk, Path directory, long appliedIndex)
-            throws MemberStartException {
+    public static SkippedCommands open(Disk disk, Path directory, long appliedIndex) throws MemberStartException {
         Path file = directory.resolve("skipped-commands");
         try {
             List<ApplyStep> steps = disk.exists(file)

@@ -1,13 +1,9 @@
 package io.althing.node.recovery;
 
-import io.althing.journal.JournalEnd;
-import io.althing.journal.JournalRecovery;
-import io.althing.store.engine.EngineDirectory;
-import io.althing.store.module.StateMachineModules;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import io.althing.journal.Journal;
+import io.althing.journal.JournalEnd;
 import io.althing.journal.JournalException;
+import io.althing.journal.JournalRecovery;
 import io.althing.journal.disk.Disk;
 import io.althing.node.BootstrapInfo;
 import io.althing.node.CorruptDataException;
@@ -26,11 +22,15 @@ import io.althing.raft.membership.Configuration;
 import io.althing.store.Store;
 import io.althing.store.StoreLoader;
 import io.althing.store.engine.Engine;
+import io.althing.store.engine.EngineDirectory;
 import io.althing.store.engine.EngineFailure;
 import io.althing.store.module.EntryTime;
+import io.althing.store.module.StateMachineModules;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Opens the store and the journal when a member starts, and makes them consistent with each other.
 /// [#check] refuses damaged files before anything is written.
@@ -67,8 +67,8 @@ public final class StartupRecovery {
             SkippedCommands.open(disk, directory.root(), appliedIndex);
             JournalEnd synced = JournalEndFile.read(disk, directory);
             if (hasJournal) {
-                JournalRecovery journal =
-                        JournalRecovery.read(disk, directory.journal(), directory.identity(), options.journal(), synced);
+                JournalRecovery journal = JournalRecovery.read(
+                        disk, directory.journal(), directory.identity(), options.journal(), synced);
                 checkContinues(journal, appliedIndex, directory);
                 return journal;
             }
@@ -185,8 +185,8 @@ public final class StartupRecovery {
             for (long next = appliedIndex + 1; next <= journal.lastIndex(); ) {
                 List<LogEntry> read = journal.read(next, READ_BYTES_MAX);
                 if (read.isEmpty()) {
-                    throw new CorruptDataException("the journal lacks entry " + next + " although it reaches to "
-                            + journal.lastIndex());
+                    throw new CorruptDataException(
+                            "the journal lacks entry " + next + " although it reaches to " + journal.lastIndex());
                 }
                 for (LogEntry entry : read) {
                     // Drop old entries from memory only before adding a command, so that the last command always

@@ -1,6 +1,5 @@
 package io.althing.node.runtime;
 
-import io.althing.node.recovery.JournalEndFile;
 import io.althing.journal.Journal;
 import io.althing.node.DiskBudget;
 import io.althing.node.LeaderInfo;
@@ -16,6 +15,7 @@ import io.althing.node.maintenance.ClockMonitor;
 import io.althing.node.membership.ClusterMembership;
 import io.althing.node.membership.MemberReplacements;
 import io.althing.node.recovery.DataDirectory;
+import io.althing.node.recovery.JournalEndFile;
 import io.althing.node.recovery.ReplayTrail;
 import io.althing.node.recovery.SkippedCommands;
 import io.althing.node.recovery.StartupRecovery;
@@ -82,9 +82,7 @@ final class MemberComponents {
                 options.name(), this::nameOf, environment.monotonicClock(), environment.metrics().elections);
         long incarnation = environment.random().nextLong();
         var skipped = SkippedCommands.open(
-                environment.disk(),
-                options.directory(),
-                store.applied().index());
+                environment.disk(), options.directory(), store.applied().index());
         journal.readThrough(skipped::mark);
         this.applyMonitor = newApplyMonitor();
         RecoveredState recovered = StartupRecovery.recovered(journal, store);

@@ -1,7 +1,7 @@
 package io.althing.node.runtime;
 
-import io.althing.journal.JournalRecovery;
 import io.althing.journal.Journal;
+import io.althing.journal.JournalRecovery;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;

@@ -1,14 +1,14 @@
 package io.althing.store.engine;
 
-import java.util.EnumSet;
-import io.althing.store.data.UnreadableDataException;
 import io.althing.store.data.ExpectedSize;
+import io.althing.store.data.UnreadableDataException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;

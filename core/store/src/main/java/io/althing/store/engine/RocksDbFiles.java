@@ -42,7 +42,9 @@ final class RocksDbFiles {
         List<String> manifests = names(from, MANIFEST);
         if (!manifests.isEmpty()) {
             Path current = from.resolve(CURRENT);
-            String named = Files.exists(current) ? Files.readString(current, ISO_8859_1).strip() : "";
+            String named = Files.exists(current)
+                    ? Files.readString(current, ISO_8859_1).strip()
+                    : "";
             String manifest = manifests.contains(named) ? named : manifests.getLast();
             Files.copy(from.resolve(manifest), to.resolve(manifest));
             Files.writeString(to.resolve(CURRENT), manifest + "\n");

@@ -1,10 +1,9 @@
 package io.althing.server.bootstrap;
 
-import io.althing.node.CorruptDataException;
-import org.jspecify.annotations.Nullable;
 import io.althing.journal.disk.Disk;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.BootstrapInfo;
+import io.althing.node.CorruptDataException;
 import io.althing.node.MemberIds;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
@@ -27,6 +26,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Implements `--force-new-cluster`, the recovery from the permanent loss of a majority. The
 /// surviving member continues as the only member of a new cluster, with the data on its disk.
@@ -100,8 +100,9 @@ public final class ForcedNewCluster {
 
     private static StoredIdentity storedIdentity(ServerConfig config, String flag) throws MemberStartException {
         return MemberStartup.storedIdentity(config.dataDirectory())
-                .orElseThrow(() -> new MemberStartException(flag + " needs the data of a member, but "
-                        + config.dataDirectory() + " has none: set --data-dir to the directory of the surviving member"));
+                .orElseThrow(() ->
+                        new MemberStartException(flag + " needs the data of a member, but " + config.dataDirectory()
+                                + " has none: set --data-dir to the directory of the surviving member"));
     }
 
     private static MemberStartException damaged(CorruptDataException damage) {

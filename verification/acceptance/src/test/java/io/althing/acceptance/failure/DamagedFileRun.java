@@ -140,7 +140,10 @@ final class DamagedFileRun implements AutoCloseable {
     }
 
     String newestSegment() {
-        return files().stream().filter(name -> name.endsWith(".journal")).toList().getLast();
+        return files().stream()
+                .filter(name -> name.endsWith(".journal"))
+                .toList()
+                .getLast();
     }
 
     /// Returns the damaged content of a file, or null for a file that is gone.
@@ -170,7 +173,8 @@ final class DamagedFileRun implements AutoCloseable {
 
     /// Returns whether the damage changes the file. An empty file cannot be truncated, for example.
     boolean changes(String name, Damage damage) {
-        return !Arrays.equals(damaged(name, damage), read(root.resolve("saved-0").resolve(name)));
+        return !Arrays.equals(
+                damaged(name, damage), read(root.resolve("saved-0").resolve(name)));
     }
 
     /// Starts the member with damaged files. Checks that it serves all keys, or that it refuses to

@@ -53,12 +53,15 @@ class DamagedFilesTest {
     private void damageEveryFile(int members) throws Exception {
         List<String> failures = new ArrayList<>();
         try (var run = new DamagedFileRun(root, members)) {
-            assertThat(run.files()).filteredOn(name -> name.endsWith(".journal")).hasSize(2);
+            assertThat(run.files())
+                    .filteredOn(name -> name.endsWith(".journal"))
+                    .hasSize(2);
             for (String name : run.files()) {
                 for (Damage damage : Damage.values()) {
                     try {
                         if (run.changes(name, damage)) {
-                            System.out.println("case " + name + " " + damage + ": " + check(run, members, name, damage));
+                            System.out.println(
+                                    "case " + name + " " + damage + ": " + check(run, members, name, damage));
                         }
                     } catch (AssertionError e) {
                         failures.add(name + " " + damage + ": " + e.getMessage());
@@ -80,7 +83,9 @@ class DamagedFilesTest {
             return outcome.toString();
         }
         if (members > 1) {
-            assertThat(name).as("only a member without its id cannot repair itself").isEqualTo("identity");
+            assertThat(name)
+                    .as("only a member without its id cannot repair itself")
+                    .isEqualTo("identity");
             return outcome.toString();
         }
         int keys = run.acceptLoss(false);

@@ -1,12 +1,12 @@
 package io.althing.simulation.cluster;
 
-import java.util.Arrays;
 import io.althing.journal.disk.Disk;
 import io.althing.journal.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -188,7 +188,8 @@ public final class SimDisk {
     /// Returns the name and a hash of the content of each file.
     List<String> fingerprints() {
         return names.entrySet().stream()
-                .map(file -> file.getKey() + " " + Arrays.hashCode(file.getValue().content()))
+                .map(file ->
+                        file.getKey() + " " + Arrays.hashCode(file.getValue().content()))
                 .toList();
     }
 
