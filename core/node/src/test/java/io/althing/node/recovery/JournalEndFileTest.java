@@ -39,7 +39,11 @@ class JournalEndFileTest {
     void syncOneOfTwoEntries() throws Exception {
         DataDirectory own = directory(1);
         try (var journal = Journal.create(
-                disk, own.journal(), own.identity(), JournalOptions.DEFAULT, own.bootstrap().start())) {
+                disk,
+                own.journal(),
+                own.identity(),
+                JournalOptions.DEFAULT,
+                own.bootstrap().start())) {
             var file = new JournalEndFile(disk, own, journal);
             journal.append(null, List.of(new LogEntry(1, 1, EntryKind.NOOP, new byte[0])));
             journal.sync();

@@ -21,6 +21,7 @@ import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.rocksdb.WriteOptions;
 
 /// An engine that stores its data in RocksDB, with one column family for each column. RocksDB's
@@ -69,7 +70,8 @@ final class RocksDbEngine implements Engine {
     /// The bytes that were written since the free space was checked. Used by the writer only.
     private long uncheckedBytes;
 
-    private RocksDbEngine(Path directory, Path checkpoints, EngineSpace space, boolean isReadOnly) throws RocksDBException {
+    private RocksDbEngine(Path directory, Path checkpoints, EngineSpace space, boolean isReadOnly)
+            throws RocksDBException {
         // A new database would delete the tables that it finds.
         boolean mayCreate = !isReadOnly && !RocksDbFiles.hasTables(directory);
         this.directory = directory;
