@@ -75,6 +75,27 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has failed to use the backup storage, or has found that objects are lost"
           runbook: "event=backup_failed in its log has the cause. If objects are lost, check that the storage is still mounted: new backups may be going to the local disk."
+      - alert: AlthingBackupStopped
+        expr: max by (job) (althing_backup_stopped{job=~"althing.*"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }}: backups have stopped, because the backup has writes that the cluster lacks"
+          runbook: "Restore the backup, or move it away to keep the cluster's data. See docs/operate/backup.md."
+      - alert: AlthingBackupNotShared
+        expr: althing_backup_unseen{job=~"althing.*"} > 0 and on (job) time() - max by (job) (althing_backup_last_success_timestamp_seconds{job=~"althing.*"}) < 120
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} does not see the leader's backups, which may be lost with the leader's machine"
+          runbook: "Let --backup-to name one folder or bucket that all members share, and check the mounts."
+      - alert: AlthingStandbyStopped
+        expr: max by (job) (althing_standby_stopped{job=~"althing.*"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }}: the standby has stopped, and may hold the only copy of some writes"
+          runbook: "`ctl standby status` at the standby shows the cause and your choices. See docs/operate/standby.md."
       - alert: AlthingStandbyBehind
         expr: max by (job) (althing_standby_lag_seconds{job=~"althing.*"}) > 30 or max by (job) (althing_standby_lag_seconds{job=~"althing.*"}) < 0
         for: 5m
@@ -87,7 +108,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.job }}: the primary's log has led to another state at the standby"
-          runbook: "The standby repairs itself with a full copy, but a restore may be wrong too. Check that both sites run the same version, and run `ctl backup drill`."
+          runbook: "The standby has stopped, and a restore may be wrong too. Check that both sites run the same version, and run `ctl backup drill`."
       - alert: AlthingStandbySilent
         expr: min by (job, standby) (althing_standby_report_age_seconds{job=~"althing.*"}) > 60
         for: 5m

@@ -2,8 +2,10 @@ package io.althing.backup;
 
 import io.althing.node.CommittedLog;
 import io.althing.node.encryption.DecryptionException.Reason;
+import io.althing.node.standby.SourceHistory;
 import io.althing.raft.log.LogEntry;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// @param term the term of the entry at `index`
 /// @param link the value of the [HashChain] after that entry
 record ArchivePosition(long index, long term, byte[] link) {
+    private static final System.Logger LOG = System.getLogger(ArchivePosition.class.getName());
+    private static final Duration CLOCK_ERROR = Duration.ofMillis(100);
     private static final int COMPARED_BYTES = 8 << 20;
 
     static ArchivePosition after(long clusterId, long index, long term) {
@@ -39,9 +43,12 @@ record ArchivePosition(long index, long term, byte[] link) {
         FullBackupName full = backupCatalog.lastFullBackup();
         boolean isTrusted = full == null || check(backup, full);
         if (end > appliedIndex) {
-            throw otherHistory(backup, "ends at entry " + end + ", this cluster at " + appliedIndex);
+            // A replaced leader sees this too, so leave no note. Keep the log for a comparison at that entry.
+            log.archived(appliedIndex);
+            throw BackupException.otherHistory(backup, "ends at entry " + end + ", this cluster at " + appliedIndex);
         }
         if (!isTrusted) {
+            HistoryNotes.checkNoOtherHistory(backup);
             return null;
         }
         // Prefer the last segment even if a full backup is newer, so that the entries between the two get archived
@@ -57,7 +64,20 @@ record ArchivePosition(long index, long term, byte[] link) {
                 throw e;
             }
         }
-        return archivePosition == null && full != null ? after(backup, full, log) : archivePosition;
+        if (full != null && (archivePosition == null || archivePosition.index < full.index())) {
+            // A full backup after the last segment must be compared too.
+            ArchivePosition afterFull = after(backup, full, log);
+            archivePosition = archivePosition == null ? afterFull : archivePosition;
+        }
+        if (archivePosition == null && full != null) {
+            HistoryNotes.keepEnd(backup, end);
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "event=backup_end_kept index={0} note=\"the log does not show whether the cluster continues"
+                            + " the backup after this entry; that state does not expire\"",
+                    Long.toString(end));
+        }
+        return archivePosition;
     }
 
     /// Returns false if the full backup is from before the cluster had a master key, or if its
@@ -105,9 +125,14 @@ record ArchivePosition(long index, long term, byte[] link) {
             return null;
         }
         if (backup.read(name).entryTerm() != own.getFirst().term()) {
-            throw otherHistory(backup, "has another entry " + name.index());
+            throw otherEntry(backup, name.index());
         }
-        return after(backup.clusterId(), name.index(), own.getFirst().term());
+        // Terms repeat after a cluster has gone back. Its entry is then later than the backup, unless a clock is wrong.
+        boolean isLater = SourceHistory.markOf(own).timeMillis()
+                > name.time().plus(CLOCK_ERROR).toEpochMilli();
+        return isLater
+                ? null
+                : after(backup.clusterId(), name.index(), own.getFirst().term());
     }
 
     /// Checks that the backup's last segment matches this member's log, as far as the log still has
@@ -119,16 +144,16 @@ record ArchivePosition(long index, long term, byte[] link) {
         List<LogEntry> own = log.read(logSegment.name().firstIndex(), end.index(), COMPARED_BYTES);
         for (int i = 0; i < own.size(); i++) {
             if (!own.get(i).equals(archived.get(i))) {
-                throw otherHistory(backup, "has another entry " + own.get(i).index());
+                throw otherEntry(backup, own.get(i).index());
             }
         }
         if (!archived.getLast().equals(end)) {
-            throw otherHistory(backup, "has another entry " + end.index());
+            throw otherEntry(backup, end.index());
         }
     }
 
-    private static BackupException otherHistory(Backup backup, String what) {
-        return new BackupException(backup.storage() + " holds another history of a cluster " + backup.cluster()
-                + ": it " + what + "; set another place for backups, or move the existing backup away");
+    private static BackupException otherEntry(Backup backup, long index) throws IOException {
+        HistoryNotes.markOtherHistory(backup);
+        return BackupException.otherHistory(backup, "has another entry " + index);
     }
 }

@@ -9,8 +9,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -36,6 +38,9 @@ public final class Archiver implements AutoCloseable {
 
     private static final Duration AUDIT_PERIOD = Duration.ofSeconds(20);
 
+    /// How long the leader may need for an upload, besides the time until its next round.
+    private static final Duration UPLOAD_TIME = Duration.ofSeconds(5);
+
     private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final long STOP_SECONDS = 5;
 
@@ -44,8 +49,7 @@ public final class Archiver implements AutoCloseable {
     private final BackupPolicy policy;
     private final ArchiveMetrics metrics;
     private final InstantSource clock;
-    private final ScheduledExecutorService rounds;
-    private final ExecutorService writer;
+    private final List<ExecutorService> threads = new ArrayList<>();
     private final FullBackupScheduler fullBackups;
 
     // The following fields are used only on the thread that runs the rounds.
@@ -57,29 +61,31 @@ public final class Archiver implements AutoCloseable {
     private @Nullable LogSegmentName superseded;
 
     private String lastSeen = "";
+    private long listedIndex;
+
+    /// At a follower: an applied entry that it waits to see in the backup, and since when.
+    private long awaitedIndex;
+
+    private Instant awaitedSince = Instant.EPOCH;
     private String lastError = "";
     private long lastErrorNanos;
 
-    /// Creates an archiver without scheduling its rounds.
+    /// Creates an archiver without threads. The caller runs its rounds with [#runOnce].
     ///
-    /// @param rounds a single thread that runs the periodic rounds
-    /// @param writer a single thread that writes full backups
-    Archiver(
+    /// @param writer writes the full backups, one at a time
+    public Archiver(
             CommittedLog log,
             BackupStorage backupStorage,
             FileCipher cipher,
             BackupPolicy policy,
             ArchiveMetrics metrics,
             InstantSource clock,
-            ScheduledExecutorService rounds,
-            ExecutorService writer) {
+            Executor writer) {
         this.log = log;
         this.backup = new Backup(backupStorage, log.clusterId(), cipher);
         this.policy = policy;
         this.metrics = metrics;
         this.clock = clock;
-        this.rounds = rounds;
-        this.writer = writer;
         this.fullBackups = new FullBackupScheduler(log, backup, policy, metrics, clock, writer);
     }
 
@@ -98,15 +104,10 @@ public final class Archiver implements AutoCloseable {
             ArchiveMetrics metrics,
             InstantSource clock,
             String name) {
-        Archiver archiver = new Archiver(
-                log,
-                backupStorage,
-                cipher,
-                policy,
-                metrics,
-                clock,
-                Executors.newSingleThreadScheduledExecutor(thread("backup-" + name)),
-                Executors.newSingleThreadExecutor(thread("backup-full-" + name)));
+        ScheduledExecutorService rounds = Executors.newSingleThreadScheduledExecutor(thread("backup-" + name));
+        ExecutorService writer = Executors.newSingleThreadExecutor(thread("backup-full-" + name));
+        Archiver archiver = new Archiver(log, backupStorage, cipher, policy, metrics, clock, writer);
+        archiver.threads.addAll(List.of(rounds, writer));
         metrics.isEncrypted = cipher.hasKeys();
         metrics.isOn = true;
         if (!cipher.hasKeys()) {
@@ -116,8 +117,7 @@ public final class Archiver implements AutoCloseable {
                             + " hashes; start the members with --secret-keys to encrypt it\"",
                     backupStorage);
         }
-        archiver.rounds.scheduleWithFixedDelay(
-                archiver::runOnce, 0, policy.interval().toMillis(), TimeUnit.MILLISECONDS);
+        rounds.scheduleWithFixedDelay(archiver::runOnce, 0, policy.interval().toMillis(), TimeUnit.MILLISECONDS);
         return archiver;
     }
 
@@ -125,12 +125,14 @@ public final class Archiver implements AutoCloseable {
         return Thread.ofPlatform().name(name).daemon(true).factory();
     }
 
-    void runOnce() {
+    /// Does one round. Call it from one thread at a time.
+    public void runOnce() {
         boolean isHealthy = checkFullBackup();
         try {
             CommittedLog.LogStatus logStatus = log.status();
             boolean isLeading = logStatus.ledTerm() != 0;
             if (isLeading) {
+                metrics.isUnseen = false;
                 archiveAsLeader(logStatus);
                 isHealthy &= !fullBackups.isMissing();
             } else {
@@ -173,20 +175,49 @@ public final class Archiver implements AutoCloseable {
     /// On a follower, finds out how far the log is archived. The member keeps all later entries in
     /// its journal.
     private void readArchivedIndex(CommittedLog.LogStatus logStatus) throws IOException {
-        List<String> names = backup.segmentsAfter(lastSeen);
-        long end = metrics.archivedIndex;
-        for (String each : names) {
-            LogSegmentName name = ObjectNames.segment(each);
-            end = name == null ? end : Math.max(end, name.lastIndex());
+        long appliedIndex = logStatus.applied().index();
+        long end = Math.max(metrics.archivedIndex, listSegments());
+        if (end > 0) {
+            // If the backup is ahead, a later leader needs the entry at its end to compare the two.
+            archivedUpTo(Math.min(end, appliedIndex));
+        }
+        checkSeen(appliedIndex);
+    }
+
+    /// Lists the new segments, and returns the index of the last entry that any listing has shown.
+    private long listSegments() throws IOException {
+        for (String each : backup.segmentsAfter(lastSeen)) {
+            if (ObjectNames.segment(each) instanceof LogSegmentName name) {
+                listedIndex = Math.max(listedIndex, name.lastIndex());
+            }
             lastSeen = each;
         }
-        if (end > 0 && end <= logStatus.applied().index()) {
-            archivedUpTo(end);
+        return listedIndex;
+    }
+
+    /// Finds out whether the leader's uploads arrive in this member's storage. They do not if each
+    /// member has a private folder of the same name.
+    private void checkSeen(long appliedIndex) throws IOException {
+        Duration waited = Duration.between(awaitedSince, clock.instant()).abs();
+        boolean isOverdue = waited.compareTo(policy.interval().multipliedBy(2).plus(UPLOAD_TIME)) > 0;
+        boolean isSeen = listedIndex >= awaitedIndex
+                || (isOverdue
+                        && backup.namesIn(FullBackupName.FOLDER).stream()
+                                .anyMatch(each -> ObjectNames.full(each) instanceof FullBackupName full
+                                        && full.index() >= awaitedIndex));
+        metrics.isUnseen = isOverdue && !isSeen;
+        if (isSeen) {
+            awaitedIndex = appliedIndex;
+            awaitedSince = clock.instant();
         }
     }
 
     private void archiveAsLeader(CommittedLog.LogStatus logStatus)
             throws IOException, InterruptedException, ExecutionException {
+        if (archivePosition != null && listSegments() > archivePosition.index()) {
+            // Another process has written further, or this machine was put back to an earlier state with its memory.
+            archivePosition = null;
+        }
         if (archivePosition != null && ledTerm == logStatus.ledTerm() && isAuditDue() && !audit(archivePosition)) {
             archivePosition = null;
             failed(new BackupException("objects of the backup in " + backup.storage() + " are lost or unreadable,"
@@ -194,6 +225,8 @@ public final class Archiver implements AutoCloseable {
                     + " objects"));
         }
         if (archivePosition == null || ledTerm != logStatus.ledTerm()) {
+            lastSeen = "";
+            listedIndex = 0;
             BackupCatalog backupCatalog = backup.catalog();
             RestorableEnd end = RestorableEnd.find(backup, backupCatalog);
             archivePosition = ArchivePosition.find(
@@ -296,6 +329,7 @@ public final class Archiver implements AutoCloseable {
     private void failed(Throwable e) {
         metrics.failures.increment();
         metrics.isFailing = true;
+        metrics.isStopped |= e instanceof BackupException failure && failure.isOtherHistory();
         String error = e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString();
         boolean isNew = !error.equals(lastError) || System.nanoTime() - lastErrorNanos >= REPEAT_NANOS;
         if (isNew) {
@@ -312,6 +346,7 @@ public final class Archiver implements AutoCloseable {
 
     private void recovered() {
         metrics.isFailing = false;
+        metrics.isStopped = false;
         if (!lastError.isEmpty()) {
             LOG.log(System.Logger.Level.INFO, "event=backup_recovered to={0}", backup.storage());
             lastError = "";
@@ -321,11 +356,11 @@ public final class Archiver implements AutoCloseable {
     @Override
     public void close() {
         fullBackups.stop();
-        rounds.shutdownNow();
-        writer.shutdownNow();
+        threads.forEach(ExecutorService::shutdownNow);
         try {
-            rounds.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
-            writer.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
+            for (ExecutorService each : threads) {
+                each.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -8,20 +8,37 @@ import java.io.IOException;
 public final class BackupException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    private final boolean isOtherFormat;
+    private enum Kind {
+        INVALID,
+        OTHER_FORMAT,
+        OTHER_HISTORY
+    }
+
+    private final Kind kind;
 
     BackupException(String message) {
-        this(message, false);
+        this(message, Kind.INVALID);
     }
 
     BackupException(DecryptionException cause) {
         super(cause.getMessage(), cause);
-        this.isOtherFormat = false;
+        this.kind = Kind.INVALID;
     }
 
-    private BackupException(String message, boolean isOtherFormat) {
+    private BackupException(String message, Kind kind) {
         super(message);
-        this.isOtherFormat = isOtherFormat;
+        this.kind = kind;
+    }
+
+    /// @param what completes the sentence "the backup …"
+    static BackupException otherHistory(Backup backup, String what) {
+        return new BackupException(
+                backup.storage() + " holds another history of a cluster " + backup.cluster() + ": it " + what
+                        + ". It may have the only copy of some writes, so this cluster adds and deletes nothing there."
+                        + " Choose one: (1) go back to the data of the backup, with `ctl snapshot restore --from`; (2)"
+                        + " keep the data of this cluster, and move the folder " + backup.cluster()
+                        + " away or set another --backup-to. See docs/operate/backup.md",
+                Kind.OTHER_HISTORY);
     }
 
     /// Throws if an object is of another kind or in another format than expected.
@@ -38,12 +55,16 @@ public final class BackupException extends IOException {
                             + ", and this build reads format " + (expected & 0xFF)
                             + " only: restore it with that build, and give"
                             + " this one another place for backups (docs/operate/upgrade.md)",
-                    true);
+                    Kind.OTHER_FORMAT);
         }
     }
 
     boolean isOtherFormat() {
-        return isOtherFormat;
+        return kind == Kind.OTHER_FORMAT;
+    }
+
+    boolean isOtherHistory() {
+        return kind == Kind.OTHER_HISTORY;
     }
 
     /// Returns whether the object was refused for this reason when it was decrypted.

@@ -3,6 +3,7 @@ package io.althing.backup;
 import io.althing.backup.storage.BackupStorage;
 import io.althing.node.PrimarySource;
 import io.althing.node.encryption.FileCipher;
+import io.althing.node.standby.SourceHistory;
 import io.althing.raft.log.LogEntry;
 import io.althing.store.cluster.FullCopy;
 import io.althing.store.cluster.StandbyReport;
@@ -117,7 +118,7 @@ public final class BackupPrimary implements PrimarySource {
             Backup backup = backupOf(primaryId);
             return backup.clusterId() == primaryId
                     ? page(backup, standby.index())
-                    : new Page(Identity.ofBackup(backup.clusterId(), null), null, false, 0);
+                    : Page.withoutEntries(Identity.ofBackup(backup.clusterId(), 0, null));
         });
     }
 
@@ -128,20 +129,22 @@ public final class BackupPrimary implements PrimarySource {
             recent.clear();
         }
         boolean isKnown =
-                recent.size() == SEGMENTS_RELISTED && recent.getFirst().lastIndex() <= afterIndex;
+                recent.size() == SEGMENTS_RELISTED && recent.getFirst().lastIndex() < afterIndex;
         BackupCatalog catalog = backup.catalogAfter(isKnown ? recent.getFirst() : null);
         LogSegmentName next = new SegmentIterator(catalog, afterIndex).next();
-        Identity identity = Identity.ofBackup(backup.clusterId(), null);
+        Identity identity = Identity.ofBackup(backup.clusterId(), 0, null);
+        Mark mark = markAt(backup, catalog, afterIndex, next);
+        if (mark == null || (next == null && catalog.endIndex() > afterIndex)) {
+            recent.clear();
+            return Page.withoutEntries(identity);
+        }
         if (next == null) {
-            return atEnd(backup, catalog, afterIndex);
+            return atEnd(backup, catalog, afterIndex, mark);
         }
-        if (segment == null || !segment.name().equals(next)) {
-            segment = backup.read(next);
-            remember(next);
-        }
+        LogSegment read = load(backup, next);
         List<SiteChange.Entry> entries = new ArrayList<>();
         long bytes = 0;
-        for (LogEntry entry : segment.entries()) {
+        for (LogEntry entry : read.entries()) {
             if (entry.index() > afterIndex && bytes < PAGE_BYTES) {
                 entries.add(PrimarySource.entryOf(entry));
                 bytes += entry.sizeBytes();
@@ -156,9 +159,35 @@ public final class BackupPrimary implements PrimarySource {
         var follow = new SiteChange.Follow(
                 afterIndex,
                 entries,
-                hasHash ? OptionalLong.of(segment.stateHash()) : OptionalLong.empty(),
+                hasHash ? OptionalLong.of(read.stateHash()) : OptionalLong.empty(),
                 new StandbyState.Progress(endRevision, 0, 0, 0));
-        return new Page(identity, follow, lastIndex == catalog.endIndex(), 0);
+        return new Page(identity, follow, lastIndex == catalog.endIndex(), 0, mark);
+    }
+
+    /// Returns null if the backup does not have the entry, or if `next` does not continue it.
+    private @Nullable Mark markAt(Backup backup, BackupCatalog catalog, long index, @Nullable LogSegmentName next)
+            throws IOException {
+        for (FullBackupName full : catalog.fullBackups().descendingKeySet()) {
+            if (full.index() == index) {
+                BackupManifest read = backup.read(full);
+                return new Mark(read.entryTerm(), 0, 0, read.stateHash());
+            }
+        }
+        if (!(new SegmentIterator(catalog, index - 1).next() instanceof LogSegmentName name)) {
+            return null;
+        }
+        LogSegment holding = load(backup, name);
+        return next == null || load(backup, next).isOneLogWith(holding)
+                ? SourceHistory.markOf(holding.entries().subList(0, (int) (index - name.firstIndex() + 1)))
+                : null;
+    }
+
+    private LogSegment load(Backup backup, LogSegmentName name) throws IOException {
+        if (segment == null || !segment.name().equals(name)) {
+            segment = backup.read(name);
+            remember(name);
+        }
+        return segment;
     }
 
     private void remember(LogSegmentName name) {
@@ -168,31 +197,18 @@ public final class BackupPrimary implements PrimarySource {
         }
     }
 
-    /// Returns the page for a standby whose next entry is in no segment.
-    private Page atEnd(Backup backup, BackupCatalog catalog, long afterIndex) throws IOException {
+    /// Returns the page for a standby that has all entries of the backup.
+    private Page atEnd(Backup backup, BackupCatalog catalog, long afterIndex, Mark mark) throws IOException {
         if (idleReads++ % READS_PER_NOTE_CHECK == 0) {
             promoted = SuccessorNotes.newestPromoted(backup, 0);
         }
-        Identity identity = Identity.ofBackup(backup.clusterId(), promoted);
-        if (catalog.endIndex() == afterIndex) {
-            if (recent.size() < SEGMENTS_RELISTED) {
-                // Keep the next listings short, also if this member has not read these segments itself.
-                recent.clear();
-                catalog.segments().keySet().forEach(this::remember);
-            }
-            return new Page(
-                    identity,
-                    new SiteChange.Follow(afterIndex, List.of(), OptionalLong.empty(), StandbyState.Progress.NONE),
-                    true,
-                    0);
+        if (recent.size() < SEGMENTS_RELISTED) {
+            // Keep the next listings short, also if this member has not read these segments itself.
+            recent.clear();
+            catalog.segments().keySet().forEach(this::remember);
         }
-        recent.clear();
-        if (catalog.endIndex() < afterIndex) {
-            throw new BackupException("the backup of cluster " + backup.cluster() + " in " + storage + " ends at entry "
-                    + catalog.endIndex() + ", before the standby's entry " + afterIndex
-                    + ": check that the storage is mounted");
-        }
-        return new Page(identity, null, false, 0);
+        var nothing = new SiteChange.Follow(afterIndex, List.of(), OptionalLong.empty(), StandbyState.Progress.NONE);
+        return new Page(Identity.ofBackup(backup.clusterId(), 0, promoted), nothing, true, 0, mark);
     }
 
     @Override
@@ -210,7 +226,7 @@ public final class BackupPrimary implements PrimarySource {
                     .toList();
             long millis = name.time().toEpochMilli();
             return new Copy(
-                    Identity.ofBackup(backup.clusterId(), null),
+                    Identity.ofBackup(backup.clusterId(), name.revision(), null),
                     new FullCopy(millis, backup.clusterId(), name.index(), read.stateHash(), files));
         });
     }
@@ -249,11 +265,11 @@ public final class BackupPrimary implements PrimarySource {
     public CompletableFuture<Identity> retire(long primaryId, Successor successor) {
         return run(() -> {
             if (primaryId == 0) {
-                return Identity.ofBackup(0, null);
+                return Identity.ofBackup(0, 0, null);
             }
             var backup = new Backup(storage, primaryId, cipher);
             SuccessorNotes.write(backup, successor);
-            return Identity.ofBackup(primaryId, SuccessorNotes.newestPromoted(backup, successor.generation() + 1));
+            return Identity.ofBackup(primaryId, 0, SuccessorNotes.newestPromoted(backup, successor.generation() + 1));
         });
     }
 }

@@ -3,7 +3,9 @@ package io.althing.backup;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /// Determines the objects that a backup no longer needs.
 final class BackupRetention {
@@ -16,9 +18,11 @@ final class BackupRetention {
     /// jumps ahead deletes nothing.
     ///
     /// @param kept zero to keep everything
+    /// @param keptIndexes log indexes whose states stay restorable, however old they are
     /// @return the object names in the order in which to delete them. Manifests come first, so that
     ///     an interrupted deletion leaves no full backup that only looks complete
-    static List<String> expiredObjects(BackupCatalog backupCatalog, Instant now, Duration kept) {
+    static List<String> expiredObjects(
+            BackupCatalog backupCatalog, Instant now, Duration kept, List<Long> keptIndexes) {
         List<String> expired = new ArrayList<>();
         FullBackupName newest = backupCatalog.lastFullBackup();
         if (kept.isZero() || newest == null) {
@@ -44,6 +48,23 @@ final class BackupRetention {
         backupCatalog.segments().keySet().stream()
                 .filter(each -> each.lastIndex() <= oldestNeededIndex)
                 .forEach(each -> expired.add(each.text()));
+        keptIndexes.forEach(index -> expired.removeAll(neededFor(backupCatalog, index)));
         return expired;
+    }
+
+    /// Returns the objects from which the state after an entry is restored.
+    private static Set<String> neededFor(BackupCatalog backupCatalog, long index) {
+        Set<String> needed = new HashSet<>();
+        for (FullBackupName full : backupCatalog.fullBackups().descendingKeySet()) {
+            if (full.index() <= index) {
+                needed.add(full.manifest());
+                needed.addAll(backupCatalog.parts().getOrDefault(full, List.of()));
+                backupCatalog.segments().keySet().stream()
+                        .filter(each -> each.lastIndex() > full.index() && each.firstIndex() <= index)
+                        .forEach(each -> needed.add(each.text()));
+                break;
+            }
+        }
+        return needed;
     }
 }

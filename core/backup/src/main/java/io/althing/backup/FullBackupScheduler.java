@@ -137,7 +137,7 @@ final class FullBackupScheduler {
             storeCopy.checkpoint().close();
         }
         try {
-            deleteExpired();
+            deleteExpired(name);
         } catch (IOException e) {
             // Expired objects that remain are deleted after the next full backup.
             metrics.failures.increment();
@@ -180,11 +180,16 @@ final class FullBackupScheduler {
         return true;
     }
 
-    private void deleteExpired() throws IOException {
-        if (log.isClockJumpHeld()) {
+    private void deleteExpired(FullBackupName written) throws IOException {
+        BackupCatalog catalog = backup.catalog();
+        // The storage may have been exchanged during the upload. Its objects are then not replaced by the new ones.
+        boolean isReplaced = RestorableEnd.find(backup, catalog) instanceof RestorableEnd end
+                && end.full().equals(written);
+        if (log.isClockJumpHeld() || !isReplaced) {
             return;
         }
-        List<String> expired = BackupRetention.expiredObjects(backup.catalog(), clock.instant(), policy.retention());
+        List<String> expired = BackupRetention.expiredObjects(
+                catalog, clock.instant(), policy.retention(), HistoryNotes.keptIndexes(backup));
         for (String name : expired) {
             backup.delete(name);
         }

@@ -40,13 +40,12 @@ class ArchiverTest {
     private FileCipher cipher = FileCipher.of(keys);
     private Backup backup = new Backup(storage, CLUSTER, cipher);
     private final ArchiveMetrics metrics = new ArchiveMetrics();
-    private ExecutorService writer;
+    private final ExecutorService writer = Executors.newSingleThreadExecutor();
     private ScriptedLog log = new ScriptedLog(CLUSTER);
     private Archiver archiver = archiver(log);
     private Instant now = Instant.parse("2026-11-21T13:00:00Z");
 
     private Archiver archiver(ScriptedLog of) {
-        writer = Executors.newSingleThreadExecutor();
         return new Archiver(
                 of,
                 storage,
@@ -54,7 +53,6 @@ class ArchiverTest {
                 new BackupPolicy(Duration.ofSeconds(10), Duration.ofHours(1), Duration.ofHours(5)),
                 metrics,
                 () -> now,
-                Executors.newSingleThreadScheduledExecutor(),
                 writer);
     }
 
@@ -68,6 +66,7 @@ class ArchiverTest {
 
     @AfterEach
     void stop() {
+        writer.shutdown();
         archiver.close();
     }
 
@@ -523,7 +522,81 @@ class ArchiverTest {
             archiver = recreated;
             round();
             assertThat(metrics.failures.sum()).isEqualTo(1);
-            assertThat(names("")).isEqualTo(before);
+            assertThat(metrics.isStopped).isTrue();
+            assertThat(names(""))
+                    .filteredOn(name -> !name.endsWith("/history/other"))
+                    .isEqualTo(before);
+        }
+        // The stop outlasts the entries that have shown the difference, and a restart.
+        log.compactTo(40);
+        restartWith(cipher);
+        round();
+        assertThat(names("manifest")).hasSize(1);
+        storage.objects.clear();
+        round();
+        round();
+        assertThat(metrics.isStopped).isFalse();
+        assertLatest();
+    }
+
+    @Test
+    void aLeaderThatIsPutBackWithItsMemoryAddsNothingToTheLaterBackup() throws Exception {
+        backUpSome();
+        var later = new ScriptedLog(CLUSTER);
+        later.elect(2);
+        while (later.end() < log.end() + 2) {
+            later.put("key" + later.end() % 7);
+        }
+        archiver(later).runOnce();
+        List<String> before = names("/log/");
+        log.put("other");
+        putSome(5);
+        round();
+        assertThat(names("/log/")).isEqualTo(before);
+        assertThat(metrics.isStopped).isTrue();
+    }
+
+    @Test
+    void anEndOfTheBackupThatCannotBeComparedDoesNotExpire() throws Exception {
+        backUpSome();
+        State end = state();
+        log = new ScriptedLog(CLUSTER, 99);
+        log.elect(2);
+        putSome(50);
+        log.compactTo(40);
+        restartWith(cipher);
+        for (int hour = 0; hour < 12; hour++) {
+            putSome(3);
+            round();
+            now = now.plus(Duration.ofHours(1));
+        }
+        assertThat(restored(new RestorePoint.Index(end.index()))).isEqualTo(end);
+        storage.objects.remove(names("/history/keep-").getFirst());
+        putSome(3);
+        round();
+        assertThatThrownBy(() -> restored(new RestorePoint.Index(end.index()))).isInstanceOf(BackupException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFollowerNoticesThatItDoesNotShareTheLeadersStorage(boolean isShared) throws Exception {
+        var follower = new ScriptedLog(CLUSTER);
+        var seen = new ArchiveMetrics();
+        var policy = new BackupPolicy(Duration.ofSeconds(10), Duration.ofHours(1), Duration.ZERO);
+        var following = new Archiver(
+                follower, isShared ? storage : new MemoryStorage(), cipher, policy, seen, () -> now, writer);
+        log.elect(2);
+        follower.elect(2);
+        follower.depose();
+        for (int i = 0; i < 12; i++) {
+            // The cluster is idle at first, so that there is only a full backup.
+            if (i > 6) {
+                log.put("key");
+                follower.put("key");
+            }
+            round();
+            following.runOnce();
+            assertThat(seen.isUnseen).isEqualTo(!isShared && i >= 3);
         }
     }
 

@@ -16,7 +16,8 @@ class BackupRetentionTest {
         return BackupRetention.expiredObjects(
                         RestorePlanTest.catalog(written),
                         Instant.ofEpochSecond(1_000_000 + nowSecond),
-                        Duration.ofSeconds(keptSeconds))
+                        Duration.ofSeconds(keptSeconds),
+                        List.of())
                 .stream()
                 .map(name -> name.replaceAll("0{3,}|-t3.*Z", ""))
                 .toList();

@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import org.gaul.s3proxy.auth.AuthenticationType;
 import org.gaul.s3proxy.junit.S3ProxyExtension;
 import org.junit.jupiter.api.AfterEach;
@@ -240,17 +239,16 @@ class BackupStorageTest {
             log.elect(2);
             ExecutorService writer = Executors.newSingleThreadExecutor();
             BackupPolicy policy = new BackupPolicy(Duration.ofSeconds(1), Duration.ofDays(1), Duration.ZERO);
-            ScheduledExecutorService rounds = Executors.newSingleThreadScheduledExecutor();
             ArchiveMetrics metrics = new ArchiveMetrics();
             FileCipher cipher = FileCipher.of(new TestKeys().with("k1", 1));
-            Archiver archiver =
-                    new Archiver(log, storage(), cipher, policy, metrics, InstantSource.system(), rounds, writer);
+            Archiver archiver = new Archiver(log, storage(), cipher, policy, metrics, InstantSource.system(), writer);
             for (int i = 0; i < 10; i++) {
                 log.put("key" + i);
                 archiver.runOnce();
                 writer.submit(() -> {}).get();
             }
             archiver.close();
+            writer.shutdown();
             assertThat(metrics.failures.sum()).isZero();
             try (BackupStorage storage = storage()) {
                 Backup backup = Backup.in(storage, cipher).getFirst();

@@ -20,8 +20,9 @@ public interface PrimarySource {
     /// The usual maximum size of a page and of a part of a copy. A single entry may be larger.
     int PAGE_BYTES = 1 << 20;
 
-    /// Identifies the cluster behind a source. A backup knows only `clusterId` and `successor`; the
-    /// rest is 0 or empty. [io.althing.store.cluster.SiteState] explains the fields.
+    /// Identifies the cluster behind a source. A backup knows only `clusterId`, `successor`, and
+    /// the `revision` of a full copy; the rest is 0 or empty.
+    /// [io.althing.store.cluster.SiteState] explains the fields.
     record Identity(
             long clusterId,
             long history,
@@ -36,8 +37,8 @@ public interface PrimarySource {
             clientUrls = List.copyOf(clientUrls);
         }
 
-        public static Identity ofBackup(long clusterId, @Nullable Successor successor) {
-            return new Identity(clusterId, 0, 0, false, 0, 0, List.of(), successor);
+        public static Identity ofBackup(long clusterId, long revision, @Nullable Successor successor) {
+            return new Identity(clusterId, 0, 0, false, 0, revision, List.of(), successor);
         }
 
         /// Returns the cluster other than `ownId` that has taken over from the source after
@@ -51,13 +52,35 @@ public interface PrimarySource {
         }
     }
 
+    /// What a source has at the position of the standby's last entry. Indexes alone prove nothing,
+    /// because a source that has gone back in time writes other entries at the same indexes.
+    ///
+    /// @param term the term of the source's entry at that position
+    /// @param timeMillis the time of the source's last entry with a time, up to that position. The
+    ///     entries without a time look alike in every history. It is 0 if there is no such entry
+    /// @param entryCheck the [SiteChange.Entry#check] of that entry, or 0
+    /// @param stateHash the source's state hash at that position; 0 if it is not known
+    record Mark(long term, long timeMillis, long entryCheck, long stateHash) {}
+
     /// The answer to [#read].
     ///
     /// @param follow the next entries, of which there may be none; null if the source no longer has
     ///     them. Its `completeMillis` is 0 if it is not known, and its `caughtUpMillis` is not set
     /// @param isAtEnd whether the source had no further entries
     /// @param waitedMillis how long the source has waited for new entries before it looked last
-    record Page(Identity source, SiteChange.@Nullable Follow follow, boolean isAtEnd, long waitedMillis) {}
+    /// @param mark null if there is no `follow`, or if the source runs version 1.0
+    record Page(
+            Identity source,
+            SiteChange.@Nullable Follow follow,
+            boolean isAtEnd,
+            long waitedMillis,
+            @Nullable Mark mark) {
+
+        /// Returns the answer of a source that does not have the standby's last entry.
+        public static Page withoutEntries(Identity source) {
+            return new Page(source, null, false, 0, null);
+        }
+    }
 
     record Copy(Identity source, FullCopy copy) {}
 

@@ -1,6 +1,7 @@
 package io.althing.store;
 
 import io.althing.store.auth.AuthState;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.FullCopy;
 import io.althing.store.cluster.LogState;
 import io.althing.store.cluster.LostWrites;
@@ -18,6 +19,7 @@ import io.althing.store.site.PendingLog;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Applies the commands that change the cluster's role, and applies a primary's entries to a
 /// standby. Used on the apply thread only.
@@ -29,6 +31,9 @@ public final class SiteApplier {
 
     private final PendingState pendingState;
     private final CommandApplier commands;
+
+    /// The last entry with a time that [#applyAll] has applied; null outside of [#follow].
+    private SiteChange.@Nullable Entry lastTimed;
 
     SiteApplier(PendingState pendingState, CommandApplier commands) {
         this.pendingState = pendingState;
@@ -237,8 +242,11 @@ public final class SiteApplier {
                 Math.max(Math.max(old.completeMillis(), reached.completeMillis()), after.timeMillis()),
                 Math.max(old.caughtUpMillis(), reached.caughtUpMillis()),
                 isCompared && !differs ? after.index() : old.checkedIndex());
-        replace(standby.following(
-                standby.primaryId(), after, progress, differs ? StandbyState.Need.REPAIR : StandbyState.Need.ENTRIES));
+        boolean isChecked = own.membership().featureLevel() >= FeatureLevel.SECOND;
+        long check = isChecked && lastTimed != null ? lastTimed.check() : standby.entryCheck();
+        lastTimed = null;
+        StandbyState.Need need = differs ? StandbyState.Need.REPAIR : StandbyState.Need.ENTRIES;
+        replace(standby.following(standby.primaryId(), after, progress, need).withEntryCheck(check));
     }
 
     /// Returns false if the entries cannot continue the log that was applied so far.
@@ -254,6 +262,7 @@ public final class SiteApplier {
             primary.advanceTime(entry.time());
             commands.applyEntry(entry.commands(), entry.supervisor());
             heldBytes += commands.heldBytes();
+            lastTimed = entry.time().millis() == 0 ? lastTimed : entries.get(i);
             if (entry.configuration() instanceof Set<Long> members) {
                 pendingState.configured(members);
             }

@@ -12,11 +12,18 @@ import io.althing.client.kv.Get;
 import io.althing.client.standby.Standbys;
 import io.althing.node.Outcome;
 import io.althing.node.runtime.RunningMember;
+import io.althing.platform.feature.Features;
 import io.althing.protocol.rocketmq.remoting.RemotingRequest;
+import io.althing.server.CtlRunner;
 import io.althing.server.tls.CertificateAuthority;
+import io.althing.store.Store;
 import io.althing.store.cluster.StandbyReport;
 import io.althing.store.command.Command;
+import io.althing.store.command.RangeQuery;
 import io.althing.store.command.SiteChange;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.store.engine.RocksDbDirectory;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.redis.RespClient;
@@ -29,10 +36,12 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
@@ -298,7 +307,7 @@ class StandbyTest {
     }
 
     @Test
-    void aStandbyOfASecuredClusterCopiesAgainAfterAGapAndASwitchKeepsLocks() throws Exception {
+    void aStandbyOfASecuredClusterStopsAtAGapUntilItRejoinsAndASwitchKeepsLocks() throws Exception {
         createCertificates();
         Path password = Files.writeString(files.resolve("password"), "wrong\n");
         AlthingOptions root = AlthingOptions.defaults().login("root", PASSWORD);
@@ -331,6 +340,8 @@ class StandbyTest {
                 second.stop(0);
                 forgetTheStandby(first, primary);
                 second.startAll();
+                awaitStop(standby, "does not have the standby's last entry");
+                standby.standbys().rejoin().await();
                 awaitWrite(primary, standby, "after the gap");
                 assertThat(second.member(0)
                                 .metrics()
@@ -379,6 +390,83 @@ class StandbyTest {
         }
     }
 
+    private static void awaitStop(Althing standby, String cause) {
+        Polling.await("the standby stops", LIMIT, () -> problem(standby).contains("has stopped"));
+        assertThat(problem(standby)).contains(cause, "ctl standby promote", "ctl standby rejoin", "standby.md");
+    }
+
+    private static String problem(Althing standby) {
+        return standby.standbys().status().await().progress().orElseThrow().problem();
+    }
+
+    @Test
+    void aStandbyKeepsTheWritesThatItsPrimaryHasLostByGoingBack() throws Exception {
+        try (TestCluster first = TestCluster.inJvm(1).startAll();
+                TestCluster second =
+                        TestCluster.inJvm(1, "--standby-of=" + first.url(0)).startAll();
+                Althing primary = first.connect();
+                Althing standby = second.connect()) {
+            awaitWrite(primary, standby, "before the snapshot");
+            first.stop(0);
+            copy(first.directory(0), files.resolve("snapshot"));
+            first.startAll();
+            awaitWrite(primary, standby, "the only copy");
+            long index = first.member(0).store().applied().index();
+
+            // The standby returns only when the primary's log is longer again, and has the same term.
+            second.stop(0);
+            first.stop(0);
+            Files.move(first.directory(0), files.resolve("lost"));
+            copy(files.resolve("snapshot"), first.directory(0));
+            first.startAll();
+            while (first.member(0).store().applied().index() < index + 10) {
+                primary.kv().put("marker", "of another history").await();
+            }
+            second.startAll();
+            awaitStop(standby, "gone back in time");
+            restart(second);
+            assertThat(stale(standby, "marker")).isEqualTo("the only copy");
+            assertThat(second.metric(0, "althing_standby_stopped")).isOne();
+            assertThatThrownBy(() -> standby.standbys().switchOver().await())
+                    .hasMessageContaining("needs a standby that follows");
+
+            standby.standbys().rejoin().await();
+            awaitWrite(primary, standby, "after the rejoin");
+            assertThat(recovered(second.directory(0).resolve("store"))).isEqualTo("the only copy");
+        }
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> all = Files.walk(from)) {
+            for (Path each : all.toList()) {
+                Files.copy(each, to.resolve(from.relativize(each)), StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        }
+    }
+
+    /// Restores the store that a rejoin has replaced, and returns its marker.
+    private String recovered(Path stores) throws IOException {
+        Path replaced;
+        try (Stream<Path> all = Files.list(stores)) {
+            replaced = all.filter(each -> each.getFileName().toString().startsWith("replaced-"))
+                    .findAny()
+                    .orElseThrow();
+        }
+        Path restored = files.resolve("restored");
+        assertThat(CtlRunner.output("snapshot", "restore", replaced.toString(), "--name=old", "--data-dir=" + restored))
+                .contains("restored member old");
+        try (Store store =
+                Store.open(new RocksDbDirectory(restored.resolve("store")).open(), Features.stateMachines())) {
+            var marker = store.rangeUnchecked(RangeQuery.of(KeyRange.single(Bytes.utf8("marker"))));
+            var directory = new RocksDbDirectory(stores);
+            directory.deleteReplacedBefore(1);
+            assertThat(replaced).exists();
+            directory.deleteReplacedBefore(Long.MAX_VALUE);
+            assertThat(replaced).doesNotExist();
+            return new String(marker.pairs().getFirst().value().array(), StandardCharsets.UTF_8);
+        }
+    }
+
     private static void startWithAWrongPasswordFirst(TestCluster second, Path password) throws IOException {
         second.restart(0);
         try (Althing anonymous = second.connect(AlthingOptions.defaults().lazily())) {
@@ -416,7 +504,7 @@ class StandbyTest {
         assertThat(grant.release().await()).isTrue();
     }
 
-    /// Makes the primary compact the log that the standby needs, as it would after an hour.
+    /// Makes the primary compact the log that the standby needs, as it would after a day.
     private static void forgetTheStandby(TestCluster cluster, Althing primary) throws IOException {
         RunningMember member = (RunningMember) cluster.member(0);
         StandbyReport known = member.store().sites().own().standbys().getFirst();

@@ -29,5 +29,11 @@ public final class ArchiveMetrics {
     /// Whether an attempt to read or write the backup has failed, and none has succeeded since.
     public volatile boolean isFailing;
 
+    /// Whether this leader adds nothing to the backup, because the backup has another history.
+    public volatile boolean isStopped;
+
+    /// Whether this follower's storage lacks entries that the leader should have uploaded by now.
+    public volatile boolean isUnseen;
+
     public volatile boolean isOn;
 }

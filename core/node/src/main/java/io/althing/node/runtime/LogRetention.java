@@ -16,8 +16,8 @@ final class LogRetention {
     /// by then may need another snapshot.
     private static final long AFTER_NANOS = 30_000_000_000L;
 
-    /// A standby that is silent for longer needs a full copy.
-    private static final long STANDBY_MILLIS_MAX = 3_600_000;
+    /// A standby that is silent for longer may find its entries gone, and then stops.
+    private static final long STANDBY_MILLIS_MAX = 24 * 3_600_000;
 
     private record Hold(long index, long untilNanos) {}
 
@@ -42,7 +42,7 @@ final class LogRetention {
         archivedIndex = index;
     }
 
-    /// Notes up to which index the standbys have the log that have reported within the last hour.
+    /// Notes up to which index the standbys have the log that have reported within the last day.
     synchronized void standbys(List<StandbyReport> reports, long nowMillis) {
         standbyIndex = reports.stream()
                 .filter(report -> nowMillis - report.timeMillis() < STANDBY_MILLIS_MAX)

@@ -48,6 +48,10 @@ public final class CopyInstaller {
             store.publish();
             return null;
         }
+        if (standby.primary() != null) {
+            store.engine().flush();
+            engines.keepWhenReplaced(store.applied().timeMillis());
+        }
         LOG.log(
                 System.Logger.Level.INFO,
                 "event=standby_copy_installed cluster={0} index={1}",

@@ -10,9 +10,11 @@ import io.althing.store.Store;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.Sites;
+import io.althing.store.cluster.StandbyState;
 import io.althing.store.cluster.Successor;
 import io.althing.store.command.SiteChange;
 import io.althing.store.module.StateMachineModules;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Objects;
@@ -22,6 +24,11 @@ import org.jspecify.annotations.Nullable;
 /// A member's part in following a primary, in serving standbys, and in promotions. Thread-safe.
 public final class MemberStandby implements StandbyControl {
 
+    /// How long a member keeps the store that a full copy has replaced.
+    static final Duration REPLACED_KEPT = Duration.ofDays(7);
+
+    private static final System.Logger LOG = System.getLogger(MemberStandby.class.getName());
+    private static final Duration REPLACED_CHECK = Duration.ofMinutes(10);
     private static final Duration LOCK_WAIT_MAX = Duration.ofMinutes(1);
 
     private final OwnCluster own;
@@ -37,6 +44,18 @@ public final class MemberStandby implements StandbyControl {
         this.own = new OwnCluster(member, environment.leases(), environment.monotonicClock());
         this.modules = environment.modules();
         this.primaryLog = new PrimaryLog(own, log, environment.readers());
+        deleteReplacedLater(environment);
+    }
+
+    private void deleteReplacedLater(Environment environment) {
+        environment.background().schedule(REPLACED_CHECK.toNanos(), () -> {
+            try {
+                environment.engines().deleteReplacedBefore(own.millis() - REPLACED_KEPT.toMillis());
+            } catch (UncheckedIOException e) {
+                LOG.log(System.Logger.Level.WARNING, "event=replaced_store_not_deleted why=\"{0}\"", e.getMessage());
+            }
+            deleteReplacedLater(environment);
+        });
     }
 
     /// Announces that [#follow] will be called. Call it before the member serves clients.
@@ -105,10 +124,28 @@ public final class MemberStandby implements StandbyControl {
 
     @Override
     public CompletableFuture<Void> rejoin(Caller caller) {
-        if (source == null) {
+        if (!(source instanceof PrimarySource from)) {
             return CompletableFuture.failedFuture(new Refused(
                     "this member does not know what to follow: restart all members with --standby-of first"));
         }
+        CompletableFuture<?> ready = hasData() ? own.current() : CompletableFuture.completedFuture(true);
+        return ready.thenCompose(_ -> {
+            StandbyState standby = own.sites().standby();
+            if (standby.primary() == null) {
+                return writeRejoin(caller);
+            }
+            // The operator gives up the data for the source as it is now, and not for whatever is there later.
+            return from.openCopy(standby.primaryId(), own.report(standby))
+                    .exceptionally(failure -> {
+                        throw new Refused("the standby keeps its data, because its source has no copy for it: "
+                                + OwnCluster.messageOf(failure));
+                    })
+                    .thenCompose(opened -> writeRejoin(caller).thenCompose(_ -> own.beginCopy(opened.copy())))
+                    .thenAccept(_ -> {});
+        });
+    }
+
+    private CompletableFuture<Void> writeRejoin(Caller caller) {
         return own.write(new SiteChange.Rejoin().onBehalfOf(caller)).thenAccept(isDone -> {
             if (!isDone) {
                 throw new Refused(

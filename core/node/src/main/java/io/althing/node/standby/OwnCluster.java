@@ -6,9 +6,13 @@ import io.althing.node.StandbyControl;
 import io.althing.node.environment.MonotonicClock;
 import io.althing.node.environment.SerialScheduler;
 import io.althing.store.StoreView;
+import io.althing.store.cluster.FullCopy;
 import io.althing.store.cluster.Sites;
+import io.althing.store.cluster.StandbyReport;
+import io.althing.store.cluster.StandbyState;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.SiteChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -20,6 +24,8 @@ import java.util.function.BooleanSupplier;
 ///
 /// @param scheduler runs the timers and the steps of following and promoting
 record OwnCluster(Member member, SerialScheduler scheduler, MonotonicClock clock) {
+
+    private static final System.Logger LOG = System.getLogger(OwnCluster.class.getName());
 
     Sites sites() {
         return member.store().sites();
@@ -35,6 +41,21 @@ record OwnCluster(Member member, SerialScheduler scheduler, MonotonicClock clock
 
     List<String> clientUrls() {
         return member.store().membership().clientUrls();
+    }
+
+    /// Returns what this standby tells its source about itself.
+    StandbyReport report(StandbyState standby) {
+        return new StandbyReport(id(), clientUrls(), standby.index(), standby.lagMillis(millis()), 0);
+    }
+
+    CompletableFuture<Boolean> beginCopy(FullCopy copy) {
+        LOG.log(
+                System.Logger.Level.INFO,
+                "event=standby_copy_begun cluster={0} index={1} bytes={2}",
+                hex(copy.clusterId()),
+                Long.toString(copy.index()),
+                Long.toString(copy.sizeBytes()));
+        return write(new SiteChange.BeginCopy(copy));
     }
 
     /// Returns whether this member leads, and has applied the entries of all earlier leaders.

@@ -3,6 +3,7 @@ package io.althing.node.standby;
 import io.althing.node.CommittedLog;
 import io.althing.node.PrimarySource;
 import io.althing.node.StandbyControl;
+import io.althing.raft.log.EntryKind;
 import io.althing.raft.log.LogEntry;
 import io.althing.store.Store;
 import io.althing.store.cluster.FullCopy;
@@ -17,6 +18,7 @@ import io.althing.store.engine.Engine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -24,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /// Serves this member's log and copies of its store to standbys. Any member can do that, and none
 /// needs to remember a standby between two requests, except while it sends a copy. Thread-safe.
@@ -41,6 +44,9 @@ final class PrimaryLog implements PrimarySource {
 
     /// Each open copy keeps the store's old files on the disk.
     private static final int COPIES_MAX = 4;
+
+    /// How far a mark looks back for an entry with commands.
+    private static final int MARK_ENTRIES_MAX = 64;
 
     private static final Duration COPY_IDLE_MAX = Duration.ofMinutes(1);
 
@@ -101,28 +107,46 @@ final class PrimaryLog implements PrimarySource {
         Store.Applied applied = log.status().applied();
         refuseIfStandby();
         if (primaryId != own.id() || afterIndex < own.sites().own().standbyUntilIndex()) {
-            return new Page(identity(), null, false, 0);
+            return Page.withoutEntries(identity());
         }
         if (afterIndex > applied.index()) {
             throw new StandbyControl.Refused(
                     "the standby has entry " + afterIndex + ", but the log of its primary ends at entry "
                             + applied.index()
-                            + ", so the primary has lost data. Promote the standby, or give up its data with"
+                            + ", " + SourceHistory.SHORTER + ". Promote the standby, or give up its data with"
                             + " `ctl standby rejoin`");
         }
         List<LogEntry> entries;
+        Mark mark;
         try {
             entries = afterIndex == applied.index() ? List.of() : log.read(afterIndex + 1, applied.index(), PAGE_BYTES);
+            mark = markAt(afterIndex);
         } catch (IOException e) {
             throw new StandbyControl.Refused("the primary cannot read its log: " + e.getMessage());
         }
         boolean isAtEnd = afterIndex + entries.size() == applied.index();
+        if (mark == null || (entries.isEmpty() && !isAtEnd)) {
+            return Page.withoutEntries(identity());
+        }
         var follow = new SiteChange.Follow(
                 afterIndex,
                 entries.stream().map(PrimarySource::entryOf).toList(),
                 isAtEnd ? OptionalLong.of(applied.stateHash()) : OptionalLong.empty(),
                 new StandbyState.Progress(applied.revision(), isAtEnd ? nowMillis : 0, 0, 0));
-        return new Page(identity(), entries.isEmpty() && !isAtEnd ? null : follow, isAtEnd, waitedMillis);
+        return new Page(identity(), follow, isAtEnd, waitedMillis, mark);
+    }
+
+    /// Returns null if this member no longer has the entry.
+    private @Nullable Mark markAt(long index) throws IOException {
+        var entries = new ArrayList<LogEntry>();
+        for (long at = index; at > Math.max(0, index - MARK_ENTRIES_MAX); at--) {
+            List<LogEntry> read = log.read(at, at, 1);
+            entries.addAll(0, read);
+            if (read.isEmpty() || read.getFirst().kind() == EntryKind.COMMAND) {
+                break;
+            }
+        }
+        return entries.isEmpty() ? null : SourceHistory.markOf(entries);
     }
 
     private void refuseIfStandby() {

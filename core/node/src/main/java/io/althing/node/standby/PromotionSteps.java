@@ -77,10 +77,12 @@ final class PromotionSteps {
         }
         if (sites.standby().need() == StandbyState.Need.REPAIR && !promotion.isDivergenceAccepted()) {
             throw new StandbyControl.Refused(
-                    "the data of this standby differs from the primary's. Wait for the full copy that repairs"
-                            + " it, restore a backup, or promote it as it is with --accept-divergence");
+                    "the data of this standby differs from the primary's. Replace it with `ctl standby rejoin`,"
+                            + " restore a backup, or promote it as it is with --accept-divergence");
         }
-        if (!promotion.mayLoseWrites() && (source == null || sites.standby().need() != StandbyState.Need.ENTRIES)) {
+        boolean isFollowing = sites.standby().need() == StandbyState.Need.ENTRIES
+                && !sites.standby().isStopped();
+        if (!promotion.mayLoseWrites() && (source == null || !isFollowing)) {
             throw new StandbyControl.Refused(
                     "a planned switch needs a standby that follows its primary, and a member with --standby-of:"
                             + " see `ctl standby status`");

@@ -1,6 +1,7 @@
 package io.althing.node.standby;
 
 import io.althing.node.PrimarySource;
+import io.althing.node.StandbyControl;
 import io.althing.store.cluster.FullCopy;
 import io.althing.store.cluster.StandbyReport;
 import io.althing.store.cluster.Successor;
@@ -25,6 +26,9 @@ public final class RemotePrimary implements PrimarySource {
     private static final int READ_COPY = 3;
     private static final int RETIRE = 4;
 
+    /// Ends a request to read. Version 1.0 does not send this byte, ignores it, and sends no mark.
+    private static final int WANTS_MARK = 1;
+
     private final Function<byte[], CompletableFuture<byte[]>> transport;
 
     /// @param transport passes a request to [io.althing.node.StandbyControl#answer] at any member
@@ -37,12 +41,18 @@ public final class RemotePrimary implements PrimarySource {
     public CompletableFuture<Page> read(long primaryId, StandbyReport standby) {
         return call(
                 READ,
-                out -> SiteChangeCodec.writeReport(out.writeLong(primaryId), standby),
+                out -> {
+                    SiteChangeCodec.writeReport(out.writeLong(primaryId), standby);
+                    out.writeByte(WANTS_MARK);
+                },
                 in -> new Page(
                         readIdentity(in),
                         SiteChangeCodec.readOptional(in, SiteChangeCodec::readFollow),
                         SiteChangeCodec.readFlag(in),
-                        in.readVarint()));
+                        in.readVarint(),
+                        in.remaining() == 0
+                                ? null
+                                : new Mark(in.readVarint(), in.readVarint(), in.readLong(), in.readLong())));
     }
 
     @Override
@@ -85,12 +95,7 @@ public final class RemotePrimary implements PrimarySource {
                             + " Althing at both sites");
         }
         CompletableFuture<ByteWriter> response = switch (in.readByte()) {
-            case READ ->
-                source.read(in.readLong(), SiteChangeCodec.readReport(in)).thenApply(page -> {
-                    ByteWriter out = write(page.source());
-                    SiteChangeCodec.writeOptional(out, page.follow(), SiteChangeCodec::writeFollow);
-                    return out.writeByte(Flags.of(page.isAtEnd())).writeVarint(page.waitedMillis());
-                });
+            case READ -> answerRead(in, source);
             case OPEN_COPY ->
                 source.openCopy(in.readLong(), SiteChangeCodec.readReport(in)).thenApply(copy -> {
                     ByteWriter out = write(copy.source());
@@ -107,6 +112,28 @@ public final class RemotePrimary implements PrimarySource {
             default -> throw new IllegalArgumentException("unknown kind of request between sites");
         };
         return response.thenApply(ByteWriter::toByteArray);
+    }
+
+    private static CompletableFuture<ByteWriter> answerRead(ByteReader in, PrimarySource source) {
+        long primaryId = in.readLong();
+        StandbyReport standby = SiteChangeCodec.readReport(in);
+        boolean wantsMark = in.remaining() > 0;
+        return source.read(primaryId, standby).thenApply(page -> {
+            if (wantsMark && page.follow() == null && page.source().clusterId() == primaryId) {
+                // Another member may have more of the log.
+                throw new StandbyControl.Refused(SourceHistory.GAP, true);
+            }
+            ByteWriter out = write(page.source());
+            SiteChangeCodec.writeOptional(out, page.follow(), SiteChangeCodec::writeFollow);
+            out.writeByte(Flags.of(page.isAtEnd())).writeVarint(page.waitedMillis());
+            if (page.mark() instanceof Mark(long term, long timeMillis, long entryCheck, long stateHash)) {
+                out.writeVarint(term)
+                        .writeVarint(timeMillis)
+                        .writeLong(entryCheck)
+                        .writeLong(stateHash);
+            }
+            return out;
+        });
     }
 
     private static ByteWriter write(Identity source) {

@@ -13,7 +13,6 @@ import io.althing.store.cluster.MembershipState;
 import io.althing.store.cluster.SiteRole;
 import io.althing.store.cluster.SiteState;
 import io.althing.store.cluster.Sites;
-import io.althing.store.cluster.StandbyReport;
 import io.althing.store.cluster.StandbyState;
 import io.althing.store.cluster.Successor;
 import io.althing.store.command.Command;
@@ -43,8 +42,8 @@ final class StandbyFollower {
     /// the source accepts no writes.
     private static final Duration CLAIM_CHECK = Duration.ofSeconds(10);
 
-    /// The pause before a full copy that was refused, or that repeats a repair, is tried again.
-    /// Each attempt costs the primary a checkpoint.
+    /// The pause before a full copy that was refused is tried again. Each attempt costs
+    /// the primary a checkpoint.
     private static final Duration BETWEEN_COPIES = Duration.ofSeconds(30);
 
     /// A copy is begun again after this many failures in a row.
@@ -100,12 +99,20 @@ final class StandbyFollower {
     }
 
     private void failed(String why) {
-        String problem = why.substring(0, Math.min(why.length(), PROBLEM_CHARS_MAX));
         Sites sites = own.sites();
+        String whole = SourceHistory.problemOf(sites.standby(), why);
+        // A stop stays until it is resolved, also while the source fails in other ways.
+        String problem = sites.standby().isStopped()
+                ? sites.standby().problem()
+                : whole.substring(0, Math.min(whole.length(), PROBLEM_CHARS_MAX));
         // A primary whose predecessor has retired does not need its source any more.
         boolean isNeeded = sites.isStandby() || !sites.own().isPredecessorRetired();
         if (isNeeded && throttle.admit("source", own.clock().nanoTime()) >= 0) {
-            LOG.log(System.Logger.Level.WARNING, "event=standby_source_failed why=\"{0}\"", problem);
+            if (problem.startsWith(StandbyState.STOPPED)) {
+                LOG.log(System.Logger.Level.ERROR, "event=standby_stopped why=\"{0}\"", problem);
+            } else {
+                LOG.log(System.Logger.Level.WARNING, "event=standby_source_failed why=\"{0}\"", problem);
+            }
         }
         if (sites.isStandby() && !problem.equals(sites.standby().problem())) {
             own.member().write(new SiteChange.Problem(problem), _ -> later(RETRY));
@@ -123,6 +130,14 @@ final class StandbyFollower {
             return compareClaims(sites.own());
         }
         StandbyState standby = sites.standby();
+        if (standby.need() == StandbyState.Need.REPAIR) {
+            throw SourceHistory.stop("its state hash differs from the source's at entry " + standby.index());
+        }
+        if (standby.need() == StandbyState.Need.ENTRIES && standby.primary() instanceof LogState known) {
+            long askedMillis = own.millis();
+            return source.read(standby.primaryId(), own.report(standby))
+                    .thenComposeAsync(page -> follow(standby, known, page, askedMillis), own.scheduler());
+        }
         if (standby.copy() instanceof FullCopy copy && failures < COPY_FAILURES_MAX) {
             return standby.hasCompleteCopy()
                     ? CompletableFuture.completedFuture(LEADER_CHECK)
@@ -131,25 +146,14 @@ final class StandbyFollower {
                                     own.write(new SiteChange.CopyPart(copy.id(), standby.receivedBytes(), bytes)))
                             .thenApply(_ -> Duration.ZERO);
         }
-        if (standby.need() != StandbyState.Need.ENTRIES) {
-            return beginCopy(standby);
-        }
-        long askedMillis = own.millis();
-        return source.read(standby.primaryId(), report(standby))
-                .thenComposeAsync(page -> follow(standby, page, askedMillis), own.scheduler());
+        return beginCopy(standby);
     }
 
-    private StandbyReport report(StandbyState standby) {
-        return new StandbyReport(own.id(), own.clientUrls(), standby.index(), standby.lagMillis(own.millis()), 0);
-    }
-
-    private CompletableFuture<Duration> follow(StandbyState standby, PrimarySource.Page page, long askedMillis) {
-        checkSource(standby, page.source());
-        if (!(page.follow() instanceof SiteChange.Follow read)) {
-            return beginCopy(standby);
-        }
+    private CompletableFuture<Duration> follow(
+            StandbyState standby, LogState primary, PrimarySource.Page page, long askedMillis) {
+        SiteChange.Follow read = SourceHistory.checkEntries(standby, primary, page);
         if (read.entries().isEmpty()) {
-            checkNotSuperseded(standby, page.source());
+            checkNotSuperseded(primary, page.source());
         }
         read.entries().forEach(this::checkSupported);
         StandbyState.Progress known = read.progress();
@@ -159,43 +163,17 @@ final class StandbyFollower {
                 ? Duration.ZERO
                 : BETWEEN_PAGES.plus(read.entries().isEmpty() ? source.idlePause() : Duration.ZERO);
         return own.write(new SiteChange.Follow(read.afterIndex(), read.entries(), read.stateHash(), progress))
-                .thenApply(_ -> {
-                    if (own.sites().standby().need() == StandbyState.Need.REPAIR) {
-                        LOG.log(
-                                System.Logger.Level.ERROR,
-                                "event=standby_differs index={0} note=\"the same log has led to another state"
-                                        + " than at the primary; a full copy follows\"",
-                                Long.toString(own.sites().standby().index()));
-                    }
-                    return pause;
-                });
-    }
-
-    /// Refuses a source that is neither the standby's primary nor its successor. It may be an empty
-    /// cluster at the old address, and the standby may hold the only copy of the data.
-    private static void checkSource(StandbyState standby, PrimarySource.Identity found) {
-        if (standby.need() == StandbyState.Need.ANY_COPY || !(standby.primary() instanceof LogState primary)) {
-            return;
-        }
-        long history = primary.site().history();
-        boolean isSame = found.clusterId() == standby.primaryId()
-                && (found.history() == history || history == 0 || found.revision() == 0);
-        if (!isSame && found.predecessor() != standby.primaryId()) {
-            throw new StandbyControl.Refused("the source is cluster " + OwnCluster.hex(found.clusterId())
-                    + ", which does not continue the data of this standby. The standby keeps its data:"
-                    + " promote it, correct --standby-of, or give up the data with `ctl standby rejoin`");
-        }
+                .thenApply(_ -> pause);
     }
 
     /// Refuses a source from which another standby has taken over. The source gets no more writes,
     /// so this standby would seem to be current forever.
-    private void checkNotSuperseded(StandbyState standby, PrimarySource.Identity found) {
-        if (standby.primary() instanceof LogState primary
-                && found.rivalOf(own.id(), primary.site().generation()) instanceof Successor rival) {
+    private void checkNotSuperseded(LogState primary, PrimarySource.Identity found) {
+        if (found.rivalOf(own.id(), primary.site().generation()) instanceof Successor rival) {
             throw new StandbyControl.Refused("cluster " + OwnCluster.hex(rival.clusterId()) + " at "
                     + String.join(",", rival.clientUrls())
                     + " has taken over from the source, so this standby gets no new writes: restart all members with"
-                    + " that cluster, or its backup, in --standby-of");
+                    + " that cluster, or its backup, in --standby-of, and run `ctl standby rejoin`");
         }
     }
 
@@ -224,7 +202,11 @@ final class StandbyFollower {
     }
 
     private CompletableFuture<Duration> beginCopy(StandbyState standby) {
-        boolean isRepeated = standby.mismatches() > 1 || standby.problem().startsWith(CopyInstaller.UNUSABLE);
+        boolean isRepeated = standby.problem().startsWith(StandbyState.STOPPED)
+                || standby.problem().startsWith(CopyInstaller.UNUSABLE);
+        if (standby.primary() != null && standby.problem().startsWith(CopyInstaller.UNUSABLE)) {
+            throw SourceHistory.stop(standby.problem());
+        }
         if (isRepeated && nextCopyNanos - own.clock().nanoTime() > 0) {
             return CompletableFuture.completedFuture(RETRY);
         }
@@ -233,26 +215,13 @@ final class StandbyFollower {
             // A new cluster is about to raise its feature level, which the copy may need.
             return CompletableFuture.completedFuture(LEADER_CHECK);
         }
-        return source.openCopy(standby.primaryId(), report(standby))
+        return source.openCopy(standby.primaryId(), own.report(standby))
                 .thenComposeAsync(
                         opened -> {
-                            FullCopy copy = opened.copy();
                             nextCopyNanos = own.clock().nanoTime() + BETWEEN_COPIES.toNanos();
-                            checkSource(standby, opened.source());
-                            boolean isOlder =
-                                    copy.clusterId() == standby.primaryId() && copy.index() <= standby.index();
-                            if (isOlder && standby.need() != StandbyState.Need.ANY_COPY) {
-                                throw new StandbyControl.Refused(
-                                        "the standby needs a full copy that is newer than entry " + standby.index()
-                                                + ", and the source has none yet");
-                            }
-                            LOG.log(
-                                    System.Logger.Level.INFO,
-                                    "event=standby_copy_begun cluster={0} index={1} bytes={2}",
-                                    OwnCluster.hex(copy.clusterId()),
-                                    Long.toString(copy.index()),
-                                    Long.toString(copy.sizeBytes()));
-                            return own.write(new SiteChange.BeginCopy(copy)).thenApply(_ -> Duration.ZERO);
+                            SourceHistory.checkCopy(
+                                    standby, own.member().store().revision(), opened);
+                            return own.beginCopy(opened.copy()).thenApply(_ -> Duration.ZERO);
                         },
                         own.scheduler());
     }

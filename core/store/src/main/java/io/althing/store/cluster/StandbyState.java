@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// @param problem why the standby makes no progress; empty if it does
 /// @param copy the full copy that is being received; null if there is none
 /// @param receivedBytes how much of `copy` is stored
+/// @param entryCheck the checksum of the last received entry that had a time; 0 if there was none
+///     since the full copy, and below feature level 2
 public record StandbyState(
         long primaryId,
         @Nullable LogState primary,
@@ -18,17 +20,21 @@ public record StandbyState(
         long mismatches,
         String problem,
         @Nullable FullCopy copy,
-        long receivedBytes) {
+        long receivedBytes,
+        long entryCheck) {
 
-    public static final StandbyState NONE = new StandbyState(0, null, Progress.NONE, Need.ANY_COPY, 0, "", null, 0);
+    public static final StandbyState NONE = new StandbyState(0, null, Progress.NONE, Need.ANY_COPY, 0, "", null, 0, 0);
+
+    /// Begins the `problem` of a standby that cannot continue without giving up its data.
+    public static final String STOPPED = "the standby has stopped, and keeps its data: ";
 
     /// What the standby needs next. The order of the constants is stored.
     public enum Need {
         /// The entries after the last one that it has.
         ENTRIES,
-        /// A full copy of whichever cluster its source is.
+        /// A full copy, because it has no data, or because an operator has asked for one.
         ANY_COPY,
-        /// A newer full copy, because its state hash differs from the primary's.
+        /// An operator's decision, because its state hash differs from the primary's.
         REPAIR
     }
 
@@ -55,21 +61,30 @@ public record StandbyState(
         return currentMillis == 0 ? -1 : Math.max(0, nowMillis - currentMillis);
     }
 
+    /// Returns whether the standby waits for an operator, or for its true source to return.
+    public boolean isStopped() {
+        return problem.startsWith(STOPPED) && (copy == null || need != Need.ANY_COPY);
+    }
+
     public boolean hasCompleteCopy() {
         return copy != null && receivedBytes == copy.sizeBytes();
     }
 
     public StandbyState withProblem(String text) {
-        return new StandbyState(primaryId, primary, progress, need, mismatches, text, copy, receivedBytes);
+        return new StandbyState(primaryId, primary, progress, need, mismatches, text, copy, receivedBytes, entryCheck);
+    }
+
+    public StandbyState withEntryCheck(long check) {
+        return new StandbyState(primaryId, primary, progress, need, mismatches, problem, copy, receivedBytes, check);
     }
 
     public StandbyState withCopy(@Nullable FullCopy next, long bytes) {
-        return new StandbyState(primaryId, primary, progress, need, mismatches, "", next, bytes);
+        return new StandbyState(primaryId, primary, progress, need, mismatches, "", next, bytes, entryCheck);
     }
 
     /// Returns the state with the data of a primary, and without a copy in progress.
     public StandbyState following(long clusterId, LogState state, Progress reached, Need next) {
         long count = mismatches + (next == Need.REPAIR ? 1 : 0);
-        return new StandbyState(clusterId, state, reached, next, count, "", null, 0);
+        return new StandbyState(clusterId, state, reached, next, count, "", null, 0, 0);
     }
 }

@@ -7,6 +7,7 @@ import io.althing.store.cluster.Successor;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.zip.CRC32C;
 
 /// A command that changes the role of the cluster, or that brings a standby the data of its
 /// primary. A command that does not fit the cluster's role fails with `NOT_PRIMARY`.
@@ -33,7 +34,15 @@ public sealed interface SiteChange extends Command {
     }
 
     /// An entry of the primary's log. The store does not interpret `kind` and `payload`.
-    record Entry(long term, int kind, Bytes payload) {}
+    record Entry(long term, int kind, Bytes payload) {
+
+        /// Returns a checksum that tells this entry from other entries at its index. It is never 0.
+        public long check() {
+            var crc = new CRC32C();
+            crc.update(payload.array());
+            return (long) (payload.length() + 1) << Integer.SIZE | crc.getValue();
+        }
+    }
 
     /// Starts to receive a full copy, in place of any unfinished one.
     record BeginCopy(FullCopy copy) implements SiteChange {}

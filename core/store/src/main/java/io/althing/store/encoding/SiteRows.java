@@ -89,7 +89,11 @@ public final class SiteRows {
                 .writeVarint(standby.mismatches())
                 .writeText(standby.problem());
         SiteChangeCodec.writeOptional(out, standby.copy(), SiteChangeCodec::writeCopy);
-        return out.writeVarint(standby.receivedBytes()).toByteArray();
+        out.writeVarint(standby.receivedBytes());
+        if (standby.entryCheck() != 0) {
+            out.writeVarint(standby.entryCheck());
+        }
+        return out.toByteArray();
     }
 
     private static StandbyState readStandby(ByteReader in) {
@@ -101,7 +105,8 @@ public final class SiteRows {
                 in.readVarint(),
                 in.readText(),
                 SiteChangeCodec.readOptional(in, SiteChangeCodec::readCopy),
-                in.readVarint());
+                in.readVarint(),
+                in.remaining() == 0 ? 0 : in.readVarint());
     }
 
     /// Writes the primary's membership as the rows that the primary itself has, so that there is

@@ -35,6 +35,15 @@ public interface EngineDirectory {
         return open();
     }
 
+    /// Makes the next [Staging#promote] keep the current engine, also after a crash. The caller must
+    /// have flushed that engine.
+    ///
+    /// @param timeMillis names the kept engine, and decides when it is deleted
+    void keepWhenReplaced(long timeMillis);
+
+    /// Deletes the engines that were kept with an earlier time.
+    void deleteReplacedBefore(long timeMillis);
+
     /// A copy of an engine whose files are still being received.
     interface Staging extends AutoCloseable {
         /// Writes a part of a file. The parts of each file must be written in order.

@@ -3,6 +3,7 @@ package io.althing.store.engine;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// An [EngineDirectory] in memory, which stands in for the disk in simulations and tests, and can
@@ -12,6 +13,7 @@ public final class MemoryDirectory implements EngineDirectory {
 
     private MemoryContent durable = MemoryContent.empty();
     private final List<MemoryContent> unflushed = new ArrayList<>();
+    private final TreeMap<Long, MemoryDirectory> replaced = new TreeMap<>();
     private @Nullable MemoryEngine inForce;
 
     @Override
@@ -36,6 +38,29 @@ public final class MemoryDirectory implements EngineDirectory {
             durable = unflushed.get(batchesKept - 1);
         }
         unflushed.clear();
+    }
+
+    /// Returns an independent directory with what a crash would leave of this one.
+    public synchronized MemoryDirectory copy() {
+        var copy = new MemoryDirectory();
+        copy.durable = durable;
+        copy.replaced.putAll(replaced);
+        return copy;
+    }
+
+    @Override
+    public synchronized void keepWhenReplaced(long timeMillis) {
+        replaced.put(timeMillis, copy());
+    }
+
+    @Override
+    public synchronized void deleteReplacedBefore(long timeMillis) {
+        replaced.headMap(timeMillis).clear();
+    }
+
+    /// Returns the engines that were kept, the oldest first.
+    public synchronized List<MemoryDirectory> replaced() {
+        return List.copyOf(replaced.values());
     }
 
     synchronized void written(MemoryContent content) {

@@ -7,7 +7,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A directory that holds one RocksDB engine and, temporarily, a received copy that will replace
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// - `aside`: a copy of a primary's store that a standby is extracting.
 /// - `ready`: a complete copy that will replace the engine.
 /// - `retired`: the old engine, until it is deleted.
+/// - `replaced-MILLIS/engine`: an old engine that is kept, because it may hold the only copy of data.
 /// - `checkpoint-N`: copies that are being sent.
 ///
 /// The replacement takes effect when `staging` is renamed to `ready`. Then `engine` is renamed to
@@ -25,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// steps, the next open completes them.
 public final class RocksDbDirectory implements EngineDirectory {
     private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,127}");
+
+    private static final String REPLACED = "replaced-";
 
     private final Path directory;
     private final Path engine;
@@ -143,11 +148,46 @@ public final class RocksDbDirectory implements EngineDirectory {
         }
     }
 
+    @Override
+    public void keepWhenReplaced(long timeMillis) {
+        try {
+            Files.createDirectories(directory.resolve(REPLACED + timeMillis));
+            DurableFiles.sync(directory);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot keep the old store in " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void deleteReplacedBefore(long timeMillis) {
+        try {
+            for (Path each : replaced()) {
+                if (Long.parseLong(each.getFileName().toString().substring(REPLACED.length())) < timeMillis) {
+                    DurableFiles.delete(each);
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete an old store in " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
+    private List<Path> replaced() throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.filter(each -> each.getFileName().toString().matches(REPLACED + "[0-9]{1,18}"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
     private void finishPromotion() throws IOException {
         if (Files.exists(ready)) {
             if (Files.exists(engine)) {
                 DurableFiles.delete(retired);
-                DurableFiles.move(engine, retired);
+                Path target = retired;
+                for (Path each : replaced()) {
+                    target = Files.exists(each.resolve("engine")) ? target : each.resolve("engine");
+                }
+                DurableFiles.move(engine, target);
             }
             DurableFiles.move(ready, engine);
         }

@@ -134,7 +134,7 @@ public final class StandbyCommands {
             if (progress.checkedIndex() > 0) {
                 lines.add(
                         progress.isDiverged()
-                                ? "state hash: DIFFERS from the primary's; a full copy will repair it"
+                                ? "state hash: DIFFERS from the primary's; the standby has stopped"
                                 : "state hash: equal to the primary's at entry " + progress.checkedIndex() + " of "
                                         + progress.index());
             }
@@ -309,7 +309,7 @@ public final class StandbyCommands {
                         "this member does not know what to follow: restart all members with --standby-of first");
             }
             confirm("replace all data of cluster " + status.cluster() + ", which is at revision " + status.revision()
-                    + ", by a copy of " + status.source());
+                    + ", by a copy of " + status.source() + "; the members keep the old data for 7 days");
             althing.standbys().rejoin().await();
             commonOptions.print(
                     "this cluster is a standby of " + status.source()

@@ -363,6 +363,14 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
         // Use the leader's clock. If the local clock is behind, an old backup would look new.
         Duration age =
                 Duration.between(Instant.ofEpochSecond(seconds), now.plusMillis((long) leader.clockOffsetMillis()));
+        if (leader.metrics().sum("althing_backup_stopped") > 0) {
+            return Finding.failed(
+                    "backup",
+                    leader.name(),
+                    "backups have stopped, because the backup has writes that this cluster lacks",
+                    "restore the backup, or move it away to keep the cluster's data (see docs/operate/backup.md)");
+        }
+        String unseen = names(metrics -> metrics.sum("althing_backup_unseen") > 0);
         String problem;
         if (seconds == 0) {
             problem = "the leader has found no backup that can be restored";
@@ -371,6 +379,12 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                     + " min ago";
         } else if (leader.metrics().sum(BACKUP_FAILING) > 0) {
             problem = "backups are failing: the newest moment that can be restored was " + age.toSeconds() + " s ago";
+        } else if (!unseen.isEmpty()) {
+            return Finding.failed(
+                    "backup",
+                    leader.name(),
+                    "its backups may be lost with its machine, because these members do not see them: " + unseen,
+                    "let --backup-to name one folder or bucket that all members share, and check the mounts");
         } else {
             return Finding.ok(
                     "backup",

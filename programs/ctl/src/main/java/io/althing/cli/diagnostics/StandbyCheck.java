@@ -95,6 +95,13 @@ final class StandbyCheck {
         if (metrics.sum("althing_standby_diverged") > 0) {
             return Finding.failed(CHECK, CLUSTER, "the data of this standby differs from the primary's", STATUS);
         }
+        if (metrics.sum("althing_standby_stopped") > 0) {
+            return Finding.failed(
+                    CHECK,
+                    CLUSTER,
+                    "this standby has stopped, and may hold the only copy of some writes",
+                    "`ctl standby status` at the standby shows the cause and your choices");
+        }
         if (lag < 0) {
             return Finding.failed(CHECK, CLUSTER, "this standby has no copy of its source yet", STATUS);
         }

@@ -43,13 +43,18 @@ record PointInTimeSnapshot(Path file, String description, String repeatFlags) {
             RestorePlan plan = RestorePlan.to(restorePoint, backup.catalog());
             try (RestoredStore restoredStore = RestoredStore.of(
                     backup, plan, new RocksDbDirectory(work.resolve("store")), Features.stateMachines())) {
-                Path file = work.resolve("snapshot.db");
-                try (StoreSnapshot storeSnapshot = restoredStore.store().snapshot()) {
-                    SnapshotWriter.write(storeSnapshot, file, () -> false);
-                }
-                return of(backup, plan, restoredStore, file);
+                return of(backup, plan, restoredStore, write(restoredStore.store(), work));
             }
         }
+    }
+
+    /// Writes a snapshot of a store into the directory `work`, and returns the file.
+    static Path write(Store store, Path work) throws IOException {
+        Path file = work.resolve("snapshot.db");
+        try (StoreSnapshot storeSnapshot = store.snapshot()) {
+            SnapshotWriter.write(storeSnapshot, file, () -> false);
+        }
+        return file;
     }
 
     private static PointInTimeSnapshot of(Backup backup, RestorePlan plan, RestoredStore restoredStore, Path file) {

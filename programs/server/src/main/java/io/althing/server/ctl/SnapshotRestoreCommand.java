@@ -124,15 +124,21 @@ public final class SnapshotRestoreCommand {
         Path staging = target.resolveSibling(target.getFileName() + ".restoring");
         Path replaying = target.resolveSibling(target.getFileName() + ".replaying");
         MemberOptions options = serveFlagParser.member(serveFlags(flagValues, staging));
-        boolean isEncrypted = file != null && EncryptedSnapshot.isEncrypted(file);
-        if (file != null && !isEncrypted) {
+        boolean isStore = file != null && Files.isDirectory(file.resolve("engine"));
+        boolean isEncrypted = file != null && !isStore && EncryptedSnapshot.isEncrypted(file);
+        if (file != null && !isStore && !isEncrypted) {
             checkUnencrypted(file, flagValues);
         }
         createDirectory(staging);
         try {
             PointInTimeSnapshot source = file == null
                     ? replay(flagValues, replaying)
-                    : new PointInTimeSnapshot(isEncrypted ? decrypt(file, flagValues, replaying) : file, "", "");
+                    : new PointInTimeSnapshot(
+                            isStore
+                                    ? snapshotOf(file, replaying)
+                                    : isEncrypted ? decrypt(file, flagValues, replaying) : file,
+                            "",
+                            "");
             Store.Applied applied;
             try (ProgressLine progressLine = new ProgressLine(terminal, "restoring")) {
                 applied = restore(options, SnapshotReader.content(source.file(), restoreOptions, share(progressLine)));
@@ -143,7 +149,7 @@ public final class SnapshotRestoreCommand {
             return new Restored(source, summary(options, target, applied, source) + masterKeys);
         } finally {
             delete(staging);
-            if (isFromBackup || isEncrypted) {
+            if (isFromBackup || isStore || isEncrypted) {
                 delete(replaying);
             }
         }
@@ -155,6 +161,15 @@ public final class SnapshotRestoreCommand {
             try (ProgressLine progressLine = new ProgressLine(terminal, "checking")) {
                 SnapshotFile.verify(file, share(progressLine));
             }
+        }
+    }
+
+    /// Writes a snapshot of a store that a standby has replaced into the directory `work`.
+    private Path snapshotOf(Path replaced, Path work) throws IOException {
+        delete(work);
+        createDirectory(work);
+        try (Store store = Store.open(new RocksDbDirectory(replaced).open(), Features.stateMachines())) {
+            return PointInTimeSnapshot.write(store, work);
         }
     }
 

@@ -32,6 +32,12 @@ public record BackupMetrics(ArchiveMetrics backup, BooleanSupplier isExpected) i
                 .sample(backup.isEncrypted ? 1 : 0);
         out.gauge("althing_backup_failing", "1 from a failure to read or write the backup until the next success.")
                 .sample(backup.isFailing ? 1 : 0);
+        out.gauge(
+                        "althing_backup_stopped",
+                        "1 if this leader makes no backups, because the backup has another history.")
+                .sample(backup.isStopped ? 1 : 0);
+        out.gauge("althing_backup_unseen", "1 if the leader's latest uploads are not in this follower's --backup-to.")
+                .sample(backup.isUnseen ? 1 : 0);
         out.counter(
                         "althing_backup_failures_total",
                         "Failed attempts of this member to read, write or clean up the backup.")

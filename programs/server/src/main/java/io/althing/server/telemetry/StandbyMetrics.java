@@ -72,6 +72,10 @@ public record StandbyMetrics(Member member) implements MetricsSource {
                 "althing_standby_mismatches_total",
                 "How often the state hash of this standby has differed from the primary's.");
         sample.accept(state -> (double) state.mismatches());
+        out.gauge(
+                "althing_standby_stopped",
+                "Whether this standby has stopped, because its source may not continue the data that it has.");
+        sample.accept(state -> state.isStopped() ? 1 : 0);
         out.gauge("althing_standby_source_failing", "Whether the last attempt to read from the source has failed.");
         sample.accept(state -> state.problem().isEmpty() ? 0 : 1);
     }

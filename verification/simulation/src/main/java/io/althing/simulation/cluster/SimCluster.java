@@ -150,6 +150,10 @@ public final class SimCluster {
         return size;
     }
 
+    public long id() {
+        return clusterId;
+    }
+
     /// Removes all partitions between the members.
     public void healNetwork() {
         network.faults.heal();

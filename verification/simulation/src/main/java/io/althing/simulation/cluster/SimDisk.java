@@ -139,6 +139,13 @@ public final class SimDisk {
         other.load(mine);
     }
 
+    /// Replaces the files of this disk by copies of those that are durable on another.
+    void copyFrom(SimDisk other) {
+        SortedMap<Path, SimFile> copies = new TreeMap<>(other.durableNames);
+        copies.replaceAll((_, file) -> file.durableCopy());
+        load(copies);
+    }
+
     private void load(SortedMap<Path, SimFile> all) {
         names.clear();
         names.putAll(all);

@@ -85,6 +85,14 @@ public final class SimFile {
 
     private final TreeSet<Integer> unreadable = new TreeSet<>();
 
+    /// Returns an independent file with the durable content of this one.
+    SimFile durableCopy() {
+        var copy = new SimFile();
+        copy.durable = durable.copy();
+        copy.seen = durable.copy();
+        return copy;
+    }
+
     int size() {
         return seen.size;
     }

@@ -282,6 +282,12 @@ public final class SimMember {
         home.crash(keepsNone || unflushed == 0 ? 0 : random.nextInt(unflushed + 1));
     }
 
+    /// Stops the machine for good.
+    public void destroy() {
+        outOfOrder = "destroyed";
+        stop("is destroyed");
+    }
+
     private void stop(String how) {
         if (simProcess != null) {
             simProcess.end();
@@ -337,6 +343,26 @@ public final class SimMember {
         disk.wipe();
         home = new MemoryDirectory();
         note("finds its disk empty");
+    }
+
+    /// What a power loss would leave on a machine at one moment.
+    public record DiskImage(SimDisk files, MemoryDirectory store) {}
+
+    public DiskImage image() {
+        var files = new SimDisk(random);
+        files.copyFrom(disk);
+        return new DiskImage(files, home.copy());
+    }
+
+    /// Puts the disk of a machine that is down back to an image.
+    public void load(DiskImage image) {
+        disk.copyFrom(image.files);
+        home = image.store.copy();
+    }
+
+    /// Returns the stores that full copies have replaced on this machine.
+    public List<MemoryDirectory> replacedStores() {
+        return home.replaced();
     }
 
     /// Runs a task on this machine; an exception ends the process.

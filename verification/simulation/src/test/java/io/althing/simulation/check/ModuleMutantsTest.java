@@ -8,6 +8,7 @@ import io.althing.simulation.patch.SharedPatchCompiler;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -94,6 +95,19 @@ class ModuleMutantsTest {
         assertThat(unnoticed("standby-", 1, StandbySimulationTest.class, "run")).isEmpty();
     }
 
+    /// Only few seeds have the right fault at the right moment, so this test tries more of them.
+    @Test
+    @Tag("thorough")
+    void theChecksOfSidesThatGoBackNoticeEachBug() throws ReflectiveOperationException {
+        var mutants = MUTANTS.stream()
+                .filter(mutant -> mutant.name().startsWith("sides-"))
+                .toList();
+        assertThat(mutants).hasSizeGreaterThanOrEqualTo(5);
+        List<Long> seeds = LongStream.rangeClosed(1, 100).boxed().toList();
+        assertThat(unnoticed(mutants, StandbySimulationTest.class, "runWithSideFaults", seeds))
+                .isEmpty();
+    }
+
     @Test
     void eachBugThatIsLeftToATestIsRunHere() {
         assertThat(PatchFile.of(Patch.Kind.MUTANT))
@@ -101,7 +115,7 @@ class ModuleMutantsTest {
                 .isEqualTo(MUTANTS)
                 .allMatch(mutant -> mutant.name()
                         .matches("(actor|reference|configuration|transaction|messaging"
-                                + "|consul|keys|kubernetes|redis|stack|standby)-.*"));
+                                + "|consul|keys|kubernetes|redis|sides|stack|standby)-.*"));
     }
 
     private static List<String> unnoticed(String prefix, int mutantsMin, Class<?> test, String method)
@@ -110,10 +124,15 @@ class ModuleMutantsTest {
                 .filter(mutant -> mutant.name().startsWith(prefix))
                 .toList();
         assertThat(mutants).hasSizeGreaterThanOrEqualTo(mutantsMin);
+        return unnoticed(IS_WHOLE ? mutants : List.of(mutants.getFirst()), test, method, SEEDS);
+    }
+
+    private static List<String> unnoticed(List<Patch> mutants, Class<?> test, String method, List<Long> seeds)
+            throws ReflectiveOperationException {
         var unnoticed = new ArrayList<String>();
-        for (Patch mutant : IS_WHOLE ? mutants : List.of(mutants.getFirst())) {
+        for (Patch mutant : mutants) {
             var classes = SharedPatchCompiler.INSTANCE.runner(mutant).getClass().getClassLoader();
-            if (!isNoticed(classes.loadClass(test.getName()), method)) {
+            if (!isNoticed(classes.loadClass(test.getName()), method, seeds)) {
                 unnoticed.add(mutant.name());
             }
         }
@@ -121,15 +140,16 @@ class ModuleMutantsTest {
     }
 
     /// Runs a test whose classes have the bug.
-    private static boolean isNoticed(Class<?> test, String name) throws ReflectiveOperationException {
+    private static boolean isNoticed(Class<?> test, String name, List<Long> seeds) throws ReflectiveOperationException {
         var constructor = test.getDeclaredConstructor();
         constructor.setAccessible(true);
         var method = test.getDeclaredMethod(name, long.class);
         method.setAccessible(true);
-        for (long seed : SEEDS) {
+        for (long seed : seeds) {
             try {
                 method.invoke(constructor.newInstance(), seed);
-            } catch (InvocationTargetException _) {
+            } catch (InvocationTargetException e) {
+                System.out.println(name + " fails with seed " + seed + ": " + e.getCause());
                 return true;
             }
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.althing.feature.coordination.simulation.StandbySimulation;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs a few seeds of `./althing sim standby`.
@@ -31,6 +32,32 @@ class StandbySimulationTest {
 
     /// Runs one seed. [ModuleMutantsTest] also calls this, with a deliberate bug in the code.
     StandbySimulation.Result run(long seed) {
-        return StandbySimulation.run(seed);
+        return StandbySimulation.run(seed, false);
+    }
+
+    @Test
+    void noSideLosesAWriteWhenAnotherComesBackEmptyOlderOrAsAnotherCluster() {
+        assertThat(runWithSideFaults(1).sideFaults()).isPositive();
+    }
+
+    @Test
+    @Tag("thorough")
+    void noSideLosesAWriteInManySeeds() {
+        long stops = 0;
+        List<String> failures = new ArrayList<>();
+        for (long seed = Long.getLong("standby.from", 1); seed <= Long.getLong("standby.to", 300); seed++) {
+            try {
+                stops += runWithSideFaults(seed).stops();
+            } catch (AssertionError e) {
+                failures.add("./althing sim standby --seed " + seed + ": " + e.getMessage());
+            }
+        }
+        assertThat(failures).isEmpty();
+        assertThat(stops).isPositive();
+    }
+
+    /// Runs one seed, also for [ModuleMutantsTest].
+    StandbySimulation.Result runWithSideFaults(long seed) {
+        return StandbySimulation.run(seed, true);
     }
 }

@@ -37,7 +37,23 @@ final class IssuedNumbers {
     private final List<Promotion> promotions = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
 
+    /// Only clusters whose last promotion with loss has reached this revision are checked.
+    private long lostRevisionMin;
+
+    /// Call this when a primary goes back in time, and so repeats its own numbers and locks. The
+    /// checks begin again with the next promotion with loss.
+    void forgetUntilPromotion() {
+        check();
+        issued.clear();
+        holds.clear();
+        promotions.clear();
+        lostRevisionMin = Long.MAX_VALUE;
+    }
+
     void issued(Kind kind, long number, Member by) {
+        if (by.store().sites().own().lostWrites().revision() < lostRevisionMin) {
+            return;
+        }
         var now = new Issued(
                 by.store().sites().own().generation(), by.clusterClock().millis());
         if (issued.computeIfAbsent(kind, _ -> new TreeMap<>()).put(number, now) != null) {
@@ -46,13 +62,16 @@ final class IssuedNumbers {
     }
 
     void held(long lostRevision, long fromNanos, long toNanos) {
-        if (fromNanos < toNanos) {
+        if (fromNanos < toNanos && lostRevision >= lostRevisionMin) {
             holds.add(new Hold(lostRevision, fromNanos, toNanos));
         }
     }
 
     void promoted(long generation, StandbyControl.Promoted promoted) {
         promotions.add(new Promotion(generation, promoted));
+        if (lostRevisionMin == Long.MAX_VALUE && !promoted.hasLostNothing()) {
+            lostRevisionMin = promoted.revision();
+        }
     }
 
     long count() {

@@ -26,11 +26,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Implements `./althing sim standby`. Two clusters of one or three members follow each other in
 /// turn, while an operator switches, promotes and rejoins at random moments, members crash and
 /// pause, whole sites fail, and the link between the sites breaks. [IssuedNumbers] checks what
 /// clients get.
+///
+/// A second run of each seed adds backups, and the [SideFaults].
 ///
 /// In the end, the sites must settle as one primary and one standby with the same state hash.
 public final class StandbySimulation {
@@ -44,15 +47,17 @@ public final class StandbySimulation {
     private static final long OPERATION_NANOS = 70 * SECOND;
 
     /// What a run has done.
-    public record Result(long numbers, long switches, long promotionsWithLoss) {}
+    public record Result(long numbers, long switches, long promotionsWithLoss, long sideFaults, long stops) {}
 
     private final SimScheduler scheduler;
     private final RandomGenerator random;
     private final List<SimulatedSite> sites;
     private final IssuedNumbers numbers = new IssuedNumbers();
+    private final @Nullable SideFaults sides;
     private boolean hasFaults = true;
+    private long stops;
 
-    private StandbySimulation(long seed) {
+    private StandbySimulation(long seed, boolean hasSideFaults) {
         var randomness = new Randomness(seed);
         SimConditions conditions = SimulationScript.draw(seed).simConditions();
         this.scheduler = new SimScheduler(randomness, TraceListener.NONE);
@@ -60,13 +65,14 @@ public final class StandbySimulation {
         this.sites = IntStream.of(1, 2)
                 .mapToObj(site -> new SimulatedSite(scheduler, conditions, site, random.nextInt(3) == 0 ? 1 : 3))
                 .toList();
+        this.sides = hasSideFaults ? new SideFaults(scheduler, sites, numbers) : null;
     }
 
     /// Runs one seed.
     ///
     /// @throws AssertionError if a check fails
-    public static Result run(long seed) {
-        return new StandbySimulation(seed).run();
+    public static Result run(long seed, boolean hasSideFaults) {
+        return new StandbySimulation(seed, hasSideFaults).run();
     }
 
     static int runCommand(List<String> arguments, PrintStream out) {
@@ -77,14 +83,17 @@ public final class StandbySimulation {
             return 2;
         }
         long last = Long.parseLong(arguments.getLast());
-        var total = new Result(0, 0, 0);
+        var total = new Result(0, 0, 0, 0, 0);
         for (long seed = arguments.getFirst().equals("--seed") ? last : 1; seed <= last; seed++) {
             try {
-                Result result = run(seed);
-                total = new Result(
-                        total.numbers + result.numbers,
-                        total.switches + result.switches,
-                        total.promotionsWithLoss + result.promotionsWithLoss);
+                for (Result result : List.of(run(seed, false), run(seed, true))) {
+                    total = new Result(
+                            total.numbers + result.numbers,
+                            total.switches + result.switches,
+                            total.promotionsWithLoss + result.promotionsWithLoss,
+                            total.sideFaults + result.sideFaults,
+                            total.stops + result.stops);
+                }
             } catch (AssertionError e) {
                 out.println("FAILED with --seed " + seed + ": " + e.getMessage());
                 if (e.getCause() instanceof Throwable cause) {
@@ -96,15 +105,25 @@ public final class StandbySimulation {
         out.printf(
                 Locale.ROOT,
                 "%,d switches without loss, %,d promotions with loss; none of %,d tokens, ids and revisions"
-                        + " repeated or went back%n",
+                        + " repeated or went back%n%,d sides came back empty, older or as another cluster;"
+                        + " operators resolved %,d stops, and no other side lost a write%n",
                 total.switches,
                 total.promotionsWithLoss,
-                total.numbers);
+                total.numbers,
+                total.sideFaults,
+                total.stops);
         return 0;
     }
 
     private Result run() {
         SimulatedSite first = sites.getFirst();
+        if (sides instanceof SideFaults faults) {
+            boolean followsBackup = random.nextInt(3) == 0;
+            for (SimulatedSite site : sites) {
+                site.backUpTo(() -> faults.storage);
+                site.followsBackup = followsBackup;
+            }
+        }
         sites.getLast().follow(first);
         sites.forEach(site -> site.cluster.members().forEach(site.cluster::start));
         IntStream.range(0, 3).forEach(i -> new TwoSiteClient(scheduler, sites, numbers, i).beginRound());
@@ -113,6 +132,9 @@ public final class StandbySimulation {
                 () -> first.cluster.members().stream()
                         .allMatch(each -> each.member().store().revision() > 1));
         first.follow(sites.getLast());
+        if (sides != null) {
+            sides.start();
+        }
         injectFault();
         operateLater();
         scheduler.run(FAULTS_NANOS, () -> {}, () -> false);
@@ -121,8 +143,43 @@ public final class StandbySimulation {
         for (SimulatedSite site : sites) {
             site.cluster.network.conditions(LinkConditions.GOOD);
         }
+        if (sides != null) {
+            sides.stopFaults();
+            rebuildLater(sides);
+        }
         long[] index = {Long.MAX_VALUE};
         await("one primary, and a standby with its state hash", () -> isSettled(index));
+        checkEnd();
+        return new Result(
+                numbers.count(),
+                numbers.promotions(true),
+                numbers.promotions(false),
+                sides == null ? 0 : sides.faults,
+                stops);
+    }
+
+    /// Creates a site again if no command can repair the roles: two primaries do not know of each
+    /// other, or no site has data.
+    private void rebuildLater(SideFaults faults) {
+        scheduler.after(15 * SECOND, () -> {
+            if (sites.stream().allMatch(site -> site.role() == SiteRole.PRIMARY)) {
+                faults.empty(sites.getLast(), true, false);
+            } else if (sites.stream()
+                    .allMatch(site ->
+                            site.role() == SiteRole.STANDBY && standby(site).primary() == null)) {
+                faults.empty(sites.getFirst(), false, false);
+            }
+            rebuildLater(faults);
+        });
+    }
+
+    private static StandbyState standby(SimulatedSite site) {
+        return site.leader() instanceof RunningMember leader
+                ? leader.store().sites().standby()
+                : StandbyState.NONE;
+    }
+
+    private void checkEnd() {
         numbers.check();
         for (SimulatedSite site : sites) {
             for (SimMember each : site.cluster.up()) {
@@ -135,7 +192,12 @@ public final class StandbySimulation {
                 CoordinationModule.MACHINE.checkInvariants(store.keys(CoordinationModule.MACHINE.number()));
             }
         }
-        return new Result(numbers.count(), numbers.promotions(true), numbers.promotions(false));
+        if (sides instanceof SideFaults faults) {
+            faults.check();
+            sites.stream()
+                    .filter(site -> site.role() == SiteRole.PRIMARY && site.cluster.size() > 1 && !site.followsBackup)
+                    .forEach(faults::checkPrivateFolders);
+        }
     }
 
     private void await(String what, BooleanSupplier condition) {
@@ -223,13 +285,32 @@ public final class StandbySimulation {
         SiteRole role = site.role();
         boolean hasPrimary = other(site).role() == SiteRole.PRIMARY;
         boolean isOtherKnown = other(site).role() != null;
+        if (sides != null && (!hasFaults || random.nextInt(100) == 0)) {
+            sides.moveStoppedBackupAway(site);
+        }
         if (up.isEmpty() || role == null || role == SiteRole.PRIMARY) {
             scheduler.after(200 * MILLI, this::operate);
             return;
         }
         SimMember at = up.get(random.nextInt(up.size()));
-        if (role == SiteRole.RETIRED && hasPrimary && (!hasFaults || random.nextInt(5) > 0)) {
+        boolean isStopped = standby(site).isStopped();
+        if (standby(site).mismatches() > 0) {
+            throw new AssertionError(site.name + " has applied entries of another history");
+        }
+        if (isStopped) {
+            stops++;
+            if (standby(site).need() == StandbyState.Need.ENTRIES
+                    && (sides == null || (sides.faults == 0 && !site.followsBackup))) {
+                throw new AssertionError(site.name + " has stopped without a cause: "
+                        + standby(site).problem());
+            }
+        }
+        if ((role == SiteRole.RETIRED || isStopped) && hasPrimary && (!hasFaults || random.nextInt(5) > 0)) {
+            site.rejoins++;
             finish(at, () -> at.member().standby().rejoin(Caller.ANONYMOUS));
+        } else if (hasFaults && sides != null && !isStopped && random.nextInt(3) > 0) {
+            // Let the standby follow for a while.
+            operateLater();
         } else if (hasFaults || (isOtherKnown && !hasPrimary)) {
             promote(at, role == SiteRole.RETIRED || !hasFaults || random.nextBoolean());
         } else {
@@ -239,6 +320,9 @@ public final class StandbySimulation {
 
     private void promote(SimMember at, boolean mayLoseWrites) {
         RunningMember member = at.member();
+        if (sides != null) {
+            sides.promotions++;
+        }
         var promotion = new StandbyControl.Promotion(mayLoseWrites, false, Duration.ZERO);
         finish(
                 at,
