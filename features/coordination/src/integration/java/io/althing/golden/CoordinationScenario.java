@@ -46,12 +46,19 @@ record CoordinationScenario(Recording log) {
         acquire(bob, 7, resource(ResourceType.BARRIER, "start", 1), new AcquireOptions(true, false, 0, 0, 1));
         var election = resource(ResourceType.ELECTION, "leader", ResourceRequest.ALL);
         long token = acquire(bob, 8, election, AcquireOptions.TRY);
+        acquire(bob, 20, resource(ResourceType.LOCK, "step", ResourceRequest.ALL), AcquireOptions.TRY);
+        write(new CoordinationRequest.RequireHeld(
+                List.of(new CoordinationRequest.Held(bob, election.getFirst(), token)),
+                new Release(bob, 21, resource(ResourceType.LOCK, "step", ResourceRequest.ALL), false)));
         write(new Proclaim(bob, utf8("leader"), utf8("192.0.2.1")));
         write(new ForceRelease(bob, election.getFirst().id(), token, "operator"));
         acquire(expired, 9, election, AcquireOptions.TRY);
         log.expire(expired.session());
 
         write(new ChangeCounter(utf8("orders"), 10, CounterChange.ADD, 5, 0));
+        for (int request = 100; request <= 164; request++) {
+            write(new ChangeCounter(utf8("busy"), request, CounterChange.ADD, 1, 0));
+        }
         write(new TakePermits(utf8("requests"), new Rate(10, Recording.LONG.toMillis(), 10), 3));
         for (int user = 0; user < 5; user++) {
             write(new TakePermits(utf8("user-" + user), new Rate(10, Recording.LONG.toMillis(), 10), 1));

@@ -70,7 +70,7 @@ record KeysScenario(Recording log) {
         write(new KeysOperation.TakeLock(id(4), new KeyName(false, A), "bob", ""));
         var reads = new ReadSet(List.of(new ReadSet.Point(A, 0)), List.of(new ReadSet.Span(A, B, 0)));
         write(new KeysOperation.CommitOrdinary(
-                holder, "ann", log.member.store().revision(), reads, List.of(A), List.of(B)));
+                holder, "ann", log.member.store().revision(), reads, List.of(A), List.of(B), 17));
         log.writeRefused(KeysModule.MACHINE.command(
                 new KeysOperation.CommitOrdinary(id(5), "ann", 0, reads, List.of(A), List.of())));
         write(new KeysOperation.RollBack(id(6), "ann"));

@@ -27,6 +27,7 @@ import io.althing.feature.messaging.state.MessagingOperation.TakeCheck;
 import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.feature.messaging.state.MessagingResponse;
 import io.althing.feature.messaging.state.OffsetOperation;
+import io.althing.feature.messaging.state.RequestIdentity;
 import io.althing.feature.messaging.state.entry.MessagingTables.QueueKey;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.GroupMember;
@@ -65,11 +66,31 @@ record MessagingScenario(Recording log) {
         write(new MessagingOperation.UseGroup(ConsumerGroup.of("of-a-consumer", true)));
         write(new MessagingOperation.RemoveIdleGroups(LONG_MILLIS));
         readByOffset(dueMillis);
+        commit(dueMillis);
         // These messages fill a block of the index of ids. Their topic then gets another queue.
         write(new SaveTopic(Topic.of("grown", TopicType.ANY), true));
         var keyless = new Message("id", "", "", List.of(), Recording.LABELS, utf8("body"), 1);
         write(new Publish("grown", Collections.nCopies(64, keyless), "", 0, 0));
         write(new SaveTopic(Topic.of("grown", TopicType.ANY, 2), false));
+    }
+
+    private void commit(long dueMillis) {
+        write(new SaveTopic(Topic.of("steps", TopicType.ANY), true));
+        writeNumbered(1, new Publish("steps", messages("first"), "", 0, 0));
+        writeNumbered(2, new Publish("steps", messages("later"), "", 0, dueMillis));
+        var delivery =
+                Objects.requireNonNull(take("steps", GROUP, log.grantLease()).delivery());
+        writeNumbered(
+                3,
+                new MessagingOperation.AcknowledgeAll(
+                        "steps",
+                        GROUP,
+                        List.of(delivery.handle(delivery.messages().getFirst()))));
+    }
+
+    private void writeNumbered(long sequence, MessagingOperation operation) {
+        var identity = new RequestIdentity(17, List.of(new RequestIdentity.Sequence("steps", sequence, 1)));
+        log.write(MessagingModule.MACHINE, new MessagingRequest(List.of(operation), identity));
     }
 
     private void readByOffset(long dueMillis) {

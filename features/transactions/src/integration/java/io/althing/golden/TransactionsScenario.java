@@ -39,6 +39,9 @@ record TransactionsScenario(Recording log) {
                 report("saga", "first", CallOutcome.Kind.SUCCEEDED),
                 report("saga", "second", CallOutcome.Kind.FAILED));
 
+        var inCommit = begin("of-a-commit", TransactionKind.SAGA, null, true, branch("first"));
+        log.write(TransactionsModule.MACHINE, new TransactionRequest("ada", false, List.of(inCommit), true));
+
         write(begin("tcc", TransactionKind.TCC, null, false));
         write(new AddBranch("tcc", branch("stock"), true));
         write(new EnterBarrier("tcc", "stock", "try", false));

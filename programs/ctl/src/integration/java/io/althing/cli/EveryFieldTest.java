@@ -177,7 +177,7 @@ class EveryFieldTest {
         root.messagingAdmin().create(TopicSettings.of("mails").queues(5)).await();
         root.topic("mails").publish(message).await();
         trace(MessagingGrpc.getPublishMethod())
-                .unset("this is the first request of its client", "sequence")
+                .unset("this is the first request of its client", "sequence", "answered_below")
                 .unset("the message is delivered at once", "deliver_at_millis")
                 .unset("only publishTo chooses a queue", "queue")
                 .write(sdk -> sdk.topic("mails").publish(message).await());

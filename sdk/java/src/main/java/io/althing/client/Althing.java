@@ -22,6 +22,7 @@ import io.althing.client.error.UnavailableException;
 import io.althing.client.keys.GrpcKeysNetwork;
 import io.althing.client.keys.KeyTransactions;
 import io.althing.client.keys.ShardedKeys;
+import io.althing.client.keys.StepHandler;
 import io.althing.client.keys.TransactOptions;
 import io.althing.client.keys.TransactionBody;
 import io.althing.client.kv.Bytes;
@@ -33,6 +34,8 @@ import io.althing.client.lease.Leases;
 import io.althing.client.limits.Limits;
 import io.althing.client.limits.Teams;
 import io.althing.client.login.Logins;
+import io.althing.client.messaging.ConsumerOptions;
+import io.althing.client.messaging.MessageConsumer;
 import io.althing.client.messaging.MessagingAdmin;
 import io.althing.client.messaging.Topic;
 import io.althing.client.messaging.Topics;
@@ -277,8 +280,26 @@ public final class Althing implements AutoCloseable {
         return topics.topic(name);
     }
 
-    /// Returns a builder that changes keys, publishes messages and releases a lock in one atomic
-    /// step.
+    /// Starts a consumer with the default options: see
+    /// [#process(String, ConsumerOptions, TransactOptions, StepHandler)].
+    public MessageConsumer process(String topic, String group, StepHandler handler) {
+        return process(topic, ConsumerOptions.of(group), TransactOptions.defaults(), handler);
+    }
+
+    /// Starts a consumer whose work takes effect exactly once for each message, and returns
+    /// immediately. It runs until it is closed. The cluster needs feature level 2.
+    ///
+    /// Each message gets a [transaction][#transact] whose commit also acknowledges the message. After
+    /// a conflict, the handler runs again. After a lost response, the client finds out the outcome.
+    /// If the message has gone to another consumer meanwhile, the commit changes nothing.
+    public MessageConsumer process(
+            String topic, ConsumerOptions consumer, TransactOptions transaction, StepHandler handler) {
+        return topics.subscribe(
+                topic, consumer, message -> keyTransactions.process(transaction, message, handler), true);
+    }
+
+    /// Returns a builder that changes keys, publishes and acknowledges messages, starts sagas and
+    /// releases a lock in one atomic step.
     public AtomicChanges changes() {
         return new AtomicChanges(rpc, topics);
     }

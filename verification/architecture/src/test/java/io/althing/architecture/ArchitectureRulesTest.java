@@ -193,8 +193,8 @@ class ArchitectureRulesTest {
         }
         // Consul's sessions end with health checks.
         uses.merge("feature.consul.simulation", " feature.registry", String::concat);
-        // It runs the transactions of the SDK.
-        uses.merge("feature.keys.simulation", " client", String::concat);
+        // It runs the transactions of the SDK, with locks and sagas in their commits.
+        uses.merge("feature.keys.simulation", " client feature.coordination feature.transactions", String::concat);
         // It runs the reference counting of the runtime.
         uses.merge("feature.tasks.simulation", " tasks", String::concat);
         Map<String, String> modules = new HashMap<>();

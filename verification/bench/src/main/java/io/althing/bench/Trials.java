@@ -11,6 +11,7 @@ import io.althing.bench.message.FloodTrial;
 import io.althing.bench.message.MessageTrial;
 import io.althing.bench.message.OneProducerTrial;
 import io.althing.bench.message.StalledConsumerTrial;
+import io.althing.bench.message.StepTrial;
 import io.althing.bench.sizing.SizingTrial;
 import io.althing.bench.subscription.ConfigReleaseTrial;
 import io.althing.bench.subscription.DeadInstanceTrial;
@@ -66,7 +67,8 @@ public final class Trials {
             new FailoverTrial(),
             new NewMemberTrial(),
             new LargeRangeTrial(),
-            new OneProducerTrial());
+            new OneProducerTrial(),
+            new StepTrial());
 
     private Trials() {}
 

@@ -97,6 +97,7 @@ public final class CoordinationFeature implements Feature {
                         "timers",
                         "sessions",
                         "forced releases",
+                        "past changes",
                         "rates")
                 .shared("removed workers", "sweeps");
     }

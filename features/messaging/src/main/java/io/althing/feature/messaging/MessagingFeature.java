@@ -148,7 +148,7 @@ public final class MessagingFeature implements Feature {
                         "order keys",
                         "blocked",
                         "seeks")
-                .transientRows("waiters", "producers", "scheduled by", "members", "queue locks")
+                .transientRows("waiters", "producers", "scheduled by", "receipts", "answered", "members", "queue locks")
                 // The task of a timer refers to rows of the tables above.
                 .shared("timers");
     }

@@ -3,23 +3,23 @@ package io.althing.client.coordination;
 import com.google.protobuf.ByteString;
 import io.althing.api.v1.ActorIncarnation;
 import io.althing.api.v1.CommitRequest;
-import io.althing.api.v1.CommitResponse;
 import io.althing.api.v1.KeyChange;
-import io.althing.api.v1.MessagingGrpc;
+import io.althing.api.v1.KeyComparison;
 import io.althing.client.messaging.NewMessage;
+import io.althing.client.messaging.ReceivedMessage;
 import io.althing.client.messaging.Topics;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import io.althing.client.tasks.Incarnation;
+import io.althing.client.transaction.Saga;
+import io.althing.client.transaction.TransactionOptions;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Collects changes of keys, messages and the release of a lock, and commits them atomically in one
-/// revision. Not thread-safe.
+/// Collects changes of keys, messages, acknowledgements, sagas and conditions, and commits them
+/// atomically in one revision. Not thread-safe.
 ///
 /// ```java
 /// althing.changes()
@@ -32,13 +32,14 @@ import org.jspecify.annotations.Nullable;
 public final class AtomicChanges {
     private static final long MUST_NOT_EXIST = -1;
 
-    private final Rpc rpc;
     private final Topics topics;
     private final CommitRequest.Builder request = CommitRequest.newBuilder();
     private @Nullable Grant released;
 
+    /// Creates an empty builder. Applications use `Althing.changes` instead.
+    ///
+    /// @param rpc not used, because `topics` sends the commit
     public AtomicChanges(Rpc rpc, Topics topics) {
-        this.rpc = rpc;
         this.topics = topics;
     }
 
@@ -62,6 +63,15 @@ public final class AtomicChanges {
     public AtomicChanges putIfUnchanged(String key, byte[] value, long revision) {
         request.addKeys(key(key).setValue(ByteString.copyFrom(value))
                 .setExpectedRevision(revision == 0 ? MUST_NOT_EXIST : revision));
+        return this;
+    }
+
+    /// Makes the commit succeed only if a key, which it need not write, still has this revision.
+    ///
+    /// @param revision `modRevision` of the key as it was read; 0 if it must not exist
+    public AtomicChanges requireUnchanged(String key, long revision) {
+        request.addCompare(
+                KeyComparison.newBuilder().setKey(ByteString.copyFromUtf8(key)).setRevision(revision));
         return this;
     }
 
@@ -94,6 +104,34 @@ public final class AtomicChanges {
         return this;
     }
 
+    /// Adds the acknowledgement of a message from [io.althing.client.messaging.Topic#take]. The
+    /// commit fails with the reason `HANDLE_EXPIRED` if the message was settled or taken from this
+    /// consumer, so at most one commit succeeds for a message.
+    public AtomicChanges acknowledge(ReceivedMessage message) {
+        request.addAcknowledge(message.acknowledgeInCommit());
+        return this;
+    }
+
+    /// Makes the commit succeed only if the lock, leadership or permits are still held. They are not
+    /// released. Otherwise [#commit] fails with [io.althing.client.error.NotHeldException] or
+    /// [io.althing.client.error.SessionLostException].
+    public AtomicChanges requireHeld(Grant grant) {
+        request.addAllHeld(grant.heldInCommit());
+        return this;
+    }
+
+    /// Adds a saga of the application `default`: see [#start(Saga, TransactionOptions)].
+    public AtomicChanges start(Saga saga) {
+        return start(saga, TransactionOptions.DEFAULT);
+    }
+
+    /// Adds a saga that begins if the commit succeeds. The commit fails with the reason `EXISTS` if
+    /// the id of the saga is in use, even by an equal saga.
+    public AtomicChanges start(Saga saga, TransactionOptions options) {
+        request.addSagas(saga.beginInCommit(options));
+        return this;
+    }
+
     /// Adds the release of a lock. If the lock has been lost, the commit fails and changes nothing.
     ///
     /// @throws IllegalArgumentException unless the grant holds exactly one exclusive lock
@@ -115,19 +153,19 @@ public final class AtomicChanges {
     /// Applies all changes atomically, and completes with their revision.
     ///
     /// Fails with [io.althing.client.error.RefusedException] if a key of [#putIfUnchanged] has
-    /// changed or the lock is not held. Fails with
-    /// [io.althing.client.error.UnknownOutcomeException] if a member failed before it responded.
+    /// changed, or another condition does not hold. Then nothing has changed.
+    ///
+    /// If the response is lost, the client sends the commit again, and it takes effect only once.
+    /// That needs feature level 2, which the client learns with its first commit. Until then, and
+    /// after the client's timeout, the commit fails with
+    /// [io.althing.client.error.UnknownOutcomeException].
     public Answer<Long> commit() {
         Grant grant = released;
-        request.getMessagesList().forEach(each -> topics.flush(each.getTopic()));
-        Function<CommitResponse, Long> revision = response -> {
+        return topics.commit(request.build(), response -> {
             if (grant != null) {
                 grant.releasedInCommit();
             }
             return response.getRevision();
-        };
-        return request.getMessagesCount() == 0
-                ? rpc.call(MessagingGrpc.getCommitMethod(), request.build(), RetryMode.WRITE, revision)
-                : topics.writes().call(MessagingGrpc.getCommitMethod(), request.build(), RetryMode.WRITE, revision);
+        });
     }
 }

@@ -2,6 +2,7 @@ package io.althing.client.coordination;
 
 import io.althing.api.v1.AcquireRequest;
 import io.althing.api.v1.Claimant;
+import io.althing.api.v1.HeldResource;
 import io.althing.api.v1.LockRelease;
 import io.althing.api.v1.LocksGrpc;
 import io.althing.api.v1.ProclaimRequest;
@@ -30,6 +31,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A held lock, semaphore permit or leadership. It ends when it is released, when its session is
@@ -306,6 +308,18 @@ public final class Grant implements AutoCloseable {
                 .setRequest(requests.incrementAndGet())
                 .setLock(resource.getName())
                 .build();
+    }
+
+    /// Returns the conditions under which a commit knows that this grant is still held. Only the SDK
+    /// should call this method.
+    public List<HeldResource> heldInCommit() {
+        return IntStream.range(0, resources.size())
+                .mapToObj(i -> HeldResource.newBuilder()
+                        .setClaimant(claimant)
+                        .setResource(resources.get(i))
+                        .setToken(tokens.get(i))
+                        .build())
+                .toList();
     }
 
     /// Marks the grant as released after the request of [#releaseInCommit()] has succeeded. Only

@@ -1,5 +1,6 @@
 package io.althing.client.keys;
 
+import io.althing.api.v1.Acknowledgement;
 import io.althing.api.v1.CommitKeysRequest;
 import io.althing.api.v1.KeyRead;
 import io.althing.api.v1.KeyWrite;
@@ -16,6 +17,11 @@ import io.althing.client.kv.KeyValue;
 import io.althing.client.kv.Keys;
 import io.althing.client.kv.Put;
 import io.althing.client.messaging.NewMessage;
+import io.althing.client.messaging.ReceivedMessage;
+import io.althing.client.messaging.StepSupport;
+import io.althing.client.transaction.Saga;
+import io.althing.client.transaction.TransactionOptions;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -207,6 +213,53 @@ public final class KeyTransaction {
         commit.addMessages(messages.apply(topic, List.of(newMessages)));
     }
 
+    /// Adds a message that is delivered at the given time, at most a year from now, if and only if
+    /// the transaction commits.
+    ///
+    /// @throws IllegalStateException in a transaction over sharded keys
+    public void publishAt(String topic, Instant time, NewMessage message) {
+        requireOrdinary();
+        commit.addMessages(messages.apply(topic, List.of(message)).toBuilder().setDeliverAtMillis(time.toEpochMilli()));
+    }
+
+    /// Acknowledges a message with the commit. If the message was settled or taken from this
+    /// consumer, the transaction fails with a [io.althing.client.error.RefusedException] and the
+    /// reason `HANDLE_EXPIRED`. So at most one transaction commits for a message.
+    ///
+    /// @throws IllegalStateException in a transaction over sharded keys
+    public void acknowledge(ReceivedMessage message) {
+        requireOrdinary();
+        Acknowledgement acknowledgement = message.acknowledgeInCommit();
+        if (!commit.getAcknowledgeList().contains(acknowledgement)) {
+            commit.addAcknowledge(acknowledgement);
+        }
+    }
+
+    /// Lets the transaction commit only if the lock, leadership or permits are still held. They are
+    /// not released. Otherwise the transaction fails with a [NotHeldException] or a
+    /// [SessionLostException].
+    ///
+    /// @throws IllegalStateException in a transaction over sharded keys
+    public void requireHeld(Grant grant) {
+        requireOrdinary();
+        commit.addAllHeld(grant.heldInCommit());
+    }
+
+    /// Begins a saga of the application `default`: see [#start(Saga, TransactionOptions)].
+    public void start(Saga saga) {
+        start(saga, TransactionOptions.DEFAULT);
+    }
+
+    /// Begins a saga if and only if the transaction commits. If the id of the saga is in use, even
+    /// by an equal saga, the transaction fails with a [io.althing.client.error.RefusedException] and
+    /// the reason `EXISTS`.
+    ///
+    /// @throws IllegalStateException in a transaction over sharded keys
+    public void start(Saga saga, TransactionOptions options) {
+        requireOrdinary();
+        commit.addSagas(saga.beginInCommit(options));
+    }
+
     /// Releases an exclusive lock with the commit. If it was lost, the transaction fails with a
     /// [NotHeldException] or a [SessionLostException].
     ///
@@ -223,8 +276,7 @@ public final class KeyTransaction {
     private void requireOrdinary() {
         requireOpen();
         if (run.keyspace.isSharded()) {
-            throw new IllegalStateException(
-                    "only a transaction over ordinary keys can send messages or release a lock");
+            throw new IllegalStateException("only a transaction over ordinary keys can have messages, locks or sagas");
         }
     }
 
@@ -335,12 +387,16 @@ public final class KeyTransaction {
     }
 
     void commit() {
-        if (writes.isEmpty() && commit.getMessagesCount() == 0 && released == null && !run.hasLocks()) {
+        boolean isStep = commit.getAcknowledgeCount() + commit.getHeldCount() + commit.getSagasCount() > 0;
+        if (writes.isEmpty() && !isStep && commit.getMessagesCount() == 0 && released == null && !run.hasLocks()) {
             // A read-only transaction has seen one consistent snapshot, so there is nothing to check.
             return;
         }
         if (snapshot == 0) {
             snapshot = read(ReadKeysRequest.newBuilder()).getSnapshot();
+        }
+        if (isStep) {
+            StepSupport.require(run.featureLevel);
         }
         writes.keySet().stream().filter(seen::containsKey).forEach(guarded::add);
         if (run.keyspace.isSharded() && !run.hasLocks()) {

@@ -7,6 +7,7 @@ import io.althing.client.error.ConflictException;
 import io.althing.client.error.UnavailableException;
 import io.althing.client.error.UnknownOutcomeException;
 import io.althing.client.messaging.NewMessage;
+import io.althing.client.messaging.ReceivedMessage;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +84,16 @@ public final class KeyTransactions {
         } finally {
             run.release(isReachable);
         }
+    }
+
+    /// Runs a handler in a transaction that also acknowledges the message. Its errors are those of
+    /// [#transact] and [KeyTransaction#acknowledge]. Applications use `Althing.process` instead.
+    public void process(TransactOptions options, ReceivedMessage message, StepHandler handler) throws Exception {
+        transact(options, step -> {
+            step.acknowledge(message);
+            handler.handle(message, step);
+            return true;
+        });
     }
 
     private static @Nullable AlthingException commit(KeyTransaction transaction) {

@@ -25,6 +25,9 @@ final class TransactionRun {
     /// The deadline by the cluster's clock; 0 until a response has reported the cluster's time.
     private long deadlineMillis;
 
+    /// The cluster's feature level, as the last read has reported it.
+    int featureLevel;
+
     TransactionRun(TransactOptions options, TransactedKeys keyspace, KeysNetwork network) {
         this.options = options;
         this.keyspace = keyspace;
@@ -36,6 +39,7 @@ final class TransactionRun {
     ReadKeysResponse read(ReadKeysRequest request) {
         checkTime();
         ReadKeysResponse page = keyspace.read(request, time);
+        featureLevel = page.getFeatureLevel();
         if (deadlineMillis == 0) {
             deadlineMillis = page.getTimeMillis() + Math.max(0, time.leftMillis());
         }

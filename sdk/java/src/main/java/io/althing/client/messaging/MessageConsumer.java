@@ -25,6 +25,10 @@ public final class MessageConsumer implements AutoCloseable {
 
     private final Rpc rpc;
     private final MessageHandler handler;
+
+    /// Whether the handler acknowledges each message itself, in a commit.
+    private final boolean isCommitting;
+
     private final Consumer<MessageConsumer> onClose;
     private final MessageStream stream;
 
@@ -44,9 +48,15 @@ public final class MessageConsumer implements AutoCloseable {
     private boolean isStopping;
 
     MessageConsumer(
-            Rpc rpc, String topic, ConsumerOptions options, MessageHandler handler, Consumer<MessageConsumer> onClose) {
+            Rpc rpc,
+            String topic,
+            ConsumerOptions options,
+            MessageHandler handler,
+            boolean isCommitting,
+            Consumer<MessageConsumer> onClose) {
         this.rpc = rpc;
         this.handler = handler;
+        this.isCommitting = isCommitting;
         this.onClose = onClose;
         this.window = new ConsumerWindow<>(options.concurrency(), options.processingTime());
         // Add the time that a message may wait locally, so that the handler gets its full processing time.
@@ -181,7 +191,11 @@ public final class MessageConsumer implements AutoCloseable {
             Settlement.Outcome result = outcome;
             end(message, () -> {
                 window.finished(System.nanoTime() - queuedNanos, message.attempt() <= 1 && !stream.hasOneAttempt());
-                stream.settle(message, delivered.connection(), result, startNanos);
+                if (isCommitting && result == Settlement.Outcome.ACKNOWLEDGED) {
+                    stream.committed(message, startNanos);
+                } else {
+                    stream.settle(message, delivered.connection(), result, startNanos);
+                }
             });
         }
     }

@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 final class MessageStream implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MessageStream.class.getName());
     static final long DELAY_OF_GROUP = -1;
+    private static final long NO_CONNECTION = -1;
 
     /// How long the acknowledgement or rejection of a message is delayed, so that it can be batched
     /// with others into one request and log entry.
@@ -199,6 +200,12 @@ final class MessageStream implements AutoCloseable {
         settle(message, from, outcome);
     }
 
+    /// Records that a commit has acknowledged a message, so that only its credit is left to restore.
+    void committed(ReceivedMessage message, long startNanos) {
+        meter.processed(topic, options.group(), CallMeter.Result.OK, System.nanoTime() - startNanos);
+        settle(message, NO_CONNECTION, Settlement.Outcome.ACKNOWLEDGED);
+    }
+
     /// Records that a message was not processed, so that another consumer gets it at once. The
     /// caller must then request more messages or call [#flush].
     ///
@@ -278,7 +285,7 @@ final class MessageStream implements AutoCloseable {
         public void received(ConsumeResponse response) {
             refusedFor("");
             List<ReceivedMessage> received = response.getMessagesList().stream()
-                    .map(wire -> new ReceivedMessage(topic, wire))
+                    .map(wire -> new ReceivedMessage(topic, options.group(), wire))
                     .toList();
             long sizeBytes = 0;
             for (ReceivedMessage message : received) {

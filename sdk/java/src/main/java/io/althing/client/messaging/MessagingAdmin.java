@@ -181,7 +181,7 @@ public final class MessagingAdmin {
                 RetryMode.READ,
                 found -> new Page<>(
                         found.getMessagesList().stream()
-                                .map(wire -> new ReceivedMessage(request.getTopic(), wire))
+                                .map(wire -> new ReceivedMessage(request.getTopic(), "", wire))
                                 .toList(),
                         found.getNextPage()));
     }

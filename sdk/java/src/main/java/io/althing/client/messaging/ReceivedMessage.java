@@ -1,5 +1,6 @@
 package io.althing.client.messaging;
 
+import io.althing.api.v1.Acknowledgement;
 import io.althing.api.v1.ExtendResponse;
 import io.althing.api.v1.TopicMessage;
 import java.nio.charset.StandardCharsets;
@@ -10,10 +11,15 @@ import java.util.Map;
 /// A message from a topic. Immutable.
 public final class ReceivedMessage {
     private final String topic;
+    private final String group;
     private final io.althing.api.v1.ReceivedMessage wire;
 
-    ReceivedMessage(String topic, io.althing.api.v1.ReceivedMessage wire) {
+    /// Wraps a message of the native API. Only the SDK should call this constructor.
+    ///
+    /// @param group the group that the message was delivered to; empty if it was only read
+    public ReceivedMessage(String topic, String group, io.althing.api.v1.ReceivedMessage wire) {
         this.topic = topic;
+        this.group = group;
         this.wire = wire;
     }
 
@@ -98,10 +104,27 @@ public final class ReceivedMessage {
     ReceivedMessage renewed(ExtendResponse response) {
         return new ReceivedMessage(
                 topic,
+                group,
                 wire.toBuilder()
                         .setHandle(response.getHandle())
                         .setExpiresMillis(response.getExpiresMillis())
                         .build());
+    }
+
+    /// Returns the part of a commit that acknowledges this message. Only the SDK should call this
+    /// method.
+    ///
+    /// @throws IllegalArgumentException if the message was read without a group
+    public Acknowledgement acknowledgeInCommit() {
+        if (group.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the message " + this + " was read without a group, so it cannot be acknowledged: use take");
+        }
+        return Acknowledgement.newBuilder()
+                .setTopic(topic)
+                .setGroup(group)
+                .addHandles(handle())
+                .build();
     }
 
     String handle() {

@@ -57,7 +57,8 @@ public final class Topic {
     /// with other calls. An invalid message of another call does not get this call rejected.
     ///
     /// @param messages 1 to 1,000 messages, with at most 1,000,000 bytes in total
-    /// @return the messages' offsets, in order; empty if the request had to be retried
+    /// @return the messages' offsets, in order. Below feature level 2, they are empty if the
+    ///     request had to be retried
     public Answer<List<Long>> publish(NewMessage... messages) {
         List<TopicMessage> wire = Stream.of(messages).map(NewMessage::toWire).toList();
         return new Answer<>(topics.batches().publish(name, wire), rpc().callbacks());
@@ -77,19 +78,15 @@ public final class Topic {
     ///
     /// @param queue the queue's number, starting at 0; the request fails if the topic has no such
     ///     queue
-    /// @return the messages' offsets; empty if the request had to be retried
+    /// @return the messages' offsets, as for [#publish]
     public Answer<List<Long>> publishTo(int queue, List<NewMessage> messages) {
         return send(topics.request(name, messages).toBuilder().setQueue(queue), Topic::offsets);
     }
 
     /// Sends a request on its own, without batching.
     private <T> Answer<T> send(PublishRequest.Builder builder, Function<PublishResponse, T> result) {
-        PublishRequest request = builder.build();
         topics.flush(name);
-        return topics.writes().call(MessagingGrpc.getPublishMethod(), request, RetryMode.DEDUPLICATED, response -> {
-            rpc().meter().sent(name, request.getMessagesCount());
-            return result.apply(response);
-        });
+        return topics.publish(builder, () -> {}, result);
     }
 
     static List<Long> offsets(PublishResponse response) {
@@ -124,7 +121,7 @@ public final class Topic {
     /// immediately. A new group begins with the oldest message that the topic retains; use
     /// [MessagingAdmin#seek] to begin elsewhere.
     public MessageConsumer subscribe(ConsumerOptions options, MessageHandler handler) {
-        return topics.subscribe(name, options, handler);
+        return topics.subscribe(name, options, handler, false);
     }
 
     /// Returns the messages of a group as a reactive stream. A message is acknowledged when
@@ -152,7 +149,7 @@ public final class Topic {
                         request,
                         // A retry is safe: if a response is lost, the cluster redelivers its messages later.
                         RetryMode.DEDUPLICATED,
-                        response -> received(response.getMessagesList()));
+                        response -> received(group, response.getMessagesList()));
     }
 
     /// Acknowledges messages from [#take], so that they are not delivered again.
@@ -235,10 +232,12 @@ public final class Topic {
                         MessagingGrpc.getFetchMethod(),
                         request,
                         RetryMode.READ,
-                        response -> received(response.getMessagesList()));
+                        response -> received("", response.getMessagesList()));
     }
 
-    private List<ReceivedMessage> received(List<io.althing.api.v1.ReceivedMessage> messages) {
-        return messages.stream().map(wire -> new ReceivedMessage(name, wire)).toList();
+    private List<ReceivedMessage> received(String group, List<io.althing.api.v1.ReceivedMessage> messages) {
+        return messages.stream()
+                .map(wire -> new ReceivedMessage(name, group, wire))
+                .toList();
     }
 }

@@ -1,36 +1,40 @@
 package io.althing.client.messaging;
 
+import io.althing.api.v1.CommitRequest;
+import io.althing.api.v1.CommitResponse;
+import io.althing.api.v1.KeyTransactionsGrpc;
 import io.althing.api.v1.MessagingGrpc;
 import io.althing.api.v1.PublishRequest;
+import io.althing.api.v1.PublishResponse;
+import io.althing.api.v1.ReadKeysRequest;
+import io.althing.api.v1.ReadKeysResponse;
 import io.althing.api.v1.TopicMessage;
+import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.OrderedCalls;
 import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /// The state that all [Topic] handles of one client share: request numbers, batches of unsent
 /// messages, and open consumers.
 public final class Topics implements AutoCloseable {
-    /// The number of requests after which the client switches to a new producer name. The cluster
-    /// remembers only a producer's last 1,000 requests, so with fewer than that it recognises every
-    /// retry.
-    private static final int REQUESTS_OF_PRODUCER = 500;
-
     /// How long a call of `publish` waits at most for others to share a request with.
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final Rpc rpc;
     private final OrderedCalls writes;
     private final PublishBatches batches;
-    private final AtomicLong requests = new AtomicLong();
-    private @Nullable String producer;
+    private final RequestNumbers numbers = new RequestNumbers();
+
+    /// Whether a response has shown that the cluster has [StepSupport#FEATURE_LEVEL].
+    private volatile boolean hasSteps;
+
     private final Set<MessageConsumer> consumers = ConcurrentHashMap.newKeySet();
 
     public Topics(Rpc rpc) {
@@ -54,18 +58,7 @@ public final class Topics implements AutoCloseable {
 
     private CompletableFuture<List<Long>> send(String topic, List<TopicMessage> messages, Runnable repeated) {
         CompletableFuture<List<Long>> offsets = new CompletableFuture<>();
-        writes.call(
-                        MessagingGrpc.getPublishMethod(),
-                        numbered(topic, messages),
-                        request -> {
-                            repeated.run();
-                            return request;
-                        },
-                        RetryMode.DEDUPLICATED,
-                        response -> {
-                            rpc.meter().sent(topic, messages.size());
-                            return Topic.offsets(response);
-                        })
+        publish(PublishRequest.newBuilder().setTopic(topic).addAllMessages(messages), repeated, Topic::offsets)
                 .directly((value, failure) -> {
                     if (failure == null) {
                         offsets.complete(value);
@@ -74,6 +67,68 @@ public final class Topics implements AutoCloseable {
                     }
                 });
         return offsets;
+    }
+
+    /// Numbers a request and sends it.
+    ///
+    /// @param repeated called before a retry whose previous attempt had an unknown outcome
+    <T> Answer<T> publish(PublishRequest.Builder builder, Runnable repeated, Function<PublishResponse, T> result) {
+        RequestNumbers.Numbered number = numbers.begin();
+        PublishRequest request = builder.setProducer(number.producer())
+                .setSequence(number.sequence())
+                .setAnsweredBelow(number.answeredBelow())
+                .build();
+        UnaryOperator<PublishRequest> again = same -> {
+            repeated.run();
+            return same;
+        };
+        Answer<T> answer =
+                writes.call(MessagingGrpc.getPublishMethod(), request, again, RetryMode.DEDUPLICATED, response -> {
+                    rpc.meter().sent(request.getTopic(), request.getMessagesCount());
+                    return result.apply(response);
+                });
+        answer.directly((value, failure) -> numbers.end(number));
+        return answer;
+    }
+
+    /// Sends a commit. If the cluster recognises repeated commits, a commit whose response is lost
+    /// is sent again. Applications use `Althing.changes` instead.
+    public <T> Answer<T> commit(CommitRequest request, Function<CommitResponse, T> result) {
+        request.getMessagesList().forEach(each -> flush(each.getTopic()));
+        if (hasSteps) {
+            RequestNumbers.Numbered number = numbers.begin();
+            CommitRequest numbered = request.toBuilder()
+                    .setProducer(number.producer())
+                    .setSequence(number.sequence())
+                    .setAnsweredBelow(number.answeredBelow())
+                    .build();
+            Answer<T> answer = writes.call(MessagingGrpc.getCommitMethod(), numbered, RetryMode.DEDUPLICATED, result);
+            answer.directly((value, failure) -> numbers.end(number));
+            return answer;
+        }
+        int newParts = request.getAcknowledgeCount()
+                + request.getHeldCount()
+                + request.getSagasCount()
+                + request.getCompareCount();
+        if (newParts == 0) {
+            // Asking for the feature level first would let later messages overtake this commit.
+            return writes.call(MessagingGrpc.getCommitMethod(), request, RetryMode.WRITE, response -> {
+                if (response.getFeatureLevel() >= StepSupport.FEATURE_LEVEL) {
+                    hasSteps = true;
+                }
+                return result.apply(response);
+            });
+        }
+        return rpc.call(
+                        KeyTransactionsGrpc.getReadMethod(),
+                        ReadKeysRequest.getDefaultInstance(),
+                        RetryMode.READ,
+                        ReadKeysResponse::getFeatureLevel)
+                .then(level -> {
+                    StepSupport.require(level);
+                    hasSteps = true;
+                    return commit(request, result);
+                });
     }
 
     /// Sends the batched calls of `publish` now, so that another kind of request for this topic
@@ -86,34 +141,20 @@ public final class Topics implements AutoCloseable {
         return new Topic(this, name);
     }
 
-    /// Returns a request to send messages. The cluster recognises it if it is repeated.
+    /// Returns a request to send messages. It has no number yet.
     public PublishRequest request(String topic, List<NewMessage> messages) {
-        return numbered(topic, messages.stream().map(NewMessage::toWire).toList());
-    }
-
-    private PublishRequest numbered(String topic, List<TopicMessage> messages) {
-        long number = requests.getAndIncrement();
         return PublishRequest.newBuilder()
                 .setTopic(topic)
-                .addAllMessages(messages)
-                .setProducer(producer() + "-" + number / REQUESTS_OF_PRODUCER)
-                .setSequence(number % REQUESTS_OF_PRODUCER)
+                .addAllMessages(messages.stream().map(NewMessage::toWire).toList())
                 .build();
     }
 
-    /// Returns this client's random producer name. It is created lazily, because initialising the
-    /// JDK's random generator takes a tenth of a short program's run time.
-    private synchronized String producer() {
-        String known = producer;
-        if (known == null) {
-            known = UUID.randomUUID().toString();
-            producer = known;
-        }
-        return known;
-    }
-
-    MessageConsumer subscribe(String topic, ConsumerOptions options, MessageHandler handler) {
-        MessageConsumer consumer = new MessageConsumer(rpc, topic, options, handler, consumers::remove);
+    /// Starts a consumer. Applications use [Topic#subscribe] or `Althing.process` instead.
+    ///
+    /// @param isCommitting whether the handler acknowledges each message itself, in a commit
+    public MessageConsumer subscribe(
+            String topic, ConsumerOptions options, MessageHandler handler, boolean isCommitting) {
+        MessageConsumer consumer = new MessageConsumer(rpc, topic, options, handler, isCommitting, consumers::remove);
         consumers.add(consumer);
         return consumer.start();
     }

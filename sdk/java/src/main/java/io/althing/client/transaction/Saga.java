@@ -1,5 +1,6 @@
 package io.althing.client.transaction;
 
+import io.althing.api.v1.BeginTransactionRequest;
 import io.althing.api.v1.BranchSpec;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -66,6 +67,11 @@ public record Saga(String id, List<List<Branch>> stages) {
         last.add(step);
         all.add(last);
         return new Saga(id, all);
+    }
+
+    /// Returns the part of a commit that begins this saga. Only the SDK should call this method.
+    public BeginTransactionRequest beginInCommit(TransactionOptions options) {
+        return options.toWire(TransactionKind.SAGA, id, toWire()).build();
     }
 
     List<BranchSpec> toWire() {

@@ -1,6 +1,9 @@
 package io.althing.client.transaction;
 
+import io.althing.api.v1.BeginTransactionRequest;
+import io.althing.api.v1.BranchSpec;
 import java.time.Duration;
+import java.util.List;
 
 /// The options for the transactions that an application begins.
 ///
@@ -11,6 +14,9 @@ import java.time.Duration;
 ///     sender whether it has committed.
 public record TransactionOptions(String application, Duration timeout, RetryPolicy retryPolicy) {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /// The options of the application `default`.
+    public static final TransactionOptions DEFAULT = of("default");
 
     public TransactionOptions {
         TransactionIds.check("name of an application", application);
@@ -30,5 +36,15 @@ public record TransactionOptions(String application, Duration timeout, RetryPoli
 
     public TransactionOptions retryPolicy(RetryPolicy other) {
         return new TransactionOptions(application, timeout, other);
+    }
+
+    BeginTransactionRequest.Builder toWire(TransactionKind kind, String id, List<BranchSpec> branches) {
+        return BeginTransactionRequest.newBuilder()
+                .setId(id)
+                .setKind(kind.toWire())
+                .setApplication(application)
+                .setTimeoutMillis(timeout.toMillis())
+                .setRetry(retryPolicy.toWire())
+                .addAllBranches(branches);
     }
 }

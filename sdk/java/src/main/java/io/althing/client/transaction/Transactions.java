@@ -53,7 +53,7 @@ public final class Transactions implements AutoCloseable {
     /// Creates an instance that begins transactions under the application name `default`.
     public Transactions(Rpc rpc) {
         this.rpc = rpc;
-        this.options = TransactionOptions.of("default");
+        this.options = TransactionOptions.DEFAULT;
         this.participants = ConcurrentHashMap.newKeySet();
         this.changes = new ChangeBatches(rpc);
         this.ends = new EndWaits(rpc);
@@ -70,6 +70,11 @@ public final class Transactions implements AutoCloseable {
     /// Returns the same client with other options for the transactions that it begins.
     public Transactions with(TransactionOptions other) {
         return new Transactions(this, other);
+    }
+
+    /// Returns the options for the transactions that this instance begins.
+    public TransactionOptions options() {
+        return options;
     }
 
     /// Starts a saga, and completes when it is over: committed, or undone because a step was
@@ -170,7 +175,7 @@ public final class Transactions implements AutoCloseable {
     ///     [Call.Direction#CHECK]
     public OpenTransaction prepare(Message message, Target check) {
         TransactionIds.check("id of a message", message.id());
-        BeginTransactionRequest request = request(
+        BeginTransactionRequest request = options.toWire(
                         TransactionKind.MESSAGE,
                         message.id(),
                         List.of(message.toBranch().toWire(List.of())))
@@ -182,21 +187,11 @@ public final class Transactions implements AutoCloseable {
 
     private Answer<String> begin(TransactionKind kind, String id, List<BranchSpec> branches, boolean isSubmitted) {
         TransactionIds.check("id of a transaction", id);
-        return begin(request(kind, id, branches).setSubmit(isSubmitted).build());
+        return begin(options.toWire(kind, id, branches).setSubmit(isSubmitted).build());
     }
 
     private Answer<String> begin(BeginTransactionRequest request) {
         return changes.send(TransactionChange.newBuilder().setBegin(request)).map(TransactionChangeResponse::getId);
-    }
-
-    private BeginTransactionRequest.Builder request(TransactionKind kind, String id, List<BranchSpec> branches) {
-        return BeginTransactionRequest.newBuilder()
-                .setId(id)
-                .setKind(kind.toWire())
-                .setApplication(options.application())
-                .setTimeoutMillis(options.timeout().toMillis())
-                .setRetry(options.retryPolicy().toWire())
-                .addAllBranches(branches);
     }
 
     Answer<Long> add(String id, Branch branch, List<String> triedBranches) {

@@ -1,15 +1,21 @@
 package io.althing.client.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.api.v1.CommitRequest;
 import io.althing.api.v1.CommitResponse;
+import io.althing.api.v1.KeyTransactionsGrpc;
 import io.althing.api.v1.MessagingGrpc;
 import io.althing.api.v1.PublishRequest;
 import io.althing.api.v1.PublishResponse;
+import io.althing.api.v1.ReadKeysRequest;
+import io.althing.api.v1.ReadKeysResponse;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
+import io.althing.client.error.RefusedException;
 import io.althing.client.messaging.NewMessage;
+import io.althing.client.transaction.Saga;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -74,6 +80,13 @@ class OrderedCallsTest {
                         hold(number, call, CommitResponse.getDefaultInstance());
                     }
                 })
+                .addService(new KeyTransactionsGrpc.KeyTransactionsImplBase() {
+                    @Override
+                    public void read(ReadKeysRequest request, StreamObserver<ReadKeysResponse> call) {
+                        call.onNext(ReadKeysResponse.getDefaultInstance());
+                        call.onCompleted();
+                    }
+                })
                 .intercept(new LeaderHint())
                 .build()
                 .start();
@@ -131,6 +144,23 @@ class OrderedCallsTest {
         later.forEach(Answer::await);
         publish("a");
         assertThat(next().member()).isEqualTo(leader);
+    }
+
+    @Test
+    void aMemberOfTheFirstVersionGetsNoPartThatItWouldIgnore() {
+        assertThatThrownBy(() -> althing.changes()
+                        .put("k", "v")
+                        .requireUnchanged("other", 0)
+                        .commit()
+                        .await())
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining("feature level 2");
+        assertThatThrownBy(() -> althing.transact(step -> {
+                    step.start(Saga.of("saga"));
+                    return true;
+                }))
+                .hasMessageContaining("feature level 2");
+        assertThat(requests).isEmpty();
     }
 
     @Test

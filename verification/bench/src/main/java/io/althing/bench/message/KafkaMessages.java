@@ -30,8 +30,14 @@ final class KafkaMessages implements MessageClient {
 
     KafkaMessages(List<String> brokers) throws IOException {
         this.servers = String.join(",", brokers);
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
-            admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) brokers.size())))
+        createTopic(brokers, TOPIC, 1);
+        this.producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", servers), new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    static void createTopic(List<String> brokers, String name, int partitions) throws IOException {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", String.join(",", brokers)))) {
+            admin.createTopics(List.of(new NewTopic(name, partitions, (short) brokers.size())))
                     .all()
                     .get();
         } catch (ExecutionException e) {
@@ -40,8 +46,6 @@ final class KafkaMessages implements MessageClient {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
         }
-        this.producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", servers), new ByteArraySerializer(), new ByteArraySerializer());
     }
 
     @Override

@@ -77,6 +77,10 @@ public final class KafkaSystem extends Broker {
             min.insync.replicas=%s
             offsets.topic.replication.factor=%s
             offsets.topic.num.partitions=1
+            transaction.state.log.replication.factor=%3$s
+            transaction.state.log.min.isr=%2$s
+            transaction.state.log.num.partitions=16
+            add.partitions.to.txn.retry.backoff.ms=1
             group.initial.rebalance.delay.ms=0
             %s
             """.formatted(voters, members / 2 + 1, members, isSynced ? "log.flush.interval.messages=1" : "");

@@ -15,6 +15,7 @@ import io.althing.simulation.run.TraceListener;
 import io.althing.simulation.script.Randomness;
 import io.althing.store.Store;
 import io.althing.store.StoreView;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.ModuleResponse;
@@ -40,6 +41,11 @@ class MessagingWorkloadTest implements MessagingMembers {
     private RandomGenerator random = scheduler.randomness().of("requests", 0);
     private double lostShare = 0.02;
     private long index;
+
+    MessagingWorkloadTest() {
+        store.apply(1, ++index, List.of(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST)));
+        store.publish();
+    }
 
     /// Sends what controllers would: there is no member here that could run them.
     private void runDue(MessagingWorkload workload) {

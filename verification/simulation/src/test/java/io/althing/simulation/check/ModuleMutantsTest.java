@@ -73,6 +73,12 @@ class ModuleMutantsTest {
     }
 
     @Test
+    void theBookOfOrdersNoticesEachBug() throws ReflectiveOperationException {
+        assertThat(unnoticed("step-", 11, StepRunTest.class, "eachOrderHasExactlyOneEffectOfEachKind"))
+                .isEmpty();
+    }
+
+    @Test
     void theModelOfRedisNoticesEachBug() throws ReflectiveOperationException {
         assertThat(unnoticed("redis-", 6, RedisWorkloadTest.class, "locksAndCountersDoWhatTheModelSays"))
                 .isEmpty();
@@ -115,7 +121,7 @@ class ModuleMutantsTest {
                 .isEqualTo(MUTANTS)
                 .allMatch(mutant -> mutant.name()
                         .matches("(actor|reference|configuration|transaction|messaging"
-                                + "|consul|keys|kubernetes|redis|sides|stack|standby)-.*"));
+                                + "|consul|keys|kubernetes|redis|sides|stack|standby|step)-.*"));
     }
 
     private static List<String> unnoticed(String prefix, int mutantsMin, Class<?> test, String method)

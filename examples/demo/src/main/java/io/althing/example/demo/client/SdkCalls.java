@@ -26,12 +26,16 @@ import io.althing.example.demo.scene.ShippingScene;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /// Implements the scenes' calls with Althing's SDK.
 public final class SdkCalls {
+    private static final String PARCELS = "shop/parcels-sent";
+
     private SdkCalls() {}
 
     public static ServicesScene.Discovery discovery(Althing althing, String service) {
@@ -103,9 +107,17 @@ public final class SdkCalls {
         return saga;
     }
 
+    /// Returns the messages of a warehouse that handles each order in one atomic step.
     public static ShippingScene.Messages messages(Althing althing, String topic) {
+        String shipments = topic + "-shipped";
         althing.messagingAdmin().create(TopicSettings.of(topic)).await();
+        althing.messagingAdmin().create(TopicSettings.of(shipments)).await();
         return new ShippingScene.Messages() {
+            // For the position of each order, the offset of its shipment.
+            private final Map<String, Long> shipped = new ConcurrentHashMap<>();
+
+            private volatile boolean hasShippedTwice;
+
             @Override
             public void send(String text) {
                 althing.topic(topic)
@@ -115,7 +127,24 @@ public final class SdkCalls {
 
             @Override
             public void subscribe(String group, Consumer<String> handler) {
-                althing.topic(topic).subscribe(group, message -> handler.accept(message.text()));
+                althing.process(topic, group, (order, step) -> {
+                    long parcels = step.get(PARCELS)
+                            .map(key -> Long.parseLong(key.value().utf8()))
+                            .orElse(0L);
+                    step.put(PARCELS, String.valueOf(parcels + 1));
+                    step.publish(shipments, NewMessage.of(order.text()).id(order.toString()));
+                });
+                althing.topic(shipments).subscribe(group, shipment -> {
+                    if (shipped.computeIfAbsent(shipment.id(), _ -> shipment.offset()) != shipment.offset()) {
+                        hasShippedTwice = true;
+                    }
+                    handler.accept(shipment.text());
+                });
+            }
+
+            @Override
+            public boolean hasShippedTwice() {
+                return hasShippedTwice;
             }
         };
     }

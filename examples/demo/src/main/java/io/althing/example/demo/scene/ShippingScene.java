@@ -15,6 +15,11 @@ public final class ShippingScene extends Scene {
         void send(String text) throws Exception;
 
         void subscribe(String group, Consumer<String> handler) throws Exception;
+
+        /// Returns whether a message has had two effects although the client promises exactly one.
+        default boolean hasShippedTwice() {
+            return false;
+        }
     }
 
     private final OrderLedger ledger;
@@ -38,6 +43,7 @@ public final class ShippingScene extends Scene {
 
     @Override
     public void step() throws Exception {
+        check(!messages.hasShippedTwice(), "one message has caused two shipments");
         for (Long order = ledger.toShip().peek();
                 order != null;
                 order = ledger.toShip().peek()) {

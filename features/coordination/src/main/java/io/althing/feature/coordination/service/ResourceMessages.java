@@ -26,7 +26,7 @@ import java.util.List;
 /// gRPC messages.
 ///
 /// An invalid message is rejected with [CoordinationReason#INVALID].
-final class ResourceMessages {
+public final class ResourceMessages {
     private final KeyspaceView keys;
     private final RevisionTimes times;
     private final long nowMillis = System.currentTimeMillis();
@@ -67,7 +67,8 @@ final class ResourceMessages {
         return resources.stream().map(ResourceMessages::resource).toList();
     }
 
-    private static ResourceRequest resource(Resource resource) {
+    /// Converts a resource in a request, and validates its permits.
+    public static ResourceRequest resource(Resource resource) {
         ResourceType type = type(resource.getKind());
         int permits = resource.getPermits();
         boolean isLock = type == ResourceType.LOCK || type == ResourceType.ELECTION;

@@ -46,6 +46,10 @@ public final class CoordinationModule extends TypedStateMachine<CoordinationRequ
             }
             case CoordinationRequest.Acquire operation -> lockManager.acquire(operation);
             case CoordinationRequest.Release operation -> lockManager.release(operation);
+            case CoordinationRequest.RequireHeld(var held, var release) -> {
+                held.forEach(each -> requireHeld(each, keys));
+                yield release == null ? new CoordinationResponse.Done() : execute(release, keys);
+            }
             case CoordinationRequest.Cancel operation -> lockManager.cancel(operation);
             case CoordinationRequest.Proclaim operation -> lockManager.proclaim(operation);
             case CoordinationRequest.ResizeSemaphore(var semaphore) -> {
@@ -59,6 +63,17 @@ public final class CoordinationModule extends TypedStateMachine<CoordinationRequ
             case CoordinationRequest.AcquireWorkerNumber operation -> WorkerNumbers.acquire(operation, keys);
             case CoordinationRequest.RenewWorkerNumber operation -> WorkerNumbers.renew(operation, keys);
         };
+    }
+
+    private static void requireHeld(CoordinationRequest.Held held, Workspace keys) {
+        // During a lock delay, the hold belongs to a lease of this module.
+        if (!keys.hasClientLease(held.ownerId().session())) {
+            throw Rejections.sessionLost(held.ownerId().session());
+        }
+        var hold = new CoordinationQueries(keys).hold(held.resource().id(), held.ownerId());
+        if (hold == null || hold.token() != held.token() || !hold.has(held.resource())) {
+            throw Rejections.noLongerHeld(held.resource().id(), held.token());
+        }
     }
 
     /// Fencing tokens are revisions of the store, so they keep growing if the name is used again.
@@ -86,6 +101,7 @@ public final class CoordinationModule extends TypedStateMachine<CoordinationRequ
             case CoordinationRequest.RenewWorkerNumber operation ->
                 operation.ownerId().session();
             case CoordinationRequest.ResizeSemaphore _,
+                    CoordinationRequest.RequireHeld _,
                     CoordinationRequest.DeleteSemaphore _,
                     CoordinationRequest.ForceRelease _,
                     CoordinationRequest.ChangeCounter _,

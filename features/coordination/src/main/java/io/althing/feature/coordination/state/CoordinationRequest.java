@@ -2,12 +2,15 @@ package io.althing.feature.coordination.state;
 
 import static io.althing.feature.coordination.state.CoordinationReason.require;
 
+import io.althing.platform.encoding.Since;
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A request to the coordination module. Each is one command of the log and has one
 /// [CoordinationResponse].
@@ -130,6 +133,38 @@ public sealed interface CoordinationRequest extends Validated {
         @Override
         public void validate() {
             validateResources(resources);
+        }
+    }
+
+    /// A resource as it was granted to an owner.
+    ///
+    /// @param token the fencing token of the grant
+    record Held(OwnerId ownerId, ResourceRequest resource, long token) {}
+
+    /// Is refused unless all resources are still held as they were granted. In a batch, it makes the
+    /// other commands depend on that.
+    ///
+    /// @param release what to release afterwards, because a batch has only one request to this
+    ///     module; null for nothing
+    @Since(2)
+    record RequireHeld(List<Held> held, @Nullable Release release) implements CoordinationRequest {
+        public RequireHeld {
+            held = List.copyOf(held);
+        }
+
+        @Override
+        public List<Bytes> names() {
+            return Stream.concat(
+                            held.stream().map(each -> each.resource().name()),
+                            release == null ? Stream.empty() : release.names().stream())
+                    .toList();
+        }
+
+        @Override
+        public void validate() {
+            require(
+                    !held.isEmpty() && held.size() <= PARTS_MAX,
+                    "a commit can depend on 1 to " + PARTS_MAX + " resources, not on " + held.size());
         }
     }
 

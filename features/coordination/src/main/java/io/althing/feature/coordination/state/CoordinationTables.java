@@ -3,6 +3,7 @@ package io.althing.feature.coordination.state;
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Retention;
 import io.althing.platform.state.Table;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import java.util.List;
 
@@ -89,6 +90,12 @@ public final class CoordinationTables {
                     "A user sets the counter to 0, or counts the latch down. After 10 minutes at 0, the"
                             + " creation of other counters removes it."));
 
+    static final Table<Counters.PastKey, Counters.Past> PAST_CHANGES = Table.of(
+                    18, "past changes", Counters.PastKey.class, Counters.Past.class)
+            .since(FeatureLevel.SECOND)
+            .retention(Retention.automatic(
+                    "The change of a busy counter is two to four minutes old. Later changes then remove the row."));
+
     /// For each rate limit, the time at which all its permits are available again, in microseconds
     /// since 1970.
     static final Table<Bytes, Long> RATES = Table.of(12, "rates", Bytes.class, Long.class)
@@ -138,7 +145,8 @@ public final class CoordinationTables {
             RATES,
             WORKERS,
             REMOVED_WORKERS,
-            SWEEPS);
+            SWEEPS,
+            PAST_CHANGES);
 
     private CoordinationTables() {}
 }

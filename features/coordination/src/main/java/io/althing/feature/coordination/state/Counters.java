@@ -1,10 +1,13 @@
 package io.althing.feature.coordination.state;
 
 import static io.althing.feature.coordination.state.CoordinationTables.COUNTERS;
+import static io.althing.feature.coordination.state.CoordinationTables.PAST_CHANGES;
 
 import io.althing.platform.state.Refusal;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.LostWrites;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
@@ -16,18 +19,30 @@ import org.jspecify.annotations.Nullable;
 /// barriers are all counters. They differ only in how clients change them and in what clients wait
 /// for.
 ///
-/// A counter remembers its 64 most recent changes with their results, so that a retried request has
-/// no further effect. A request that is retried after more changes than that is applied again.
+/// A counter remembers its changes with their results, so that a retried request has no further
+/// effect. The 64 most recent ones are in its row. From feature level 2 on, older ones move to a
+/// table, where they stay for at least two minutes.
 public final class Counters {
-    /// The number of recent changes that a counter remembers. Clients retry a request within
-    /// seconds, and few counters change this often in that time.
+    /// The number of recent changes in the row of a counter.
     static final int REMEMBERED = 64;
+
+    @Limit(
+            of = "time for which a repeated change of a counter is recognised",
+            unit = Limit.Unit.MILLISECONDS,
+            beyond = "it can take effect again")
+    static final long PERIOD_MILLIS = 120_000;
 
     /// How long a counter at 0 is kept. It differs from a missing counter only in the changes that
     /// it remembers for retries.
     private static final long ZERO_KEPT_MILLIS = 600_000;
 
     record Past(long request, long before, long after) {}
+
+    /// The key of a change that has left the row of its counter. The keys sort by age, so the table
+    /// needs no index for its clean-up.
+    ///
+    /// @param period the time at which the change has left the row, divided by [#PERIOD_MILLIS]
+    record PastKey(long period, Bytes name, long request) {}
 
     /// The stored form of a counter.
     ///
@@ -66,6 +81,11 @@ public final class Counters {
     static CoordinationResponse change(CoordinationRequest.ChangeCounter operation, Workspace keys) {
         var counter = read(keys, operation.name());
         var past = counter.past(operation.request());
+        // Only a full row has lost changes to the table.
+        boolean overflows = counter.pasts.size() == REMEMBERED && keys.featureLevel() >= FeatureLevel.SECOND;
+        if (past == null && overflows) {
+            past = earlier(operation, keys);
+        }
         if (past != null) {
             // This request number was applied before. The request itself is not stored, so check that this one
             // would have had the same effect. Otherwise the client has reused the number.
@@ -85,9 +105,27 @@ public final class Counters {
             long oldMillis = keys.timeMillis() - ZERO_KEPT_MILLIS;
             Sweep.COUNTERS.run(COUNTERS, keys, other -> other.number == 0 && other.zeroSinceMillis < oldMillis);
         }
+        if (overflows) {
+            keep(operation.name(), counter.pasts.getLast(), keys);
+        }
         COUNTERS.put(
                 keys, operation.name(), counter.changed(operation.request(), before, after, keys.calendarMillis()));
         return new CoordinationResponse.CounterChanged(before, after, true);
+    }
+
+    private static @Nullable Past earlier(CoordinationRequest.ChangeCounter operation, Workspace keys) {
+        long period = keys.timeMillis() / PERIOD_MILLIS;
+        var past = PAST_CHANGES.get(keys, new PastKey(period, operation.name(), operation.request()));
+        return past != null
+                ? past
+                : PAST_CHANGES.get(keys, new PastKey(period - 1, operation.name(), operation.request()));
+    }
+
+    /// Moves a change to the table. It deletes more old rows than it adds, so the table shrinks again.
+    private static void keep(Bytes name, Past past, Workspace keys) {
+        long period = keys.timeMillis() / PERIOD_MILLIS;
+        PAST_CHANGES.put(keys, new PastKey(period, name, past.request), past);
+        PAST_CHANGES.all().before(period - 1).delete(keys, 2);
     }
 
     /// Returns the greatest number that this cluster, or a primary before it, may have issued.

@@ -32,6 +32,11 @@ final class Rejections {
                 + " any more, so nothing was released: check the current holder");
     }
 
+    static RefusalException noLongerHeld(ResourceId resource, long token) {
+        return CoordinationReason.NOT_HELD.because("the " + resource + " is not held by this owner with token " + token
+                + " any more, so nothing was changed: acquire it again, and repeat the work that it protects");
+    }
+
     static RefusalException holdMismatch(ResourceId resource) {
         return CoordinationReason.NOT_HELD_SO.because("the " + resource
                 + " is held in another mode or with fewer permits: release it in the mode, exclusive or shared,"

@@ -6,6 +6,7 @@ import static io.althing.feature.keys.service.KeysMessages.wire;
 
 import io.althing.api.v1.CommitKeysRequest;
 import io.althing.api.v1.CommitKeysResponse;
+import io.althing.api.v1.CommitRequest;
 import io.althing.api.v1.KeyTransactionsGrpc;
 import io.althing.api.v1.KeyWrite;
 import io.althing.api.v1.LockKeyRequest;
@@ -24,15 +25,18 @@ import io.althing.feature.keys.state.KeysTables;
 import io.althing.feature.keys.state.ReadSet;
 import io.althing.feature.keys.state.ShardVersions;
 import io.althing.feature.keys.state.TxId;
+import io.althing.feature.messaging.service.nativeapi.RequestIdentities;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.RangePageQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -90,7 +94,10 @@ final class KeyTransactionMethods {
     }
 
     private ReadKeysResponse.Builder page(long snapshot) {
-        return ReadKeysResponse.newBuilder().setSnapshot(snapshot).setTimeMillis(replica.timeMillis());
+        return ReadKeysResponse.newBuilder()
+                .setSnapshot(snapshot)
+                .setTimeMillis(replica.timeMillis())
+                .setFeatureLevel(replica.featureLevel());
     }
 
     private CompletableFuture<ReadKeysResponse> readOrdinary(Caller caller, KeyRange range, long snapshot, int limit) {
@@ -166,10 +173,12 @@ final class KeyTransactionMethods {
         replica.requireQuota(KeysLimits.OUTCOME_QUOTA_PERCENT_MAX);
         TxId transaction = id(request.getTransaction());
         ReadSet reads = KeysMessages.reads(request.getReadsList(), request.getRangesList());
+        CommitRequest others = otherParts(request);
+        boolean hasOthers = !others.equals(CommitRequest.getDefaultInstance());
         if (request.getSharded()) {
-            if (request.getMessagesCount() > 0 || request.hasRelease()) {
+            if (hasOthers) {
                 throw new IllegalArgumentException(
-                        "only a transaction over ordinary keys can send messages or release a lock");
+                        "only a transaction over ordinary keys can have messages, locks or sagas");
             }
             return requests.commit(
                     caller,
@@ -193,9 +202,25 @@ final class KeyTransactionMethods {
                             ? new Command.DeleteRange(KeyRange.single(key), false)
                             : new Command.Put(key, bytes(write.getValue()), write.getLease(), false, false, false));
         }
+        long digest = replica.featureLevel() >= FeatureLevel.SECOND ? RequestIdentities.digest(request) : 0;
         commands.addFirst(KeysModule.MACHINE.command(new KeysOperation.CommitOrdinary(
-                transaction, userOf(caller), request.getSnapshot(), reads, puts, deletes)));
-        commands.addAll(replica.effects(caller, request));
-        return requests.commit(caller, new Command.Batch(commands).onBehalfOf(caller));
+                transaction, userOf(caller), request.getSnapshot(), reads, puts, deletes, digest)));
+        CompletableFuture<List<Command>> converted = hasOthers
+                ? replica.commitCommands().convert(caller, others, digest)
+                : CompletableFuture.completedFuture(List.of());
+        return converted.thenCompose(more -> {
+            commands.addAll(more);
+            return requests.commit(caller, new Command.Batch(commands).onBehalfOf(caller));
+        });
+    }
+
+    /// Returns the parts of a commit that belong to other features.
+    private static CommitRequest otherParts(CommitKeysRequest request) {
+        var parts = CommitRequest.newBuilder()
+                .addAllMessages(request.getMessagesList())
+                .addAllAcknowledge(request.getAcknowledgeList())
+                .addAllHeld(request.getHeldList())
+                .addAllSagas(request.getSagasList());
+        return (request.hasRelease() ? parts.setLock(request.getRelease()) : parts).build();
     }
 }

@@ -1,8 +1,8 @@
 package io.althing.feature.keys.service;
 
-import io.althing.api.v1.CommitKeysRequest;
 import io.althing.feature.keys.state.KeyName;
 import io.althing.feature.keys.state.TxId;
+import io.althing.feature.messaging.service.nativeapi.CommitCommands;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
@@ -11,7 +11,6 @@ import io.althing.store.command.CommandResult;
 import io.althing.store.command.RangePageQuery;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -39,9 +38,11 @@ public interface KeysReplica {
     /// guards requests that are allowed while the store is full, although they add rows.
     default void requireQuota(int quotaPercentMax) {}
 
-    /// Returns the commands for the side effects of a commit: the messages that it publishes, and
-    /// the lock that it releases.
-    List<Command> effects(Caller caller, CommitKeysRequest request);
+    /// Returns the converter for the parts of a commit that belong to other features, such as its
+    /// messages.
+    CommitCommands commitCommands();
+
+    int featureLevel();
 
     void conflicted(KeyName name);
 

@@ -47,8 +47,12 @@ final class KeysRequests {
 
     private KeysResponse response(Caller caller, CommandResult result) {
         return switch (result) {
-            case CommandResult.Batch batch ->
-                response(caller, batch.commandResults().getFirst());
+            case CommandResult.Batch batch -> {
+                if (!batch.isRefusal()) {
+                    CommitCall.requireWhole(batch);
+                }
+                yield response(caller, batch.commandResults().getFirst());
+            }
             case CommandResult.ModuleResult(var _, KeysResponse.Conflict(var name, boolean isLocked)) -> {
                 replica.conflicted(name);
                 throw KeysReason.CONFLICT.because(
@@ -91,6 +95,8 @@ final class KeysRequests {
         return send(caller, command).thenApply(response -> switch (response) {
             case KeysResponse.Ended ended ->
                 CommitKeysResponse.newBuilder().setRevision(ended.revision()).build();
+            case KeysResponse.Repeated(long revision) ->
+                CommitKeysResponse.newBuilder().setRevision(revision).build();
             case KeysResponse.Blocked blocked -> {
                 replica.conflicted(new KeyName(true, blocked.key()));
                 yield CommitKeysResponse.newBuilder()

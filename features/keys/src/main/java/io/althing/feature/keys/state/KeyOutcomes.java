@@ -39,23 +39,31 @@ public final class KeyOutcomes {
 
     /// Returns the outcome of a user's transaction; null if none is stored.
     public static KeysResponse.@Nullable Ended find(KeyspaceView keys, TxId transaction, String user) {
-        var ending = KeysTables.OUTCOMES
+        var ending = ending(keys, transaction, user);
+        return ending == null ? null : ended(ending.revision());
+    }
+
+    static KeysTables.@Nullable Ending ending(KeyspaceView keys, TxId transaction, String user) {
+        return KeysTables.OUTCOMES
                 .where(forgetMillis(transaction), transaction)
                 .scan(keys)
                 .filter(row -> areSame(row.key().user(), user))
                 .map(row -> row.value())
                 .max(Comparator.comparingLong(KeysTables.Ending::revision))
                 .orElseGet(() -> KeysTables.DECISIONS.get(keys, transaction));
-        return ending == null ? null : ended(ending.revision());
     }
 
     /// Stores the outcome of a transaction, and returns it.
     ///
     /// @param revision the revision or timestamp of the commit; 0 for a rollback
     static KeysResponse.Ended record(Workspace keys, TxId transaction, String user, long revision) {
+        return record(keys, transaction, user, new KeysTables.Ending(revision));
+    }
+
+    static KeysResponse.Ended record(Workspace keys, TxId transaction, String user, KeysTables.Ending ending) {
         var key = new KeysTables.OutcomeKey(forgetMillis(transaction), transaction, user);
-        KeysTables.OUTCOMES.put(keys, key, new KeysTables.Ending(revision));
-        return ended(revision);
+        KeysTables.OUTCOMES.put(keys, key, ending);
+        return ended(ending.revision());
     }
 
     private static KeysResponse.Ended ended(long revision) {

@@ -1,5 +1,6 @@
 package io.althing.feature.keys.state;
 
+import io.althing.platform.encoding.Since;
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 import java.util.List;
@@ -25,9 +26,22 @@ public sealed interface KeysOperation {
 
     /// Checks and records the commit of a transaction over ordinary keys. It is the first command
     /// of a batch, whose other commands write the keys.
+    ///
+    /// @param digest a hash of the whole request, by which a repetition is recognised; 0 for none
     record CommitOrdinary(
-            TxId transaction, String user, long snapshot, ReadSet reads, List<Bytes> puts, List<Bytes> deletes)
-            implements KeysOperation {}
+            TxId transaction,
+            String user,
+            long snapshot,
+            ReadSet reads,
+            List<Bytes> puts,
+            List<Bytes> deletes,
+            @Since(2) long digest)
+            implements KeysOperation {
+        public CommitOrdinary(
+                TxId transaction, String user, long snapshot, ReadSet reads, List<Bytes> puts, List<Bytes> deletes) {
+            this(transaction, user, snapshot, reads, puts, deletes, 0);
+        }
+    }
 
     record RollBack(TxId transaction, String user) implements KeysOperation {}
 

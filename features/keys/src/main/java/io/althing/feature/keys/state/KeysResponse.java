@@ -53,6 +53,17 @@ public sealed interface KeysResponse extends ModuleResponse {
         }
     }
 
+    /// The same commit was applied before. This counts as a refusal, so that the store skips the rest
+    /// of its batch.
+    ///
+    /// @param revision the revision of the first attempt
+    record Repeated(long revision) implements KeysResponse {
+        @Override
+        public boolean isRefusal() {
+            return true;
+        }
+    }
+
     /// The request is blocked by the prewrite lock of another transaction.
     ///
     /// @param isRefusal true if the request had no effect; false if it took effect as far as it

@@ -1,5 +1,6 @@
 package io.althing.feature.keys.state;
 
+import io.althing.platform.encoding.Since;
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Retention;
 import io.althing.platform.state.Table;
@@ -34,7 +35,12 @@ public final class KeysTables {
     /// The stored outcome of a transaction.
     ///
     /// @param revision the revision or timestamp of the commit; 0 for a rollback
-    public record Ending(long revision) {}
+    /// @param digest a hash of the request that has committed; 0 if there is none
+    public record Ending(long revision, @Since(2) long digest) {
+        public Ending(long revision) {
+            this(revision, 0);
+        }
+    }
 
     public record Tally(long conflicts, long lastMillis) {}
 

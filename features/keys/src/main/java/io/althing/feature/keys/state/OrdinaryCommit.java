@@ -21,6 +21,11 @@ final class OrdinaryCommit {
     private OrdinaryCommit() {}
 
     static KeysResponse apply(Workspace keys, KeysOperation.CommitOrdinary commit) {
+        if (commit.digest() != 0
+                && KeyOutcomes.ending(keys, commit.transaction(), commit.user()) instanceof KeysTables.Ending first
+                && first.digest() == commit.digest()) {
+            return new KeysResponse.Repeated(first.revision());
+        }
         KeyOutcomes.requireRunning(keys, commit.transaction(), commit.user());
         if (commit.snapshot() < 0 || commit.snapshot() > keys.revision()) {
             throw Refusal.Kind.INVALID_ARGUMENT.because(
@@ -48,7 +53,8 @@ final class OrdinaryCommit {
         if (ownsLocks) {
             KeyLocks.release(keys, commit.transaction());
         }
-        return KeyOutcomes.record(keys, commit.transaction(), commit.user(), keys.nextRevision());
+        return KeyOutcomes.record(
+                keys, commit.transaction(), commit.user(), new KeysTables.Ending(keys.nextRevision(), commit.digest()));
     }
 
     /// Returns the revision of the last change of a key. A deleted key leaves no row that the state

@@ -6,6 +6,9 @@ import io.althing.client.keys.ShardAdmin;
 import io.althing.client.keys.ShardedKeys;
 import io.althing.client.keys.TransactOptions;
 import io.althing.client.kv.Bytes;
+import io.althing.simulation.cluster.SimScheduler;
+import io.althing.simulation.run.TraceListener;
+import io.althing.simulation.script.Randomness;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +37,7 @@ public final class KeysRun {
     /// @param endings the number of transactions, by how they ended
     public record Summary(SortedMap<String, Long> endings, long moves, long dependencies) {}
 
-    private final TurnScheduler scheduler = new TurnScheduler();
+    private final TurnScheduler scheduler = new TurnScheduler(new SimScheduler(new Randomness(0), TraceListener.NONE));
     private final RandomGenerator random;
     private final boolean isSharded;
     private final List<StoreCluster> clusters = new ArrayList<>();

@@ -9,9 +9,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.function.ToIntFunction;
 
-/// Adds the command `keys` to the simulator. Transactions over keys need several clusters, so they
+/// Adds the commands `keys` and `steps` to the simulator. They run the SDK's blocking code, so they
 /// have runs of their own, and the other runs leave the feature out.
 
 public final class KeysSimulation implements FeatureSimulation {
@@ -37,12 +38,23 @@ public final class KeysSimulation implements FeatureSimulation {
 
     @Override
     public Map<String, ToIntFunction<List<String>>> commands(PrintStream out) {
-        return Map.of("keys", arguments -> run(arguments, out));
+        return Map.of(
+                "keys", arguments -> run("keys", KeysSimulation::countKeys, arguments, out),
+                "steps", arguments -> run("steps", StepRun::run, arguments, out));
     }
 
-    private static int run(List<String> arguments, PrintStream out) {
+    private static Map<String, Long> countKeys(long seed) {
+        KeysRun.Summary summary = KeysRun.run(seed);
+        var counts =
+                new TreeMap<>(Map.of("slices moved", summary.moves(), "dependencies checked", summary.dependencies()));
+        summary.endings().forEach((ending, number) -> counts.put("transactions " + ending, number));
+        return counts;
+    }
+
+    /// @param one runs one seed, and returns how often each thing has happened
+    private static int run(String name, LongFunction<Map<String, Long>> one, List<String> arguments, PrintStream out) {
         if (arguments.size() > 2 || !arguments.stream().allMatch(each -> each.matches("[0-9]{1,9}"))) {
-            out.println("usage: ./althing sim keys [SEEDS [FIRST-SEED]]");
+            out.println("usage: ./althing sim " + name + " [SEEDS [FIRST-SEED]]");
             return MISUSED;
         }
         long count = arguments.isEmpty() ? 100 : Long.parseLong(arguments.getFirst());
@@ -50,13 +62,10 @@ public final class KeysSimulation implements FeatureSimulation {
         var sums = new TreeMap<String, Long>();
         for (long seed = first; seed < first + count; seed++) {
             try {
-                KeysRun.Summary summary = KeysRun.run(seed);
-                summary.endings().forEach((ending, number) -> sums.merge("transactions " + ending, number, Long::sum));
-                sums.merge("slices moved", summary.moves(), Long::sum);
-                sums.merge("dependencies checked", summary.dependencies(), Long::sum);
+                one.apply(seed).forEach((what, number) -> sums.merge(what, number, Long::sum));
             } catch (AssertionError e) {
-                out.println("seed " + seed + " fails: " + e.getMessage() + "\nrepeat it with: ./althing sim keys 1 "
-                        + seed);
+                out.println("seed " + seed + " fails: " + e.getMessage() + "\nrepeat it with: ./althing sim " + name
+                        + " 1 " + seed);
                 return 1;
             }
         }

@@ -1,6 +1,5 @@
 package io.althing.feature.keys.simulation;
 
-import io.althing.api.v1.CommitKeysRequest;
 import io.althing.feature.keys.service.KeysReplica;
 import io.althing.feature.keys.service.UnaryMethods;
 import io.althing.feature.keys.state.KeyName;
@@ -8,6 +7,7 @@ import io.althing.feature.keys.state.KeysModule;
 import io.althing.feature.keys.state.KeysOperation;
 import io.althing.feature.keys.state.KeysTables;
 import io.althing.feature.keys.state.TxId;
+import io.althing.feature.messaging.service.nativeapi.CommitCommands;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
@@ -155,8 +155,13 @@ final class StoreCluster {
         }
 
         @Override
-        public List<Command> effects(Caller caller, CommitKeysRequest request) {
-            return List.of();
+        public CommitCommands commitCommands() {
+            throw new AssertionError("these transactions have only keys");
+        }
+
+        @Override
+        public int featureLevel() {
+            return store.membership().featureLevel();
         }
 
         @Override

@@ -1,7 +1,6 @@
 package io.althing.feature.keys.simulation;
 
-import java.util.Comparator;
-import java.util.PriorityQueue;
+import io.althing.simulation.cluster.SimScheduler;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
@@ -10,22 +9,21 @@ import org.jspecify.annotations.Nullable;
 /// runs at any moment, so the order of all steps depends on the seed alone.
 
 final class TurnScheduler {
-    private record Event(long atNanos, long order, Runnable action) {}
-
-    private final PriorityQueue<Event> events =
-            new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::order));
+    private final SimScheduler events;
     private final Semaphore schedulersTurn = new Semaphore(0);
-    private long nowNanos;
-    private long scheduled;
     private int actors;
     private @Nullable Throwable failure;
 
+    TurnScheduler(SimScheduler events) {
+        this.events = events;
+    }
+
     long nowNanos() {
-        return nowNanos;
+        return events.nowNanos();
     }
 
     void after(long nanos, Runnable action) {
-        events.add(new Event(nowNanos + nanos, scheduled++, action));
+        events.after(nanos, action);
     }
 
     void start(Runnable actor) {
@@ -35,7 +33,7 @@ final class TurnScheduler {
                 try {
                     actor.run();
                 } catch (RuntimeException | Error e) {
-                    failure = e;
+                    failure = failure == null ? e : failure;
                 } finally {
                     actors--;
                     schedulersTurn.release();
@@ -67,11 +65,7 @@ final class TurnScheduler {
     ///
     /// @throws AssertionError if one of them fails
     void run() {
-        while (actors > 0 && failure == null) {
-            Event next = events.remove();
-            nowNanos = next.atNanos;
-            next.action.run();
-        }
+        events.run(Long.MAX_VALUE / 2, () -> {}, () -> actors == 0 || failure != null);
         if (failure != null) {
             throw new AssertionError(failure.getMessage(), failure);
         }

@@ -86,20 +86,19 @@ public final class MessagingAccess implements AutoCloseable {
     /// @return one result for each operation. If the request is refused, the future fails with the
     ///     reason
     public CompletableFuture<List<Result>> send(Caller caller, MessagingOperation... operations) {
-        var request = MessagingRequest.of(operations);
+        return send(caller, MessagingRequest.of(operations)).thenApply(MessagingResponse::results);
+    }
+
+    /// Executes a request, and returns its whole response.
+    public CompletableFuture<MessagingResponse> send(Caller caller, MessagingRequest request) {
         return context.cacheFirstReads()
                 .read(caller, () -> {
-                    admit(request);
+                    request.checkDelays(
+                            Math.max(clock.millis(), member.majorityClock().millis()));
                     return request;
                 })
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(RequestErrors.of(failure)))
-                .thenCompose(_ -> state.write(caller, request, MessagingResponse.class))
-                .thenApply(MessagingResponse::results);
-    }
-
-    /// Throws if a request has messages that are delayed too far. [#send] calls this method.
-    public void admit(MessagingRequest request) {
-        request.checkDelays(Math.max(clock.millis(), member.majorityClock().millis()));
+                .thenCompose(_ -> state.write(caller, request, MessagingResponse.class));
     }
 
     /// Executes a single operation, like [#send], and returns its result.

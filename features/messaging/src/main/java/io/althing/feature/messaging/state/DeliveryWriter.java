@@ -44,6 +44,19 @@ final class DeliveryWriter {
         return remove(handles, this::acknowledge);
     }
 
+    /// Acknowledges messages, and refuses the request unless the consumer still has all of them.
+    List<Boolean> acknowledgeAll(List<Handle> handles) {
+        List<Boolean> known = acknowledge(handles);
+        if (known.contains(false)) {
+            Position lost = handles.get(known.indexOf(false)).position();
+            throw MessagingRefusal.HANDLE_EXPIRED.because("this consumer no longer holds the message "
+                    + dispatcher.topic.name() + "/" + lost.queue() + "/" + lost.offset()
+                    + ", so nothing was changed: its delivery has expired, or it was already settled."
+                    + " If this happens often, raise the processing time");
+        }
+        return known;
+    }
+
     private void acknowledge(Entry entry) {
         if (entry.position().queue() == Position.DEAD_LETTERS) {
             queues.deleteDeadLetter(dispatcher.group.name(), entry.position().offset());

@@ -97,7 +97,8 @@ final class DueMessages {
             }
             case DueTask.PurgeGeneration(var generation) ->
                 purge(task, generation, List.of(RETRIES, ORDER_KEYS, BLOCKED));
-            case DueTask.ForgetProducer(var producer) -> new TopicWriter(keys).forgetProducer(producer);
+            case DueTask.ForgetProducer(var producer) -> new ProducerWindows(keys).forgetProducer(producer);
+            case DueTask.ForgetReceipts forget -> new NumberedRequests(keys).forget(forget);
             case DueTask.ForgetPrepared(var transaction) -> {
                 PREPARED.delete(keys, transaction);
                 yield 1;

@@ -19,6 +19,7 @@ import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
 import io.althing.store.cluster.AuditAction;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
@@ -26,6 +27,7 @@ import io.althing.store.module.WorkClass;
 import io.althing.store.module.Workspace;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,10 +45,18 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
 
     @Override
     protected MessagingResponse execute(MessagingRequest request, Workspace keys) {
-        var results = request.operations().stream()
+        Supplier<List<MessagingResponse.Result>> execute = () -> request.operations().stream()
                 .map(new MessagingWriter(keys)::execute)
                 .toList();
-        return new MessagingResponse(keys.revision(), results);
+        if (keys.featureLevel() < FeatureLevel.SECOND) {
+            var results = execute.get();
+            return new MessagingResponse(keys.revision(), results, false);
+        }
+        if (request.identity() != null && !takesSpace(request)) {
+            // The receipt must not keep consumers from emptying a full store.
+            keys.useQuotaReserve();
+        }
+        return new NumberedRequests(keys).once(request, execute);
     }
 
     /// Schedules the immediate redelivery of the messages of a consumer whose lease has ended. The

@@ -5,6 +5,7 @@ import io.althing.feature.messaging.state.model.Handle;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.feature.messaging.state.model.Topic;
+import io.althing.platform.encoding.Since;
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Limit;
 import java.util.List;
@@ -70,8 +71,7 @@ public sealed interface MessagingOperation extends Validated
     /// @param messages the messages; at least one
     /// @param producer the producer's name, which together with `sequence` identifies the request,
     ///     so that a repeated request has no effect. Empty to turn this deduplication off
-    /// @param sequence a number that the producer uses only once. It must grow with later requests,
-    ///     and be at most 1,000 behind the greatest number used
+    /// @param sequence a number that the producer uses only once. It should grow with later requests
     /// @param deliverAtMillis the delivery time in milliseconds since 1970, at most a year ahead. 0
     ///     or a past time means immediately
     /// @param account the account that is charged for the stored bytes if a member sends the
@@ -373,6 +373,15 @@ public sealed interface MessagingOperation extends Validated
     /// Acknowledges messages, so that the group does not get them again.
     record Acknowledge(String topic, String group, List<Handle> handles) implements Settling {
         public Acknowledge {
+            handles = List.copyOf(handles);
+        }
+    }
+
+    /// Acknowledges messages as part of a commit. Refused with [MessagingRefusal#HANDLE_EXPIRED]
+    /// unless the consumer still has all of them, so that only one commit can process a message.
+    @Since(2)
+    record AcknowledgeAll(String topic, String group, List<Handle> handles) implements Settling {
+        public AcknowledgeAll {
             handles = List.copyOf(handles);
         }
     }

@@ -24,6 +24,7 @@ import io.althing.feature.messaging.state.entry.MessagingTables.QueueKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.SubscriptionKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.TopicEntry;
 import io.althing.feature.messaging.state.entry.PreparedEntry;
+import io.althing.feature.messaging.state.entry.ProducerWindow;
 import io.althing.feature.messaging.state.entry.QueueEnd;
 import io.althing.feature.messaging.state.entry.StoredDelivery;
 import io.althing.feature.messaging.state.entry.StoredSubscription;
@@ -423,6 +424,12 @@ public final class MessagingReader {
     public static List<KeyRange> changesOfDue() {
         return List.of(
                 SCHEDULED.all().range(), MessagingTables.GROUP_CHECKS.all().range());
+    }
+
+    /// Returns whether feature level 1 would drop a producer's messages with this number.
+    public boolean isInWindow(String producer, long sequence) {
+        return MessagingTables.PRODUCERS.get(keys, producer) instanceof ProducerWindow window
+                && window.contains(sequence);
     }
 
     /// Returns the number of delayed messages that are waiting for their delivery time.

@@ -32,7 +32,9 @@ public enum MessagingRefusal implements Refusal.Reason {
     /// The quota of the topic or of the cluster does not allow more messages.
     TOPIC_FULL(Refusal.Kind.RESOURCE_EXHAUSTED),
     /// The filter rejects messages that other consumers of the group want.
-    OTHER_FILTER(Refusal.Kind.FAILED_PRECONDITION);
+    OTHER_FILTER(Refusal.Kind.FAILED_PRECONDITION),
+    /// The producer has used the number of the request for a request with other content.
+    NUMBER_USED(Refusal.Kind.ALREADY_EXISTS);
 
     private final Refusal.Kind kind;
 
@@ -55,6 +57,10 @@ public enum MessagingRefusal implements Refusal.Reason {
     public static RefusalException noSuchGroup(String name) {
         return NO_SUCH_GROUP.because("there is no consumer group " + name
                 + ": start a consumer, or create it with ctl group create " + name);
+    }
+
+    public static RefusalException numberUsed(String cause) {
+        return NUMBER_USED.because(cause + ", so nothing was changed now: give each new request a new `sequence`");
     }
 
     static RefusalException exists(String name) {

@@ -1,13 +1,20 @@
 package io.althing.feature.messaging.state;
 
 import io.althing.feature.messaging.state.MessagingOperation.Publish;
+import io.althing.platform.encoding.Since;
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Limit;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A request to [MessagingModule]: all of its operations take effect, in this order and in one
 /// revision, or none. The result is a [MessagingResponse].
-public record MessagingRequest(List<MessagingOperation> operations) implements Validated {
+///
+/// @param identity by which a repetition of the request is recognised; null to use only the
+///     numbers of its [Publish] operations
+public record MessagingRequest(
+        List<MessagingOperation> operations,
+        @Since(2) @Nullable RequestIdentity identity) implements Validated {
     /// The maximum number of operations. A request must be short, because members apply nothing
     /// else in the meantime.
     @Limit(of = "operations in one request")
@@ -22,7 +29,7 @@ public record MessagingRequest(List<MessagingOperation> operations) implements V
     }
 
     public static MessagingRequest of(MessagingOperation... operations) {
-        return new MessagingRequest(List.of(operations));
+        return new MessagingRequest(List.of(operations), null);
     }
 
     @Override

@@ -8,10 +8,14 @@ import io.althing.store.command.ModuleResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The response to a [MessagingRequest] whose operations all took effect.
+/// The response to a [MessagingRequest] whose operations all took effect, now or earlier.
 ///
-/// @param results one result for each operation, in the same order
-public record MessagingResponse(long revision, List<Result> results) implements ModuleResponse {
+/// @param revision the revision of the effect. For a repetition it is 0 if the content of the two
+///     attempts could not be compared
+/// @param results one result for each operation, in the same order. A repetition has one
+///     [Published]
+/// @param isRefusal whether the request is a repetition, which must change nothing
+public record MessagingResponse(long revision, List<Result> results, boolean isRefusal) implements ModuleResponse {
     public MessagingResponse {
         results = List.copyOf(results);
     }
@@ -28,12 +32,15 @@ public record MessagingResponse(long revision, List<Result> results) implements 
 
     /// The result of [MessagingOperation.Publish].
     ///
-    /// @param positions the positions of the messages; empty if the messages are delayed or the
-    ///     request is a repetition
+    /// @param positions the positions of the messages; empty if the messages are delayed, and
+    ///     for a repetition at feature level 1
     /// @param scheduled the number of the first delayed message, or 0 if the messages are not
     ///     delayed. The other messages have the following numbers
+    /// @param deliverAtMillis the delivery time by the cluster's time; 0 if the request had none, or
+    ///     it is no longer known
     /// @param isRepeated whether the request had already been applied, and had no effect this time
-    public record Published(List<Position> positions, long scheduled, boolean isRepeated) implements Result {
+    public record Published(List<Position> positions, long scheduled, long deliverAtMillis, boolean isRepeated)
+            implements Result {
         public Published {
             positions = List.copyOf(positions);
         }

@@ -27,6 +27,7 @@ import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.Workspace;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -151,12 +152,14 @@ final class MessagingWriter {
         for (Message message : messages) {
             check(topic, type(publish, message));
         }
-        if (!publish.producer().isEmpty() && !topics.isFirst(publish.producer(), publish.sequence())) {
-            return new Published(List.of(), topics.scheduledBy(publish.producer(), publish.sequence()), true);
+        boolean hasWindow = !publish.producer().isEmpty() && keys.featureLevel() < FeatureLevel.SECOND;
+        var windows = new ProducerWindows(keys);
+        if (hasWindow && windows.record(publish.producer(), publish.sequence()) instanceof Published earlier) {
+            return earlier;
         }
         topics.checkQuota(topic, messages);
         if (publish.deliverAtMillis() <= keys.timeMillis() && !wouldOvertake(publish)) {
-            return new Published(send(topic, queue, messages), 0, false);
+            return new Published(send(topic, queue, messages), 0, publish.deliverAtMillis(), false);
         }
         long first = 0;
         for (Message message : publish.messages()) {
@@ -167,10 +170,10 @@ final class MessagingWriter {
                     new ScheduledKey(publish.deliverAtMillis(), number),
                     new ScheduledMessage(topic.name(), message, queue));
         }
-        if (!publish.producer().isEmpty()) {
-            topics.rememberScheduled(publish.producer(), publish.sequence(), first);
+        if (hasWindow) {
+            windows.rememberScheduled(publish.producer(), publish.sequence(), first);
         }
-        return new Published(List.of(), first, false);
+        return new Published(List.of(), first, publish.deliverAtMillis(), false);
     }
 
     /// Returns whether messages for a chosen queue, whose time has already come, must wait for
@@ -261,6 +264,7 @@ final class MessagingWriter {
             case Take _ -> throw new IllegalStateException("handled before");
             case MessagingOperation.Acknowledge acknowledge ->
                 new Acknowledged(deliveries.acknowledge(acknowledge.handles()));
+            case MessagingOperation.AcknowledgeAll all -> new Acknowledged(deliveries.acknowledgeAll(all.handles()));
             case MessagingOperation.Reject reject ->
                 new Acknowledged(deliveries.reject(reject.handles(), reject.delayMillis()));
             case MessagingOperation.GiveBack back -> new Acknowledged(deliveries.giveBack(back.handles()));

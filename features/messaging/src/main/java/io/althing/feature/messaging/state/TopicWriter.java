@@ -2,8 +2,6 @@ package io.althing.feature.messaging.state;
 
 import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.GROUPS;
-import static io.althing.feature.messaging.state.entry.MessagingTables.PRODUCERS;
-import static io.althing.feature.messaging.state.entry.MessagingTables.SCHEDULED_BY;
 import static io.althing.feature.messaging.state.entry.MessagingTables.SUBSCRIPTIONS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.TOPICS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
@@ -11,29 +9,22 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
 import io.althing.feature.messaging.state.entry.DueTask;
 import io.althing.feature.messaging.state.entry.MessagingTables;
 import io.althing.feature.messaging.state.entry.MessagingTables.Generation;
-import io.althing.feature.messaging.state.entry.MessagingTables.RequestKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.SubscriptionKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.TopicEntry;
-import io.althing.feature.messaging.state.entry.ProducerWindow;
 import io.althing.feature.messaging.state.entry.StoredSubscription;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.QueueState;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
-import io.althing.platform.state.Refusal;
 import io.althing.store.auth.User;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 
-/// Creates, updates and deletes topics and groups, and maintains the records that deduplicate the
-/// requests of producers.
+/// Creates, updates and deletes topics and groups.
 final class TopicWriter {
-    private static final long PRODUCER_MILLIS = 3_600_000;
-
     private final Workspace keys;
     private final MessagingReader reader;
 
@@ -216,58 +207,5 @@ final class TopicWriter {
     void forgetDeliveries(String topic, String group, StoredSubscription subscription) {
         DELIVERIES.where(topic, group).delete(keys, Integer.MAX_VALUE);
         new DueTask.PurgeGeneration(new Generation(topic, group, subscription.generation())).runAt(0, keys);
-    }
-
-    /// Records a producer's request for deduplication. Refuses a request that is so old that it is
-    /// not known whether it was applied.
-    ///
-    /// @return false if the request was already applied
-    boolean isFirst(String producer, long sequence) {
-        var known = PRODUCERS.get(keys, producer);
-        var window = known == null ? ProducerWindow.NEW : known;
-        if (window.isTooOld(sequence)) {
-            throw Refusal.Kind.OUT_OF_RANGE.because("request " + sequence + " of this producer is more than "
-                    + ProducerWindow.SIZE_MAX + " behind its newest request, so nothing was stored now;"
-                    + " an earlier attempt may or may not have been stored: send the messages with a new"
-                    + " sequence number if a duplicate is acceptable");
-        }
-        if (window.contains(sequence)) {
-            return false;
-        }
-        if (known == null) {
-            new DueTask.ForgetProducer(producer).runAt(keys.timeAfter(PRODUCER_MILLIS), keys);
-        }
-        PRODUCERS.put(keys, producer, window.with(sequence, keys.calendarMillis()));
-        return true;
-    }
-
-    /// Records the number of a request's first delayed message, so that a repeated request returns
-    /// the same number.
-    void rememberScheduled(String producer, long sequence, long number) {
-        SCHEDULED_BY.put(keys, new RequestKey(producer, sequence), number);
-        // Each request adds one row and deletes at most one, so a producer never has more rows than its window.
-        var all = SCHEDULED_BY.where(producer);
-        if (all.count(keys) > ProducerWindow.SIZE_MAX) {
-            all.delete(keys, 1);
-        }
-    }
-
-    /// Returns the number that [#rememberScheduled] recorded for a request, or 0 if there is none.
-    long scheduledBy(String producer, long sequence) {
-        return Objects.requireNonNullElse(SCHEDULED_BY.get(keys, new RequestKey(producer, sequence)), 0L);
-    }
-
-    /// Forgets a producer that has not been seen for an hour, or sets the timer again if it has
-    /// been seen.
-    ///
-    /// @return the number of rows examined
-    int forgetProducer(String producer) {
-        var window = PRODUCERS.get(keys, producer);
-        if (window != null && window.seenMillis() + PRODUCER_MILLIS > keys.timeMillis()) {
-            new DueTask.ForgetProducer(producer).runAt(window.seenMillis() + PRODUCER_MILLIS, keys);
-            return 1;
-        }
-        PRODUCERS.delete(keys, producer);
-        return 1 + SCHEDULED_BY.where(producer).delete(keys, Integer.MAX_VALUE);
     }
 }

@@ -109,7 +109,7 @@ final class Consumers {
         }
 
         private void taken(MessagingOperation.Take take, @Nullable ModuleResponse response) {
-            if (!(response instanceof MessagingResponse(var revision, var results))) {
+            if (!(response instanceof MessagingResponse(var revision, var results, var _))) {
                 if (response == null) {
                     lost();
                 }
@@ -261,7 +261,7 @@ final class Consumers {
             }
             var operation = new MessagingOperation.Acknowledge(MessagingWorkload.TOPIC, group, handles(receipts));
             members.write(client, operation, response -> {
-                if (response instanceof MessagingResponse(var revision, var results)) {
+                if (response instanceof MessagingResponse(var revision, var results, var _)) {
                     var known = ((Acknowledged) results.getFirst()).known();
                     for (int i = 0; i < receipts.size(); i++) {
                         if (known.get(i)) {
@@ -285,7 +285,7 @@ final class Consumers {
             receipts.forEach(receipt -> receipt.isGivenUp = true);
             var operation = new MessagingOperation.GiveUp(MessagingWorkload.TOPIC, group, handles(receipts));
             members.write(client, operation, response -> {
-                if (response instanceof MessagingResponse(var revision, var results)) {
+                if (response instanceof MessagingResponse(var revision, var results, var _)) {
                     var known = ((Acknowledged) results.getFirst()).known();
                     for (int i = 0; i < receipts.size(); i++) {
                         receipts.get(i).endRevision = known.get(i) ? revision : 0;
@@ -303,7 +303,7 @@ final class Consumers {
             var operation =
                     new MessagingOperation.Reject(MessagingWorkload.TOPIC, group, handles(receipts), delayMillis);
             members.write(client, operation, response -> {
-                if (response instanceof MessagingResponse(var _, var results)) {
+                if (response instanceof MessagingResponse(var _, var results, var _)) {
                     var known = ((Acknowledged) results.getFirst()).known();
                     for (int i = 0; i < receipts.size(); i++) {
                         receipts.get(i).retryMillis = known.get(i) ? earliestMillis : 0;
@@ -320,7 +320,7 @@ final class Consumers {
             var operation =
                     new MessagingOperation.Extend(MessagingWorkload.TOPIC, group, receipt.handle, EXPIRES_MILLIS);
             members.write(client, operation, response -> {
-                if (response instanceof MessagingResponse(var _, var results)) {
+                if (response instanceof MessagingResponse(var _, var results, var _)) {
                     receipt.handle = ((Extended) results.getFirst()).handle();
                     scheduler.after(
                             random.nextLong(EXPIRES_MILLIS * 900_000),

@@ -162,7 +162,7 @@ final class Producers {
                     ++sequence,
                     atMillis);
             send(operation, ATTEMPTS_MAX, response -> {
-                if (!(response instanceof MessagingResponse(var _, var results))) {
+                if (!(response instanceof MessagingResponse(var _, var results, var _))) {
                     end();
                     return;
                 }

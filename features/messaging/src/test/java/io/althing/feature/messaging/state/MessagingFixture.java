@@ -14,6 +14,7 @@ import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.platform.state.Refusal;
 import io.althing.store.Store;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.ModuleResponse;
@@ -46,6 +47,10 @@ final class MessagingFixture {
         var fixture = new MessagingFixture();
         fixture.done(new MessagingOperation.SaveTopic(Topic.of(TOPIC, type), true));
         return fixture;
+    }
+
+    void raiseFeatureLevel() {
+        apply(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST));
     }
 
     CommandResult apply(Command command) {

@@ -1,5 +1,6 @@
 package io.althing.feature.transactions.state;
 
+import io.althing.platform.encoding.Since;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Limit;
 import java.util.List;
@@ -10,7 +11,13 @@ import java.util.List;
 /// @param user the caller's name; empty while authentication is off, and for requests of members
 /// @param isByHand whether an operator decides instead of the application. Such decisions are also
 ///     recorded in the audit log
-public record TransactionRequest(String user, boolean isByHand, List<TransactionOperation> operations) {
+/// @param isNew whether the request is refused unless it creates all transactions that it names. A
+///     commit sets this, because it must not succeed without the sagas that it begins
+public record TransactionRequest(
+        String user,
+        boolean isByHand,
+        List<TransactionOperation> operations,
+        @Since(2) boolean isNew) {
     /// The maximum number of operations in a request, and also of the branches with which it begins
     /// transactions. A request must be short, because members apply nothing else in the meantime.
     @Limit(of = "operations in one request")
@@ -21,6 +28,11 @@ public record TransactionRequest(String user, boolean isByHand, List<Transaction
 
     public TransactionRequest {
         operations = List.copyOf(operations);
+    }
+
+    /// Creates a request that may repeat an earlier one.
+    public TransactionRequest(String user, boolean isByHand, List<TransactionOperation> operations) {
+        this(user, isByHand, operations, false);
     }
 
     /// Returns a request that names no user.

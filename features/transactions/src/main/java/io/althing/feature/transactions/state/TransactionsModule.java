@@ -58,7 +58,18 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
             throw TransactionRefusal.TOO_MANY.of("");
         }
         new TransactionWriter(keys, request.user()).execute(operations);
+        if (request.isNew()) {
+            operations.forEach(each -> requireCreated(each.transaction(), keys));
+        }
         return new TransactionRequest.Done(keys.revision());
+    }
+
+    private static void requireCreated(String id, Workspace keys) {
+        var row = TransactionTables.TRANSACTIONS.row(keys, id);
+        if (row == null || row.createRevision() != keys.nextRevision()) {
+            throw TransactionRefusal.EXISTS.because("the saga " + id
+                    + " was begun before, so the commit has changed nothing: give each saga an id of its own");
+        }
     }
 
     @Override

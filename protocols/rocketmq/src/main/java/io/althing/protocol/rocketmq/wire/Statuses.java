@@ -69,7 +69,7 @@ public final class Statuses {
             case NO_SUCH_LEASE -> Code.HA_NOT_AVAILABLE;
             case BAD_FILTER, OTHER_FILTER -> Code.ILLEGAL_FILTER_EXPRESSION;
             case TOPIC_FULL -> Code.TOO_MANY_REQUESTS;
-            case EXISTS, NO_SUCH_QUEUE -> Code.BAD_REQUEST;
+            case EXISTS, NO_SUCH_QUEUE, NUMBER_USED -> Code.BAD_REQUEST;
         };
     }
 }

@@ -17,9 +17,19 @@ import java.lang.annotation.Target;
 /// and after the last attempt of its group it goes to the topic `GROUP.dead-letters`. It can arrive more
 /// than once.
 ///
-/// The method has one parameter: a [io.althing.client.messaging.ReceivedMessage], a `String`, a `byte[]`,
+/// The first parameter is the message: a [io.althing.client.messaging.ReceivedMessage], a `String`, a `byte[]`,
 /// or any other type, which is read from JSON. When the application stops, running calls get up to 30 s
 /// to finish.
+///
+/// With a [io.althing.client.keys.KeyTransaction] as its second parameter, the method takes effect
+/// exactly once. All that it does through this parameter is committed together with the
+/// acknowledgement. The method can run several times, so it must have no other effects: see
+/// [io.althing.client.keys.StepHandler].
+///
+/// ```java
+/// @AlthingListener(topic = "orders", group = "billing")
+/// void bill(Order order, KeyTransaction step) { … }
+/// ```
 @Documented
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -1,6 +1,9 @@
 package io.althing.spring.messaging;
 
 import io.althing.client.Althing;
+import io.althing.client.keys.KeyTransaction;
+import io.althing.client.keys.StepHandler;
+import io.althing.client.keys.TransactOptions;
 import io.althing.client.messaging.ConsumerOptions;
 import io.althing.client.messaging.MessageConsumer;
 import io.althing.client.messaging.MessageHandler;
@@ -56,9 +59,10 @@ public final class ListenerMethods implements BeanPostProcessor, EmbeddedValueRe
                     MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<AlthingListener>)
                             method -> AnnotatedElementUtils.findMergedAnnotation(method, AlthingListener.class));
             methods.forEach((method, annotation) -> {
-                if (method.getParameterCount() != 1) {
+                if (method.getParameterCount() != 1 && !isStep(method)) {
                     throw new IllegalStateException("@AlthingListener on " + type.getName() + "." + method.getName()
-                            + ": it needs one parameter for the message, not " + method.getParameterCount());
+                            + ": it needs one parameter for the message,"
+                            + " and may have a KeyTransaction as a second one");
                 }
                 listeners.add(new Listener(bean, AopUtils.selectInvocableMethod(method, bean.getClass()), annotation));
             });
@@ -79,24 +83,32 @@ public final class ListenerMethods implements BeanPostProcessor, EmbeddedValueRe
             ConsumerOptions options = ConsumerOptions.of(resolve(annotation.group()))
                     .filter(resolve(annotation.filter()))
                     .concurrency(annotation.concurrency());
-            consumers.add(client.get().topic(resolve(annotation.topic())).subscribe(options, handler(each)));
+            String topic = resolve(annotation.topic());
+            Class<?> type = each.method().getParameterTypes()[0];
+            ReflectionUtils.makeAccessible(each.method());
+            if (isStep(each.method())) {
+                StepHandler handler = (message, step) -> invoke(each, argument(message, type), step);
+                consumers.add(client.get().process(topic, options, TransactOptions.defaults(), handler));
+            } else {
+                MessageHandler handler = message -> invoke(each, argument(message, type));
+                consumers.add(client.get().topic(topic).subscribe(options, handler));
+            }
         }
     }
 
-    private MessageHandler handler(Listener listener) {
-        Method method = listener.method();
-        ReflectionUtils.makeAccessible(method);
-        Class<?> type = method.getParameterTypes()[0];
-        return message -> {
-            try {
-                method.invoke(listener.bean(), argument(message, type));
-            } catch (InvocationTargetException e) {
-                if (e.getCause() instanceof Exception cause) {
-                    throw cause;
-                }
-                throw e;
+    private static boolean isStep(Method method) {
+        return method.getParameterCount() == 2 && method.getParameterTypes()[1] == KeyTransaction.class;
+    }
+
+    private static void invoke(Listener listener, @Nullable Object... arguments) throws Exception {
+        try {
+            listener.method().invoke(listener.bean(), arguments);
+        } catch (InvocationTargetException e) {
+            if (e.getCause() instanceof Exception cause) {
+                throw cause;
             }
-        };
+            throw e;
+        }
     }
 
     private @Nullable Object argument(ReceivedMessage message, Class<?> type) {

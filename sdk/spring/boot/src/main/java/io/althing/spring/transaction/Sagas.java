@@ -1,5 +1,6 @@
 package io.althing.spring.transaction;
 
+import io.althing.client.keys.KeyTransaction;
 import io.althing.client.kv.Bytes;
 import io.althing.client.rpc.Answer;
 import io.althing.client.transaction.Codec;
@@ -122,6 +123,12 @@ public final class Sagas implements SmartInitializingSingleton, DisposableBean {
     /// Starts a saga, and completes when the cluster has stored it. See [Transactions#start].
     public Answer<String> start(Class<?> saga, String id, Object input) {
         return transactions.start(saga(saga, id, input));
+    }
+
+    /// Starts a saga if and only if a step commits, for example that of a listener method. See
+    /// [KeyTransaction#start].
+    public void start(KeyTransaction step, Class<?> saga, String id, Object input) {
+        step.start(saga(saga, id, input), transactions.options());
     }
 
     private io.althing.client.transaction.Saga saga(Class<?> type, String id, Object input) {

@@ -3,11 +3,15 @@ package io.althing.spring.messaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.client.Althing;
+import io.althing.client.keys.KeyTransaction;
 import io.althing.client.messaging.GroupSettings;
 import io.althing.client.messaging.NewMessage;
 import io.althing.client.messaging.ReceivedMessage;
 import io.althing.client.messaging.TopicSettings;
 import io.althing.spring.boot.Contexts;
+import io.althing.spring.transaction.Saga;
+import io.althing.spring.transaction.Sagas;
+import io.althing.spring.transaction.Step;
 import io.althing.testkit.AlthingTest;
 import io.althing.testkit.TestCluster;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -16,6 +20,7 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,6 +48,34 @@ class ListenerMethodsTest {
 
         String next() throws InterruptedException {
             return received.poll(50, TimeUnit.SECONDS);
+        }
+    }
+
+    @Saga("shipping")
+    static class Shipping {
+        private final BlockingQueue<Order> shipped = new LinkedBlockingQueue<>();
+
+        @Step(1)
+        void ship(Order order) {
+            shipped.add(order);
+        }
+    }
+
+    static class Billing {
+        private final Sagas sagas;
+        private final AtomicInteger calls = new AtomicInteger();
+
+        Billing(Sagas sagas) {
+            this.sagas = sagas;
+        }
+
+        @AlthingListener(topic = "payments", group = "steps")
+        void bill(Order order, KeyTransaction step) {
+            step.put("billed/" + calls.incrementAndGet(), "yes");
+            sagas.start(step, Shipping.class, "ship-" + order.id(), order);
+            if (calls.get() == 1) {
+                throw new IllegalStateException("on purpose");
+            }
         }
     }
 
@@ -83,6 +116,26 @@ class ListenerMethodsTest {
                 });
         orders.publish(NewMessage.of("{\"id\": 19}")).await();
         assertThat(orders.take("billing", 10, Duration.ofSeconds(50)).await()).hasSize(1);
+    }
+
+    @Test
+    void aMethodWithAStepTakesEffectOnce(Althing althing, TestCluster cluster) {
+        althing.messagingAdmin().create(TopicSettings.of("payments")).await();
+        althing.messagingAdmin()
+                .create(GroupSettings.of("steps").delays(Duration.ofMillis(1), Duration.ofMillis(1)))
+                .await();
+        althing.topic("payments").publish(NewMessage.of("{\"id\": 17}")).await();
+        Contexts.of(cluster)
+                .withBean(Shipping.class)
+                .withBean(Billing.class)
+                .run(context -> assertThat(
+                                context.getBean(Shipping.class).shipped.poll(50, TimeUnit.SECONDS))
+                        .isEqualTo(new Order(17)));
+
+        assertThat(althing.kv().get("billed/1").await()).isEmpty();
+        assertThat(althing.kv().get("billed/2").await()).isPresent();
+        assertThat(althing.topic("payments").take("steps", 1, Duration.ZERO).await())
+                .isEmpty();
     }
 
     private static long processed(MeterRegistry registry, String group, String outcome) {

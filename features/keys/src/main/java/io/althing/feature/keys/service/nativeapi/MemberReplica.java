@@ -1,8 +1,6 @@
 package io.althing.feature.keys.service.nativeapi;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.althing.api.v1.CommitKeysRequest;
-import io.althing.api.v1.CommitRequest;
 import io.althing.feature.keys.service.KeysReplica;
 import io.althing.feature.keys.state.ConflictTallies;
 import io.althing.feature.keys.state.KeyName;
@@ -11,8 +9,7 @@ import io.althing.feature.keys.state.KeysOperation;
 import io.althing.feature.keys.state.KeysResponse;
 import io.althing.feature.keys.state.KeysTables;
 import io.althing.feature.keys.state.TxId;
-import io.althing.feature.messaging.service.MessagingAccess;
-import io.althing.feature.messaging.service.nativeapi.CommitCall;
+import io.althing.feature.messaging.service.nativeapi.CommitCommands;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
@@ -37,7 +34,6 @@ import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -146,15 +142,13 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
     }
 
     @Override
-    public List<Command> effects(Caller caller, CommitKeysRequest request) {
-        if (request.getMessagesCount() == 0 && !request.hasRelease()) {
-            return List.of();
-        }
-        var effects = CommitRequest.newBuilder().addAllMessages(request.getMessagesList());
-        if (request.hasRelease()) {
-            effects.setLock(request.getRelease());
-        }
-        return CommitCall.commands(member, MessagingAccess.of(context), caller, effects.build());
+    public CommitCommands commitCommands() {
+        return CommitCommands.of(context);
+    }
+
+    @Override
+    public int featureLevel() {
+        return member.store().membership().featureLevel();
     }
 
     /// Counts a conflict on a key. A refused commit changes no state, so each member counts its own

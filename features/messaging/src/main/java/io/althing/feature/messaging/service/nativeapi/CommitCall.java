@@ -2,134 +2,78 @@ package io.althing.feature.messaging.service.nativeapi;
 
 import io.althing.api.v1.CommitRequest;
 import io.althing.api.v1.CommitResponse;
-import io.althing.api.v1.KeyChange;
-import io.althing.api.v1.LockRelease;
-import io.althing.feature.coordination.state.CoordinationModule;
 import io.althing.feature.coordination.state.CoordinationReason;
-import io.althing.feature.coordination.state.CoordinationRequest;
-import io.althing.feature.coordination.state.OwnerId;
-import io.althing.feature.coordination.state.ResourceRequest;
-import io.althing.feature.coordination.state.ResourceType;
-import io.althing.feature.messaging.service.MessagingAccess;
-import io.althing.feature.messaging.state.MessagingModule;
-import io.althing.feature.messaging.state.MessagingOperation;
-import io.althing.feature.messaging.state.MessagingRequest;
-import io.althing.feature.tasks.state.TaskModule;
-import io.althing.feature.tasks.state.TaskOperation;
-import io.althing.node.Member;
-import io.althing.node.Outcome;
+import io.althing.feature.messaging.state.MessagingRefusal;
+import io.althing.feature.messaging.state.MessagingResponse;
+import io.althing.feature.messaging.state.MessagingResponse.Published;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
-import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.ModuleRequests;
 import io.althing.platform.state.Refusal;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
-import io.althing.store.command.KeyCondition;
-import io.althing.store.command.KeyCondition.Relation;
-import io.althing.store.command.KeyCondition.Target;
-import io.althing.store.command.KeyOperation;
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
-/// Implements `Messaging.Commit`, which publishes messages, changes keys and releases a lock
-/// atomically, in one log entry.
+/// Implements `Messaging.Commit`, which applies all parts of a request in one log entry.
 public final class CommitCall {
     private CommitCall() {}
 
-    /// Converts a commit request into the commands of a batch.
-    public static List<Command> commands(Member member, MessagingAccess access, Caller caller, CommitRequest request) {
-        var commands = new ArrayList<Command>();
-        if (request.getKeysCount() > 0) {
-            commands.add(keys(request.getKeysList()));
-        }
-        if (request.hasLock()) {
-            commands.add(release(request.getLock()));
-        }
-        if (request.getMessagesCount() > 0) {
-            var messages = request.getMessagesList().stream()
-                    .map(each -> MessagingMessages.publish(caller, each, member.clockStatus()))
-                    .toArray(MessagingOperation[]::new);
-            var publish = MessagingRequest.of(messages);
-            commands.add(MessagingModule.MACHINE.command(publish));
-            access.admit(publish);
-        }
-        return commands;
-    }
-
-    /// Proposes a request.
+    /// Proposes a request, and converts its result.
     ///
-    /// @param commands the result of [#commands]
-    static CompletableFuture<CommitResponse> send(
-            Member member, Caller caller, CommitRequest request, List<Command> commands) {
-        if (commands.isEmpty()) {
+    /// @param write replicates a command
+    public static CompletableFuture<CommitResponse> send(
+            CommitCommands converter,
+            Caller caller,
+            CommitRequest request,
+            Function<Command, CompletableFuture<CommandResult>> write) {
+        int effects = request.getMessagesCount()
+                + request.getKeysCount()
+                + request.getAcknowledgeCount()
+                + request.getSagasCount();
+        if (effects + request.getCompareCount() + request.getHeldCount() == 0 && !request.hasLock()) {
             throw new IllegalArgumentException("the request has no messages, no keys and no lock: add some");
         }
-        if (request.hasIncarnation()) {
-            var fence = request.getIncarnation();
-            commands.addFirst(TaskModule.MACHINE.command(
-                    new TaskOperation.CheckIncarnation(fence.getActor(), fence.getIncarnation())));
+        return converter
+                .convert(caller, request, 0)
+                .thenCompose(commands -> write.apply(new Command.Batch(commands).onBehalfOf(caller)))
+                .thenApply(result -> CommitResponse.newBuilder()
+                        .setRevision(revision(result))
+                        .setFeatureLevel(converter.featureLevel())
+                        .build());
+    }
+
+    private static long revision(CommandResult result) {
+        if (!(result instanceof CommandResult.Batch batch)) {
+            throw refusal(result);
         }
-        var response = new CompletableFuture<CommitResponse>();
-        member.write(new Command.Batch(commands).onBehalfOf(caller), outcome -> {
-            try {
-                response.complete(response(outcome));
-            } catch (RequestException e) {
-                response.completeExceptionally(e);
-            }
-        });
-        return response;
-    }
-
-    private static Command keys(List<KeyChange> changes) {
-        var conditions = new ArrayList<KeyCondition>();
-        var operations = new ArrayList<KeyOperation>();
-        for (KeyChange change : changes) {
-            Bytes key = ByteStrings.toBytes(change.getKey());
-            if (key.isEmpty()) {
-                throw new IllegalArgumentException("a key must have at least one byte");
-            }
-            if (change.getExpectedRevision() != 0) {
-                long revision = Math.max(0, change.getExpectedRevision());
-                conditions.add(
-                        new KeyCondition(KeyRange.single(key), Target.MOD, Relation.EQUAL, revision, Bytes.EMPTY));
-            }
-            operations.add(
-                    change.getDelete()
-                            ? new Command.DeleteRange(KeyRange.single(key), false)
-                            : new Command.Put(key, ByteStrings.toBytes(change.getValue()), 0, false, false, false));
+        if (!batch.isRefusal()) {
+            requireWhole(batch);
+            return batch.revision();
         }
-        return new Command.Transaction(conditions, operations, List.of());
+        CommandResult refused = batch.commandResults().getFirst();
+        if (refused instanceof CommandResult.ModuleResult(var _, MessagingResponse first) && first.revision() != 0) {
+            return first.revision();
+        }
+        throw refusal(refused);
     }
 
-    private static Command release(LockRelease lock) {
-        var resource = new ResourceRequest(ResourceType.LOCK, Bytes.utf8(lock.getLock()), ResourceRequest.ALL);
-        return CoordinationModule.MACHINE.command(new CoordinationRequest.Release(
-                new OwnerId(lock.getClaimant().getSession(), lock.getClaimant().getOwner()),
-                lock.getRequest(),
-                List.of(resource),
-                false));
-    }
-
-    private static CommitResponse response(Outcome<CommandResult> outcome) {
-        return switch (outcome) {
-            case Outcome.Answered<CommandResult>(CommandResult.Batch batch) -> {
-                if (batch.isRefusal()) {
-                    throw refusal(batch.commandResults().getFirst());
-                }
-                yield CommitResponse.newBuilder().setRevision(batch.revision()).build();
+    /// Throws if an applied batch has dropped messages. Only feature level 1 does that, because its
+    /// members must compute the same state as version 1.0.
+    public static void requireWhole(CommandResult.Batch batch) {
+        for (CommandResult each : batch.commandResults()) {
+            if (each instanceof CommandResult.ModuleResult(var _, MessagingResponse response)
+                    && response.results().stream()
+                            .anyMatch(result -> result instanceof Published published && published.isRepeated())) {
+                throw new RequestException(
+                        ErrorKind.INTERNAL,
+                        "the commit was applied without the messages whose `producer` and `sequence` were used"
+                                + " before: send them with new numbers if they are new. From feature level 2 on,"
+                                + " such a commit changes nothing");
             }
-            case Outcome.Answered<CommandResult>(CommandResult.Failed(var _, var failure)) ->
-                throw RequestErrors.of(failure);
-            case Outcome.Answered<CommandResult>(var other) ->
-                throw new RequestException(ErrorKind.INTERNAL, "not the result of a batch: " + other);
-            case Outcome.Unavailable<CommandResult> unavailable -> throw RequestErrors.of(unavailable);
-        };
+        }
     }
 
     /// Converts the result of the command that caused a batch to be refused into the error for the
@@ -140,6 +84,9 @@ public final class CommitCall {
             case CommandResult.ModuleResult(var _, Refusal(CoordinationReason reason, var message)) ->
                 RequestErrors.withReason(ErrorKind.FAILED_PRECONDITION, message, reason.name());
             case CommandResult.ModuleResult(var _, Refusal refusal) -> RequestErrors.of(refusal);
+            case CommandResult.ModuleResult(var _, MessagingResponse _) ->
+                RequestErrors.of(MessagingRefusal.numberUsed(
+                        "an earlier request, which may or may not have had the same content, has used this number"));
             case CommandResult.ModuleResult(var _, var response) -> ModuleRequests.unexpected(response);
             default ->
                 RequestErrors.withReason(

@@ -10,7 +10,6 @@ import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.feature.messaging.state.model.Handle;
 import io.althing.feature.messaging.state.model.Message;
-import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.feature.messaging.state.model.Topic;
@@ -19,12 +18,7 @@ import io.althing.node.ClockStatus;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.RequiredField;
 import io.althing.store.auth.Caller;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -33,7 +27,6 @@ import java.util.concurrent.TimeUnit;
 ///
 /// The methods throw an [IllegalArgumentException] for a request that cannot be converted.
 final class MessagingMessages {
-    private static final int PRODUCER_HASH_BYTES = 16;
 
     private MessagingMessages() {}
 
@@ -97,21 +90,6 @@ final class MessagingMessages {
         return orDefault(wire, ifZero);
     }
 
-    /// Returns the key under which a producer's requests are deduplicated: a hash of the user and
-    /// the producer's name. One user therefore cannot make another user's request look like a
-    /// repetition. Nor can a client produce the key of a transaction, which contains a slash.
-    private static String producer(Caller caller, String name) {
-        MessagingNames.checkText("name of a producer", name, MessagingOperation.Publish.PRODUCER_LENGTH_MAX);
-        // The separator is unambiguous, because a name cannot contain a line break.
-        String scoped = Objects.requireNonNullElse(caller.user(), "") + "\n" + name;
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(scoped.getBytes(StandardCharsets.UTF_8));
-            return name.isEmpty() ? "" : HexFormat.of().formatHex(hash, 0, PRODUCER_HASH_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
-        }
-    }
-
     static MessagingOperation.Publish publish(Caller caller, PublishRequest request, ClockStatus clock) {
         long nowMillis = clock.majorityMillis();
         long sentMillis =
@@ -121,7 +99,7 @@ final class MessagingMessages {
                 request.getMessagesList().stream()
                         .map(each -> message(each, nowMillis))
                         .toList(),
-                producer(caller, request.getProducer()),
+                RequestIdentities.producer(caller, request.getProducer()),
                 request.getSequence(),
                 clock.toClusterMillis(request.getDeliverAtMillis(), sentMillis));
         if (request.hasQueue()) {

@@ -36,6 +36,9 @@ import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessageSearch;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingOperation.Take;
+import io.althing.feature.messaging.state.MessagingRefusal;
+import io.althing.feature.messaging.state.MessagingRequest;
+import io.althing.feature.messaging.state.MessagingResponse;
 import io.althing.feature.messaging.state.MessagingResponse.Acknowledged;
 import io.althing.feature.messaging.state.MessagingResponse.Extended;
 import io.althing.feature.messaging.state.MessagingResponse.Published;
@@ -43,6 +46,7 @@ import io.althing.feature.messaging.state.MessagingResponse.Replayed;
 import io.althing.feature.messaging.state.MessagingResponse.Saved;
 import io.althing.feature.messaging.state.model.Handle;
 import io.althing.feature.messaging.state.model.MessageQuery;
+import io.althing.node.Outcome;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
@@ -54,6 +58,9 @@ import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
 import io.althing.store.data.Limit;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -169,20 +176,25 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
         respond(call, caller -> {
             var publish =
                     MessagingMessages.publish(caller, request, context.member().clockStatus());
-            long movedMillis =
-                    publish.deliverAtMillis() == request.getDeliverAtMillis() ? 0 : publish.deliverAtMillis();
-            return access.send(caller, Published.class, publish).thenApply(done -> response(done, movedMillis));
+            boolean hasReceipts = context.member().store().membership().featureLevel() >= FeatureLevel.SECOND;
+            var identity = hasReceipts ? RequestIdentities.of(caller, request) : null;
+            return access.send(caller, new MessagingRequest(List.of(publish), identity))
+                    .thenApply(done -> response(request, publish.deliverAtMillis(), done));
         });
     }
 
-    private PublishResponse response(Published published, long deliverAtMillis) {
+    /// @param dueMillis the delivery time of this attempt, by the cluster's time
+    private PublishResponse response(PublishRequest request, long dueMillis, MessagingResponse done) {
+        var published = (Published) done.results().getFirst();
+        long storedMillis = MessagingMessages.orDefault(published.deliverAtMillis(), dueMillis);
         return PublishResponse.newBuilder()
-                .setRevision(context.member().store().revision())
+                .setRevision(MessagingMessages.orDefault(
+                        done.revision(), context.member().store().revision()))
                 .addAllPositions(published.positions().stream()
                         .map(MessagingMessages::wire)
                         .toList())
                 .setScheduled(published.scheduled())
-                .setDeliverAtMillis(deliverAtMillis)
+                .setDeliverAtMillis(storedMillis == request.getDeliverAtMillis() ? 0 : storedMillis)
                 .setRepeated(published.isRepeated())
                 .build();
     }
@@ -197,11 +209,40 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
 
     @Override
     public void commit(CommitRequest request, StreamObserver<CommitResponse> call) {
-        respond(
-                call,
-                caller -> context.cacheFirstReads()
-                        .read(caller, () -> CommitCall.commands(context.member(), access, caller, request))
-                        .thenCompose(commands -> CommitCall.send(context.member(), caller, request, commands)));
+        respond(call, caller -> {
+            var converter = CommitCommands.of(context);
+            Supplier<CompletableFuture<CommitResponse>> send =
+                    () -> CommitCall.send(converter, caller, request, this::write);
+            return converter.featureLevel() >= FeatureLevel.SECOND
+                    ? send.get()
+                    : requireNewNumbers(caller, request).thenCompose(_ -> send.get());
+        });
+    }
+
+    /// At feature level 1, the state machine drops a message whose number was used, and applies the
+    /// rest of its commit. So this member refuses such a commit if it knows the number.
+    private CompletableFuture<Boolean> requireNewNumbers(Caller caller, CommitRequest request) {
+        return context.cacheFirstReads().read(caller, () -> {
+            for (PublishRequest each : request.getMessagesList()) {
+                String producer = RequestIdentities.producer(caller, each.getProducer());
+                if (!producer.isEmpty() && access.readNow(reader -> reader.isInWindow(producer, each.getSequence()))) {
+                    throw MessagingRefusal.numberUsed("an earlier request had the number " + each.getSequence());
+                }
+            }
+            return true;
+        });
+    }
+
+    private CompletableFuture<CommandResult> write(Command command) {
+        var result = new CompletableFuture<CommandResult>();
+        context.member().write(command, outcome -> {
+            switch (outcome) {
+                case Outcome.Answered<CommandResult>(var answer) -> result.complete(answer);
+                case Outcome.Unavailable<CommandResult> unavailable ->
+                    result.completeExceptionally(RequestErrors.of(unavailable));
+            }
+        });
+        return result;
     }
 
     @Override

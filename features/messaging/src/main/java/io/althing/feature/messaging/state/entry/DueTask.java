@@ -5,6 +5,7 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.TIMERS;
 import io.althing.feature.messaging.state.entry.MessagingTables.ConsumerKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.Generation;
 import io.althing.feature.messaging.state.entry.MessagingTables.TaskTimer;
+import io.althing.platform.encoding.Since;
 import io.althing.store.module.Workspace;
 
 /// A task that the state machine runs when its timer is due.
@@ -32,6 +33,10 @@ public sealed interface DueTask {
 
     /// Deletes the deduplication records of a producer, unless it was seen recently.
     record ForgetProducer(String producer) implements DueTask {}
+
+    /// Deletes the receipts of a producer whose time is over, from a sequence number on.
+    @Since(2)
+    record ForgetReceipts(String producer, long fromSequence) implements DueTask {}
 
     /// Deletes a prepared message, or its outcome, that is too old.
     record ForgetPrepared(String transaction) implements DueTask {}

@@ -10,6 +10,7 @@ import io.althing.platform.state.Empty;
 import io.althing.platform.state.Retention;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +105,14 @@ public final class MessagingTables {
     public record SenderCheck(long dueMillis, String transaction) implements Timer {}
 
     public record RequestKey(String producer, long sequence) {}
+
+    /// What is kept of a numbered request that was applied. The revision of the row is that of the
+    /// request, and the last three fields are those of its response.
+    ///
+    /// @param digest a hash of the request's content; 0 if it is not known
+    /// @param forgetMillis the time from which the row may be deleted
+    public record Receipt(
+            long digest, long forgetMillis, List<Position> positions, long scheduled, long deliverAtMillis) {}
 
     /// A consumer connects to several members of the cluster. It has one row for each connection,
     /// and stays in its group until the last of these rows is deleted.
@@ -242,6 +251,16 @@ public final class MessagingTables {
                     26, "id hashes", MessageKey.class, IdHashes.class)
             .retention(Retention.automatic("The last message of the block is deleted."));
 
+    public static final Table<RequestKey, Receipt> RECEIPTS = Table.of(27, "receipts", RequestKey.class, Receipt.class)
+            .since(FeatureLevel.SECOND)
+            .retention(Retention.automatic(
+                    "The producer declares that it has the response, or the request is one to two hours old."));
+
+    /// For each producer that has receipts, the number below which it will repeat no request.
+    public static final Table<String, Long> ANSWERED = Table.of(28, "answered", String.class, Long.class)
+            .since(FeatureLevel.SECOND)
+            .retention(Retention.automatic("The last receipt of the producer is deleted."));
+
     public static final List<Table<?, ?>> ALL = List.of(
             TOPICS,
             GROUPS,
@@ -264,7 +283,9 @@ public final class MessagingTables {
             BROADCAST_BANS,
             GROUP_USES,
             KEY_HASHES,
-            ID_HASHES);
+            ID_HASHES,
+            RECEIPTS,
+            ANSWERED);
 
     private MessagingTables() {}
 }

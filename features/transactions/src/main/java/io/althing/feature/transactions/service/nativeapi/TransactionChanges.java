@@ -79,6 +79,11 @@ record TransactionChanges(TransactionAccess access, ParticipantAddresses address
     /// Checks the targets of new calls, and then writes the operations.
     private CompletableFuture<Long> write(
             Caller caller, List<BranchSpec> branches, @Nullable BranchCall check, TransactionOperation... operations) {
+        return checkTargets(caller, branches, check).thenCompose(_ -> access.write(caller, operations));
+    }
+
+    /// Returns a future that fails if this cluster cannot call one of the targets.
+    CompletableFuture<?> checkTargets(Caller caller, List<BranchSpec> branches, @Nullable BranchCall check) {
         try {
             for (BranchSpec branch : branches) {
                 checkAddress(branch.forward());
@@ -89,7 +94,7 @@ record TransactionChanges(TransactionAccess access, ParticipantAddresses address
             // Authenticate before reporting this error, because it reveals which networks are allowed.
             return access.read(caller, _ -> refusal).thenCompose(CompletableFuture::failedFuture);
         }
-        return topics.check(caller, branches).thenCompose(_ -> access.write(caller, operations));
+        return topics.check(caller, branches);
     }
 
     private void checkAddress(@Nullable BranchCall call) {

@@ -22,6 +22,7 @@ import io.althing.api.v1.TransactionChangeResponse;
 import io.althing.api.v1.TransactionDescription;
 import io.althing.api.v1.TransactionsGrpc;
 import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.feature.messaging.service.nativeapi.SagaStarts;
 import io.althing.feature.transactions.service.ParticipantAddresses;
 import io.althing.feature.transactions.service.ParticipantCallers;
 import io.althing.feature.transactions.service.TransactionAccess;
@@ -80,6 +81,8 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
         var addresses = new ParticipantAddresses(
                 participantNetworks, context.outboundThreads().lookups());
         this.changes = new TransactionChanges(access, addresses, new TopicTargets(MessagingAccess.of(context)));
+        context.provide(
+                SagaStarts.class, new CommittedSagas((caller, steps) -> changes.checkTargets(caller, steps, null)));
         var http = new HttpConnections(addresses, context.outboundThreads());
         var grpc = new GrpcCaller(addresses, false);
         var encryptedGrpc = new GrpcCaller(addresses, true);
