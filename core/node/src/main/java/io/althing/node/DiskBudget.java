@@ -1,7 +1,6 @@
 package io.althing.node;
 
 import io.althing.journal.disk.Disk;
-import io.althing.journal.disk.LocalDisk;
 import java.nio.file.Path;
 
 /// Divides a disk between all that a member stores. Every limit that depends on the size of a disk
@@ -52,11 +51,6 @@ public record DiskBudget(long totalBytes) {
                 ? ""
                 : "it needs " + Math.ceilDiv(neededBytes, MIB) + " MiB on the disk of " + directory + ", but only "
                         + space.freeBytes() / MIB + " MiB are free; free space on that disk, or enlarge it";
-    }
-
-    /// Like [#whyNoRoomForCopy(Disk, Path, long)], for a directory of this machine.
-    public static String whyNoRoomForCopy(Path directory, long copyBytes) {
-        return whyNoRoomForCopy(new LocalDisk(), directory, copyBytes);
     }
 
     public long reserveBytes() {

@@ -112,6 +112,7 @@ public final class Simulation {
                 new WorkloadContext(scheduler, cluster, recorder, simulationScript.simConditions(), moduleHistories);
         FeatureSimulation.installed().forEach(feature -> workloads.add(feature.workload(context)));
         workloads.add(new LimitWorkload(context, keyHistory));
+        workloads.add(new FullDisksWorkload(context));
         others.forEach(feature -> workloads.add(feature.workload(context)));
         workloads.forEach(cluster::addProvider);
         this.faultInjector = new FaultInjector(scheduler, cluster, simulationScript, this::pauseClient);

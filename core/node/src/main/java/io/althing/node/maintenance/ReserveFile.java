@@ -15,10 +15,12 @@ final class ReserveFile {
     private static final int PIECE_BYTES = 1 << 20;
 
     private final Disk disk;
+    private final Path directory;
     private final Path path;
 
     ReserveFile(Disk disk, Path directory) {
         this.disk = disk;
+        this.directory = directory;
         this.path = directory.resolve("reserve");
     }
 
@@ -38,7 +40,11 @@ final class ReserveFile {
         if (bytes <= 0) {
             return false;
         }
-        try (DiskFile file = disk.open(path, disk.exists(path) ? Disk.Open.EXISTING : Disk.Open.CREATE)) {
+        boolean isNew = !disk.exists(path);
+        try (DiskFile file = disk.open(path, isNew ? Disk.Open.CREATE : Disk.Open.EXISTING)) {
+            if (isNew) {
+                disk.syncDirectory(directory);
+            }
             // Zeros would take no space on a file system that compresses.
             byte[] piece = new byte[(int) Math.min(bytes, PIECE_BYTES)];
             new SplittableRandom(file.size()).nextBytes(piece);

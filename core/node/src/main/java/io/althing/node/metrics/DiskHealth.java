@@ -1,5 +1,7 @@
 package io.althing.node.metrics;
 
+import java.util.function.LongFunction;
+
 /// What a member currently knows about its disk.
 public final class DiskHealth {
     public volatile DiskState state = DiskState.OK;
@@ -13,4 +15,8 @@ public final class DiskHealth {
 
     /// Checks the free space. It is run on the background thread before each regular flush.
     public volatile Runnable beforeFlush = () -> {};
+
+    /// Returns why the data directory has no room for a copy of this many bytes, or an empty string
+    /// if the copy fits.
+    public volatile LongFunction<String> whyNoRoomForCopy = _ -> "";
 }

@@ -6,6 +6,7 @@ import io.althing.node.ClockStatus;
 import io.althing.node.ClusterHealth;
 import io.althing.node.CommittedLog;
 import io.althing.node.CrashNotes;
+import io.althing.node.DiskBudget;
 import io.althing.node.Member;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
@@ -77,6 +78,8 @@ public final class RunningMember implements Member, AutoCloseable {
         if (components.clusterMembership.isRemoved()) {
             throw new MemberStartException(components.clusterMembership.removalMessage());
         }
+        environment.metrics().diskHealth.whyNoRoomForCopy =
+                bytes -> DiskBudget.whyNoRoomForCopy(environment.disk(), options.directory(), bytes);
         components.start(directory);
         environment.metrics().logEnd = () -> core.status().last();
     }

@@ -1,7 +1,6 @@
 package io.althing.node.runtime;
 
 import io.althing.journal.Journal;
-import io.althing.node.DiskBudget;
 import io.althing.node.MemberOptions;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.PeerMessage;
@@ -87,7 +86,7 @@ final class SnapshotManager {
         this.delegation = new SnapshotDelegation(environment.peerNetwork()::send, new DelegationListener());
         this.receiver = new SnapshotReceiver(
                 environment.engines()::stage,
-                bytes -> DiskBudget.whyNoRoomForCopy(environment.disk(), options.directory(), bytes),
+                bytes -> environment.metrics().diskHealth.whyNoRoomForCopy.apply(bytes),
                 environment.peerNetwork()::send,
                 this::received,
                 names,

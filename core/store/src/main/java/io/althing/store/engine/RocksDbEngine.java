@@ -5,6 +5,7 @@ import io.althing.store.data.UnreadableDataException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -252,9 +253,9 @@ final class RocksDbEngine implements Engine {
     public boolean defragment() {
         flush();
         closeLock.enter();
-        try {
-            return merges.reclaim();
-        } catch (RocksDBException e) {
+        try (var open = Files.newDirectoryStream(checkpoints, "checkpoint-*")) {
+            return merges.reclaim(open.iterator().hasNext());
+        } catch (RocksDBException | IOException e) {
             throw new EngineFailure("cannot defragment the store in " + directory, e);
         } finally {
             closeLock.leave();

@@ -101,12 +101,18 @@ final class RocksDbMerges {
 
     /// Returns the space of deleted rows to the file system. First deletes the files without a
     /// current row, which needs no space. Returns false if a later step did not fit.
-    boolean reclaim() throws RocksDBException {
+    ///
+    /// @param hasCheckpoint whether a checkpoint keeps the old files. The steps then free nothing
+    ///     for each other, so they need room for a whole copy
+    boolean reclaim(boolean hasCheckpoint) throws RocksDBException {
         synchronized (reclaimLock) {
             setReclaiming(true);
             try {
                 for (ColumnFamilyHandle family : families) {
                     deleteDeadFiles(family);
+                }
+                if (hasCheckpoint && space.mergeRoomBytes() < files.getTotalSize()) {
+                    return false;
                 }
                 long sizeBytes;
                 do {

@@ -120,6 +120,9 @@ class RocksDbMergesTest {
         engine.defragment();
         fillDisk(ROOM_BYTES);
         delete(row -> row % 4 == 0);
+        try (var _ = engine.checkpoint()) {
+            assertThat(engine.defragment()).as("a checkpoint keeps the old files").isFalse();
+        }
 
         assertThat(engine.defragment()).isTrue();
         assertThat(fileBytesPerRowByte()).isLessThan(1.05);

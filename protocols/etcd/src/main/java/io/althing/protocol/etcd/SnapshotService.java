@@ -1,6 +1,5 @@
 package io.althing.protocol.etcd;
 
-import io.althing.node.DiskBudget;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.node.encryption.FileCipher;
@@ -141,7 +140,7 @@ final class SnapshotService implements AutoCloseable {
     }
 
     private void requireRoom(long bytes) throws IOException {
-        String lack = DiskBudget.whyNoRoomForCopy(temporary, bytes);
+        String lack = member.metrics().diskHealth.whyNoRoomForCopy.apply(bytes);
         if (!lack.isEmpty()) {
             throw new IOException(lack);
         }

@@ -14,6 +14,7 @@ import io.althing.client.kv.Keys;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -202,6 +203,11 @@ class FullDiskTest {
             assertThat(isPut(althing, "refused")).isFalse();
             assertThat(althing.leases().renew(lease).await()).isPresent();
             assertThat(althing.kv().count(Keys.prefix("logs/")).await()).isEqualTo(keys / deletedShare);
+
+            try (var snapshot = althing.maintenance().snapshot()) {
+                assertThatThrownBy(() -> snapshot.writeTo(OutputStream.nullOutputStream(), _ -> {}))
+                        .hasStackTraceContaining("MiB are free");
+            }
 
             followRunbook(cluster, althing);
 

@@ -71,7 +71,7 @@ public final class SimCluster {
         boolean isOldFirst = isFounder
                 && clusterId == FIRST_CLUSTER_ID
                 && scheduler.randomness().of("versions", id.value()).nextInt(3) == 0;
-        return new SimMember(
+        var machine = new SimMember(
                 scheduler,
                 network,
                 providers,
@@ -81,6 +81,8 @@ public final class SimCluster {
                         isFounder,
                         members,
                         isOldFirst && run == 1 ? FeatureLevel.NEWEST + 1 : FeatureLevel.NEWEST + 2));
+        machine.disk.limit(simConditions.diskBytes());
+        return machine;
     }
 
     private MemberOptions options(MemberId id, boolean isFounder, List<MemberId> members, int featureLevel) {

@@ -43,6 +43,14 @@ public final class SimDisk {
     private boolean isFull;
     private boolean isDamaged;
 
+    /// The size of the disk; 0 if it has no limit.
+    private long totalBytes;
+
+    private long foreignBytes;
+
+    /// The size of the member's store, which is kept in memory but counts as files on this disk.
+    long storeBytes;
+
     public SimDisk(RandomGenerator random) {
         this.random = random;
     }
@@ -79,6 +87,25 @@ public final class SimDisk {
     /// Sets whether writes fail for lack of space.
     public void full(boolean isFullNow) {
         isFull = isFullNow;
+    }
+
+    /// Gives the disk a size. Writes that exceed it fail.
+    void limit(long bytes) {
+        totalBytes = bytes;
+    }
+
+    boolean isLimited() {
+        return totalBytes > 0;
+    }
+
+    /// Lets a foreign file take all space that is free now. The file stays for the rest of the run.
+    public void fillWithForeignFile() {
+        foreignBytes += freeBytes();
+    }
+
+    private long freeBytes() {
+        long fileBytes = names.values().stream().mapToLong(SimFile::size).sum();
+        return Math.max(0, totalBytes - foreignBytes - storeBytes - fileBytes);
     }
 
     /// Cancels all faults that have not happened yet.
@@ -238,8 +265,13 @@ public final class SimDisk {
             }
         }
 
-        private void spend() throws IOException {
-            if (isFull) {
+        @Override
+        public Space space(Path path) {
+            return isLimited() ? new Space(0, freeBytes(), totalBytes) : Space.UNKNOWN;
+        }
+
+        private void spend(long bytes) throws IOException {
+            if (isFull || isLimited() && bytes > freeBytes()) {
                 hasFailed = true;
                 throw new IOException("no space left on device");
             }
@@ -261,7 +293,7 @@ public final class SimDisk {
         public DiskFile open(Path file, Open how) throws IOException {
             operation();
             if (how == Open.CREATE) {
-                spend();
+                spend(0);
                 if (names.containsKey(file)) {
                     throw new IOException("exists already: " + file);
                 }
@@ -354,7 +386,7 @@ public final class SimDisk {
             @Override
             public void write(ByteBuffer from, long position) throws IOException {
                 operation();
-                spend();
+                spend(position + from.remaining() - simFile.size());
                 simFile.write(from, position);
             }
 

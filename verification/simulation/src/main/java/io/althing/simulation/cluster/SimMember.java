@@ -1,11 +1,15 @@
 package io.althing.simulation.cluster;
 
+import io.althing.journal.disk.Disk;
+import io.althing.journal.disk.TrackedDisk;
 import io.althing.node.CorruptDataException;
 import io.althing.node.DiskFailure;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.FatalErrorHandler;
+import io.althing.node.maintenance.DiskSpaceMonitor;
+import io.althing.node.maintenance.MemberVolumes;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.runtime.MemberStartup;
 import io.althing.node.runtime.RunningMember;
@@ -176,11 +180,14 @@ public final class SimMember {
         lives++;
         startsNanos.add(scheduler.nowNanos());
         wallErrorMillis = scheduler.wallErrorMillis(id.value(), lives);
+        Disk mount = disk.mount();
+        MemberOptions settings = options.apply(lives);
+        var volumes = new MemberVolumes(mount, settings.directory(), settings.journalDirectory());
         Environment environment = new Environment(
                 next.clock(),
                 this::wallMillis,
                 scheduler.randomness().of("life " + id, lives),
-                disk.mount(),
+                disk.isLimited() ? new TrackedDisk(mount, volumes) : mount,
                 home,
                 network.socket(id, next),
                 next.executor(2_000),
@@ -194,6 +201,9 @@ public final class SimMember {
                 new NodeMetrics(Long.MAX_VALUE),
                 Features.stateMachines());
         next.attempt(() -> begin(environment));
+        if (isUp() && disk.isLimited()) {
+            DiskSpaceMonitor.start(member(), environment.background(), volumes);
+        }
         if (isUp() && startConditions.controllers) {
             startControllers(next);
             providers.forEach(provider -> provider.started(this, next));
@@ -324,6 +334,11 @@ public final class SimMember {
     @Nullable
     SimProcess process() {
         return simProcess;
+    }
+
+    /// Lets the store's current size count on the disk.
+    public void chargeStoreToDisk() {
+        disk.storeBytes = member().store().size().fileBytes();
     }
 
     void slowDisk(long nanos) {

@@ -30,6 +30,7 @@ public final class ScriptText {
             "kubernetesClients",
             "kubernetesNodes",
             "limitedClients",
+            "diskBytes",
             "warmUpMillis");
 
     private ScriptText() {}

@@ -34,6 +34,8 @@ import java.util.random.RandomGenerator;
 /// @param taskHosts how many machines have a node and a driver with actors
 /// @param stackClients how many clients apply one stack
 /// @param warmUpMillis how long a member warms up after each start; 0 for no warm-up
+/// @param diskBytes the size of each member's disk, which a foreign file then fills; 0 for disks
+///     without a limit, as in all generated scripts
 public record SimConditions(
         int members,
         int clients,
@@ -66,7 +68,8 @@ public record SimConditions(
         int redisClients,
         int taskHosts,
         int stackClients,
-        int warmUpMillis) {
+        int warmUpMillis,
+        long diskBytes) {
     private static final long MILLI = 1_000_000;
 
     /// Generates random conditions.
@@ -114,7 +117,8 @@ public record SimConditions(
                 isLate && random.nextInt(5) == 0 ? 3 : 0,
                 isLate && random.nextInt(6) == 0 ? 3 : 0,
                 isLate && random.nextInt(6) == 0 ? 3 : 0,
-                mayWarmUp && random.nextInt(4) > 0 ? random.nextInt(1_000, 5_000) : 0);
+                mayWarmUp && random.nextInt(4) > 0 ? random.nextInt(1_000, 5_000) : 0,
+                0);
     }
 
     private static double some(RandomGenerator random, double max) {

@@ -82,6 +82,7 @@ public final class ReplicatedDecision {
                 0,
                 0,
                 0,
+                0,
                 0);
         this.cluster = new SimCluster(scheduler, conditions, List.of());
         var recorder = new RequestRecorder(scheduler, cluster, 0);
