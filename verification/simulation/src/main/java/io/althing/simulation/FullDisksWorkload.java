@@ -74,7 +74,10 @@ final class FullDisksWorkload implements Workload {
         await("restart all members", this::restartAll);
         steps.add(new Step("serve a read", 20, this::read));
         steps.add(new Step("renew the lease", 20, FullDisksWorkload::renew));
-        write("delete keys", () -> new Command.DeleteRange(LARGE_KEYS, true), CommandResult.Deleted.class::isInstance);
+        for (int i = 0; i < VALUES; i++) {
+            var delete = new Command.DeleteRange(KeyRange.single(Bytes.utf8("~large/" + i)), true);
+            write("delete a key", () -> delete, CommandResult.Deleted.class::isInstance);
+        }
         write("compact", () -> new Command.Compact(context.recorder().observedRevision()), result -> !isNoSpace(result));
         await("clear all alarms", () -> hasAlarms(0));
         write("accept new data", () -> put("~new", 0), CommandResult.Put.class::isInstance);
@@ -122,7 +125,7 @@ final class FullDisksWorkload implements Workload {
 
     private Command put(String key, int valueBytes) {
         String value = "f" + ++values + ".".repeat(valueBytes);
-        return new Command.Put(Bytes.utf8(key), Bytes.utf8(value), 0, false, false, false);
+        return new Command.Put(Bytes.utf8(key), Bytes.utf8(value), 0, true, false, false);
     }
 
     private static boolean isNoSpace(CommandResult result) {
