@@ -10,11 +10,14 @@ class DiskBudgetTest {
 
     @Test
     void allPartsFitOnEveryDisk() {
-        for (long totalBytes = DiskBudget.neededBytes(0, REQUEST_BYTES); totalBytes < 1L << 50; totalBytes += totalBytes / 3) {
+        for (long totalBytes = DiskBudget.neededBytes(0, REQUEST_BYTES);
+                totalBytes < 1L << 50;
+                totalBytes += totalBytes / 3) {
             var budget = new DiskBudget(totalBytes);
             long quotaBytes = budget.keysQuotaBytes() + budget.featuresQuotaBytes();
             assertThat(budget.featuresQuotaBytes()).isGreaterThan(totalBytes / 10);
-            assertThat(2 * quotaBytes + budget.journalBytes() + budget.reserveBytes()).isLessThan(totalBytes);
+            assertThat(2 * quotaBytes + budget.journalBytes() + budget.reserveBytes())
+                    .isLessThan(totalBytes);
         }
     }
 

@@ -78,7 +78,10 @@ final class FullDisksWorkload implements Workload {
             var delete = new Command.DeleteRange(KeyRange.single(Bytes.utf8("~large/" + i)), true);
             write("delete a key", () -> delete, CommandResult.Deleted.class::isInstance);
         }
-        write("compact", () -> new Command.Compact(context.recorder().observedRevision()), result -> !isNoSpace(result));
+        write(
+                "compact",
+                () -> new Command.Compact(context.recorder().observedRevision()),
+                result -> !isNoSpace(result));
         await("clear all alarms", () -> hasAlarms(0));
         write("accept new data", () -> put("~new", 0), CommandResult.Put.class::isInstance);
         tick();
@@ -114,7 +117,8 @@ final class FullDisksWorkload implements Workload {
     private void write(String name, Supplier<Command> command, Predicate<CommandResult> isExpected) {
         steps.add(new Step(name, 20, (member, success) -> {
             Command next = command.get();
-            List<String> written = next instanceof Command.Put put ? List.of(put.value().toString()) : List.of();
+            List<String> written =
+                    next instanceof Command.Put put ? List.of(put.value().toString()) : List.of();
             context.recorder().write(CLIENT, member, next, written, call -> {
                 if (call.result() instanceof CommandResult result && isExpected.test(result)) {
                     success.run();
@@ -149,7 +153,8 @@ final class FullDisksWorkload implements Workload {
 
     private boolean hasAlarms(int count) {
         return cluster.members().stream()
-                .allMatch(member -> member.isUp() && member.member().store().alarms().size() == count);
+                .allMatch(member ->
+                        member.isUp() && member.member().store().alarms().size() == count);
     }
 
     private void read(SimMember member, Runnable success) {
@@ -170,8 +175,7 @@ final class FullDisksWorkload implements Workload {
 
     @Override
     public long check() {
-        Checks.require(
-                current == steps.size(), () -> "a cluster with full disks does not " + steps.get(current).name);
+        Checks.require(current == steps.size(), () -> "a cluster with full disks does not " + steps.get(current).name);
         return steps.size();
     }
 }

@@ -49,6 +49,11 @@ record OwnCluster(Member member, SerialScheduler scheduler, MonotonicClock clock
     }
 
     CompletableFuture<Boolean> beginCopy(FullCopy copy) {
+        // The copy waits in rows of the old store, and is then extracted beside them.
+        String lack = member.metrics().diskHealth.whyNoRoomForCopy.apply(2 * copy.sizeBytes());
+        if (!lack.isEmpty()) {
+            throw new StandbyControl.Refused("the standby cannot take a full copy: " + lack);
+        }
         LOG.log(
                 System.Logger.Level.INFO,
                 "event=standby_copy_begun cluster={0} index={1} bytes={2}",

@@ -121,7 +121,9 @@ class RocksDbMergesTest {
         fillDisk(ROOM_BYTES);
         delete(row -> row % 4 == 0);
         try (var _ = engine.checkpoint()) {
-            assertThat(engine.defragment()).as("a checkpoint keeps the old files").isFalse();
+            assertThat(engine.defragment())
+                    .as("a checkpoint keeps the old files")
+                    .isFalse();
         }
 
         assertThat(engine.defragment()).isTrue();

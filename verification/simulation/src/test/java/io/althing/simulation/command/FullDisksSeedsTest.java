@@ -24,7 +24,8 @@ class FullDisksSeedsTest {
             String variant = script.replace("seed 1\n", "seed " + seed + "\n")
                     .replace("members 3", "members " + (1 + 2 * (seed % 3)))
                     .replace("link-loss 0.0", "link-loss " + seed % 2 * 0.02);
-            assertThat(Simulation.run(ScriptText.parse(variant), TraceListener.NONE).failure())
+            assertThat(Simulation.run(ScriptText.parse(variant), TraceListener.NONE)
+                            .failure())
                     .as(variant)
                     .isNull();
         }
