@@ -20,6 +20,7 @@ import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.StoreInvariant;
 import io.althing.store.data.StoreSize;
+import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.EngineFailure;
@@ -161,6 +162,11 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
     /// occupy until they are published.
     public long lastHeldBytes() {
         return commandApplier.heldBytes();
+    }
+
+    /// Returns what the last applied entry was charged; see [WorkBudget#entrySteps].
+    public long lastSteps() {
+        return pendingState.budget().entrySteps();
     }
 
     /// Returns, for each command of the last applied entry, the steps that it has taken from the

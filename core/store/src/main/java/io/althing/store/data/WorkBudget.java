@@ -103,6 +103,7 @@ public final class WorkBudget {
 
     private final TreeMap<String, long[]> takenByUsers = new TreeMap<>();
     private long entryBytes;
+    private long entrySteps;
     private String user = "";
 
     private boolean isEnforced;
@@ -245,6 +246,7 @@ public final class WorkBudget {
         Arrays.fill(takenFromEntry, 0);
         takenByUsers.clear();
         entryBytes = 0;
+        entrySteps = 0;
     }
 
     /// Sets up the budget at the start of a command. Only the store calls this.
@@ -283,6 +285,7 @@ public final class WorkBudget {
     /// store calls this.
     public void end() {
         for (int i = 0; i < MAX.length; i++) {
+            entrySteps += used[i] * STEPS_MAX / MAX[i];
             if (used[i] > own[i]) {
                 takenFromEntry[i] += used[i] - own[i];
                 takenByUsers.computeIfAbsent(user, _ -> new long[MAX.length])[i] += used[i] - own[i];
@@ -296,6 +299,12 @@ public final class WorkBudget {
     /// budget. Only the store calls this.
     public long sharedSteps() {
         return takenFromEntry[STEPS];
+    }
+
+    /// Returns all charges of the current log entry in steps. Bytes count as the steps that are the
+    /// same share of the budget. Only the store calls this.
+    public long entrySteps() {
+        return entrySteps;
     }
 
     /// Estimates how many bytes of memory the current log entry occupies until it is published.

@@ -64,16 +64,8 @@ final class CheckedStore {
 
     /// Applies entries to an empty store without checks.
     void begin(List<GoldenLog.Entry> entries) {
-        for (Store each : List.of(store, replica)) {
-            long index = 0;
-            for (GoldenLog.Entry entry : entries) {
-                while (++index < entry.index()) {
-                    each.apply(entry.term(), index, List.of());
-                }
-                each.apply(entry.term(), index, entry.timeMillis(), entry.commands());
-            }
-            each.publish();
-        }
+        GoldenLog.replay(entries, store);
+        GoldenLog.replay(entries, replica);
     }
 
     CommandResult apply(byte[] encoded, long timeMillis) {

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The commands of one seed, on a new store. Most go to one target, so that its state gets deep.
@@ -37,7 +38,7 @@ final class FuzzRun {
     private static final int ROWS_BITS_MAX = 6;
     private static final int TEXT_MAX = 1_500;
     private static final String ACCEPTED = "";
-    private static final String NARROW_USER = "ann";
+    static final String NARROW_USER = "ann";
     private static final List<Double> EXTREME_SHARES = List.of(0.002, 0.03, 0.0005, 0.01);
     private static final List<Duration> PAUSES =
             List.of(Duration.ofSeconds(30), Duration.ofMinutes(10), Duration.ofHours(5), Duration.ofDays(40));
@@ -110,7 +111,7 @@ final class FuzzRun {
         }
         apply(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST));
         clearAlarms();
-        addUsers();
+        users().forEach(this::apply);
         if (random.nextBoolean()) {
             apply(new AuthChange.Enable(Bytes.utf8("key")));
         }
@@ -159,17 +160,19 @@ final class FuzzRun {
         return corpus.computeIfAbsent(kind, _ -> new TreeMap<>());
     }
 
-    /// The permissions of an operation are computed only for a user that is not root.
-    private void addUsers() {
+    /// Returns the commands that add root and [#NARROW_USER]. The permissions of an operation are
+    /// computed only for a user that is not root.
+    static List<Command> users() {
         var everything = new RangePermission(RangePermission.Access.READ_WRITE, new KeyRange(Bytes.EMPTY, null));
-        List.of(
+        return Stream.of(
                         new AuthChange.AddUser(User.ROOT, ""),
                         new AuthChange.GrantRole(User.ROOT, User.ROOT),
                         new AuthChange.AddUser(NARROW_USER, ""),
                         new AuthChange.AddRole(NARROW_USER),
                         new AuthChange.GrantPermission(NARROW_USER, everything),
                         new AuthChange.GrantRole(NARROW_USER, NARROW_USER))
-                .forEach(change -> apply(new Command.Authenticated(User.ROOT, change)));
+                .<Command>map(change -> new Command.Authenticated(User.ROOT, change))
+                .toList();
     }
 
     private void endLeases() {
@@ -282,7 +285,7 @@ final class FuzzRun {
     }
 
     /// Returns null for a request that a member would not propose.
-    private static @Nullable Command commandOf(Target target, Record request) {
+    static @Nullable Command commandOf(Target target, Record request) {
         if (bytesLeft(request, Generator.REQUEST_BYTES_MAX) < 0) {
             return null;
         }

@@ -121,7 +121,7 @@ final class Generator {
         throw new GaveUp();
     }
 
-    private Object value(String name, Type type) {
+    Object value(String name, Type type) {
         bytesLeft -= 2;
         if (type instanceof ParameterizedType generic) {
             return collection(name, (Class<?>) generic.getRawType(), generic.getActualTypeArguments());

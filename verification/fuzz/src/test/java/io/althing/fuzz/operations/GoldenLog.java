@@ -10,6 +10,7 @@ import io.althing.node.request.CommandBatch;
 import io.althing.node.runtime.MemberStartup;
 import io.althing.raft.log.EntryKind;
 import io.althing.raft.log.LogEntry;
+import io.althing.store.Store;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import java.io.ByteArrayInputStream;
@@ -84,6 +85,18 @@ record GoldenLog(List<Entry> entries, List<Example> examples) {
             }
         }
         entries.add(entry);
+    }
+
+    /// Applies entries to an empty store.
+    static void replay(List<Entry> entries, Store store) {
+        long index = 0;
+        for (Entry entry : entries) {
+            while (++index < entry.index()) {
+                store.apply(entry.term(), index, List.of());
+            }
+            store.apply(entry.term(), index, entry.timeMillis(), entry.commands());
+        }
+        store.publish();
     }
 
     /// Returns all that comes before an example.

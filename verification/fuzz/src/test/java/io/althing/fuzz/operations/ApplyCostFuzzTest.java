@@ -1,0 +1,87 @@
+package io.althing.fuzz.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.fuzz.operations.ApplyMeter.Cost;
+import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.engine.RocksDbDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Searches for requests that take far more processor time on the apply thread than they are
+/// charged. The budget cannot stop such a request in time, so it blocks all other writers.
+///
+/// | system property | effect |
+/// |---|---|
+/// | `althing.fuzz.scenarios` | runs only the scenarios whose names contain this regular expression |
+/// | `althing.fuzz.keys` | the number of keys in [KeyScenarios] |
+/// | `althing.fuzz.runs` | how often a scenario must show a finding; 3 by default |
+@Tag("thorough")
+class ApplyCostFuzzTest {
+    /// A first run also loads and compiles code, so only the fastest of several runs counts.
+    private static final int RUNS = Integer.getInteger("althing.fuzz.runs", 3);
+
+    private static final long PRINTED_NANOS = 100_000_000;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    @Timeout(3_600)
+    void noRequestTakesFarMoreTimeThanItIsCharged() throws Exception {
+        GoldenLog log = GoldenLog.read(Files.createDirectory(directory.resolve("golden")), Target.all());
+        var chosen = Pattern.compile(System.getProperty("althing.fuzz.scenarios", ""));
+        List<CostScenario> scenarios = Stream.of(ExampleScenarios.all(log), RedisScenarios.all(), KeyScenarios.all())
+                .flatMap(each -> each)
+                .filter(each -> chosen.matcher(each.name()).find())
+                .toList();
+        var findings = new ArrayList<String>();
+        long entries = 0;
+        for (CostScenario scenario : scenarios) {
+            List<Cost> costs = fastestCosts(scenario);
+            entries += costs.size();
+            costs.stream()
+                    .filter(cost -> cost.isFarAboveCharge() || cost.nanos() > PRINTED_NANOS)
+                    .forEach(cost -> System.out.println(
+                            (cost.isFarAboveCharge() ? "FINDING " : "        ") + cost + " in " + scenario.name()));
+            costs.stream()
+                    .filter(Cost::isFarAboveCharge)
+                    .max(Comparator.comparingDouble(Cost::ratio))
+                    .ifPresent(worst -> findings.add(worst + " in " + scenario.name()));
+        }
+        System.out.printf("Measured %,d entries in %,d scenarios.%n", entries, scenarios.size());
+        assertThat(entries).isPositive();
+        assertThat(String.join("\n", findings))
+                .as("the worst request of each scenario")
+                .isEmpty();
+    }
+
+    private List<Cost> fastestCosts(CostScenario scenario) throws IOException {
+        List<Cost> costs = run(scenario);
+        for (int i = 1; i < RUNS && costs.stream().anyMatch(Cost::isFarAboveCharge); i++) {
+            var again = run(scenario).iterator();
+            costs.replaceAll(cost -> cost.orFaster(again.next()));
+        }
+        return costs;
+    }
+
+    private List<Cost> run(CostScenario scenario) throws IOException {
+        var home = scenario.isOnDisk()
+                ? new RocksDbDirectory(Files.createTempDirectory(directory, "store"))
+                : new MemoryDirectory();
+        try (var meter = new ApplyMeter(home.open(), scenario.start())) {
+            scenario.requests().accept(meter);
+            return meter.costs;
+        }
+    }
+}
