@@ -4,6 +4,7 @@ import io.althing.store.account.StoredBytesLimit;
 import io.althing.store.auth.Team;
 import io.althing.store.auth.User;
 import io.althing.store.cluster.AuditRecord;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.SiteRole;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
@@ -21,7 +22,6 @@ import io.althing.store.data.StoreInvariant;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.keyspace.IndexRanges;
-import io.althing.store.keyspace.KeyEntry;
 import io.althing.store.keyspace.PendingKeyspace;
 import io.althing.store.keyspace.RangeReader;
 import io.althing.store.module.ApplySupervisor;
@@ -62,7 +62,7 @@ final class CommandApplier {
 
     List<CommandResult> applyEntry(List<Command> commands, ApplySupervisor supervisor) {
         answers = new EntryResultBudget();
-        budget.beginEntry();
+        budget.beginEntry(supervisor::commandAdvances);
         sharedSteps = new long[commands.size()];
         return containment.applyAll(commands, supervisor, this::apply, sharedSteps);
     }
@@ -83,7 +83,9 @@ final class CommandApplier {
     private CommandResult apply(Command command, Runnable undo) {
         String user = userOf(command);
         Command plain = command.unwrap();
-        budget.begin(pendingState.auth().payerOf(user), requestBytes(plain));
+        boolean isFirstLevel = pendingState.membership().featureLevel() < FeatureLevel.SECOND;
+        budget.begin(pendingState.auth().payerOf(user), requestBytes(plain), isFirstLevel);
+        pendingState.source().beginCommand(plain);
         try {
             return checkAndExecute(command);
         } catch (WorkBudget.Exceeded e) {
@@ -290,13 +292,15 @@ final class CommandApplier {
         budget.delete(
                 delete.range().isSingle() ? 1 : IndexRanges.count(clients().keys(), delete.range()));
         var entries = IndexRanges.entries(clients().keys(), delete.range(), budget);
-        var previous = new ArrayList<KeyValue>();
-        for (KeyEntry entry : entries) {
-            if (delete.returnPrevious() && answers.tryReserve(MemoryBudget.PAIR_BYTES + entry.sizeBytes())) {
-                previous.add(clients().pair(entry));
+        var returned = new ArrayList<KeyValue>();
+        for (int i = 0; delete.returnPrevious() && i < entries.size(); i++) {
+            if (answers.tryReserve(MemoryBudget.PAIR_BYTES + entries.get(i).sizeBytes())) {
+                budget.load(entries.get(i).valueBytes, true);
+                returned.add(entries.get(i).withoutValue());
             }
-            clients().delete(entry, pendingState.nextRevision());
         }
+        List<KeyValue> previous = answers.isExceeded() ? List.of() : clients().withValues(returned);
+        clients().deleteAll(entries, pendingState.nextRevision());
         return new CommandResult.Deleted(pendingState.readRevision(), entries.size(), previous);
     }
 

@@ -140,7 +140,7 @@ final class ModuleWorkspace implements Workspace {
         if (entry != null) {
             budget().delete(1);
             pendingState.moduleChanges();
-            keyspace.delete(entry, nextRevision());
+            keyspace.deleteAll(List.of(entry), nextRevision());
         }
     }
 

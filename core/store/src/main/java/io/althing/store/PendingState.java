@@ -22,7 +22,6 @@ import io.althing.store.index.StoreIndex;
 import io.althing.store.keyspace.CompactedRevisions;
 import io.althing.store.keyspace.KeyspaceState;
 import io.althing.store.keyspace.LeaseEntry;
-import io.althing.store.keyspace.PastVersionReader;
 import io.althing.store.keyspace.PendingKeyspace;
 import io.althing.store.keyspace.PendingLeases;
 import io.althing.store.keyspace.PendingSource;
@@ -95,7 +94,7 @@ final class PendingState {
         this.clients = pending.apply(start.clients());
         this.modules = start.modules().stream().map(pending).toList();
         this.publishedModules = start.modules();
-        this.source = new PendingSource(clients, new PastVersionReader(engine), this::readRevision);
+        this.source = new PendingSource(clients, engine, this::readRevision, this::compactedRevision);
         this.audit = AuditLogWriter.load(engine);
         this.authState = start.authState();
         this.log = new PendingLog(start.logState(), this::writeRow);
@@ -317,6 +316,7 @@ final class PendingState {
             return false;
         }
         compacted = compacted.with(keyspace, upTo);
+        source.forgetHistory();
         log.hash().add(upTo);
         if (keyspace != KeyspaceId.CLIENTS) {
             writeMeta(MetaRows.compactedRevisionKey(keyspace), MetaRows.revisionRow(upTo));
@@ -398,6 +398,7 @@ final class PendingState {
         out.put(Column.META, MetaRows.stateKey(), state.encode(scratch));
         engine.write(out);
         batch = null;
+        source.forgetHistory();
         if (hasUnpublishedModules) {
             hasUnpublishedModules = false;
             publishedModules =

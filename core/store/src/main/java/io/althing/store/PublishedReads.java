@@ -14,7 +14,6 @@ import io.althing.store.engine.ReportingEngine;
 import io.althing.store.index.MissingPageException;
 import io.althing.store.index.StoreIndex;
 import io.althing.store.keyspace.PastIndexCache;
-import io.althing.store.keyspace.PastVersionReader;
 import io.althing.store.keyspace.PublishedSource;
 import io.althing.store.keyspace.RangeReader;
 import io.althing.store.keyspace.VersionReader;
@@ -31,7 +30,6 @@ final class PublishedReads {
     private final StoreIndex index;
     private final Supplier<PublishedState> view;
     private final VersionReader versionReader;
-    private final PastVersionReader pastVersionReader;
     private final PastIndexCache pastIndexCache;
 
     PublishedReads(
@@ -40,7 +38,6 @@ final class PublishedReads {
         this.index = index;
         this.view = view;
         this.versionReader = versionReader;
-        this.pastVersionReader = new PastVersionReader(engine);
         this.pastIndexCache = new PastIndexCache(engine);
     }
 
@@ -78,12 +75,7 @@ final class PublishedReads {
 
     private PublishedSource source(PublishedState of, PastIndexCache pastIndexes) {
         return new PublishedSource(
-                of.keys(),
-                of.applied().revision(),
-                versionReader,
-                pastVersionReader,
-                pastIndexes,
-                WorkBudget.UNLIMITED_READ);
+                of.keys(), of.applied().revision(), versionReader, engine, pastIndexes, WorkBudget.UNLIMITED_READ);
     }
 
     CommandResult.Range rangeUnchecked(RangeQuery query) {

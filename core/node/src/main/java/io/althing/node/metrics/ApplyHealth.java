@@ -12,7 +12,7 @@ public final class ApplyHealth {
     /// The index of the log entry with the latest such failure; 0 if there was none.
     public volatile long lastFailureIndex;
 
-    /// Whether the apply thread has been busy with one step for longer than a request may take.
+    /// Whether the apply thread has made no progress in one step for longer than a request may take.
     public volatile boolean isStuck;
 
     /// Whether this member has stopped applying before a command that has killed it repeatedly.

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks which command, or part of a command (a *step*), the apply thread is working on. It logs
-/// advice for the operator if a step throws an exception, stops the member, or never ends. [#tick]
+/// advice for the operator if a step throws an exception, stops the member, or makes no progress. [#tick]
 /// and [#blockedAt] run on the core thread, and all other methods run on the apply thread.
 final class ApplyMonitor implements ApplySupervisor {
     private static final System.Logger LOG = System.getLogger(ApplyMonitor.class.getName());
@@ -46,6 +46,9 @@ final class ApplyMonitor implements ApplySupervisor {
     /// Whether the store has a change of users or roles that readers do not see yet.
     volatile boolean hasUnpublishedUsers;
 
+    /// Whether the current command has made progress since the previous periodic check.
+    private volatile boolean hasAdvanced;
+
     private volatile @Nullable ApplyStep endOfLease;
     private ApplyStep command = new ApplyStep(0, 0, 0, 0, 0);
     private List<ByteBuffer> encoded = List.of();
@@ -58,6 +61,8 @@ final class ApplyMonitor implements ApplySupervisor {
     private @Nullable ApplyStep seenEndOfLease;
     private @Nullable ApplyStep stuckAt;
     private long seenAtNanos;
+
+    /// How long the same work has made no progress.
     private long busyNanos;
 
     ApplyMonitor(Environment environment, ReplayTrail trail, long stuckAfterNanos) {
@@ -67,7 +72,10 @@ final class ApplyMonitor implements ApplySupervisor {
         this.fatal = trail.fatal();
         this.stuckAfterNanos = stuckAfterNanos;
         if (trail.unfinished() instanceof ApplyStep step) {
-            advise("apply_interrupted", step, "the last run ended while it applied this command");
+            LOG.log(
+                    Level.WARNING,
+                    "event=apply_interrupted " + placeOf(step) + " note=\"the last run ended while it applied this"
+                            + " command; the member tries it again, and logs event=apply_held if that keeps happening\"");
             trail.ended();
         }
     }
@@ -105,6 +113,14 @@ final class ApplyMonitor implements ApplySupervisor {
         command = new ApplyStep(command.index(), position, command.check(), 0, 0);
         work.setRelease(command);
         trail.begins(command);
+    }
+
+    @Override
+    public void commandAdvances() {
+        // Reading the field is much cheaper than writing it.
+        if (!hasAdvanced) {
+            hasAdvanced = true;
+        }
     }
 
     @Override
@@ -206,22 +222,22 @@ final class ApplyMonitor implements ApplySupervisor {
     void tick(long nowNanos) {
         Object current = work.get();
         ApplyStep lease = endOfLease;
-        busyNanos = current != null && current.equals(seenWork)
+        boolean isAdvancing = hasAdvanced;
+        hasAdvanced = false;
+        busyNanos = current != null && current.equals(seenWork) && !isAdvancing
                 ? busyNanos + Math.min(nowNanos - seenAtNanos, TICK_NANOS_MAX)
                 : 0;
         boolean isStuck = busyNanos >= stuckAfterNanos;
         if (isStuck && !health.isStuck) {
             if (current instanceof ApplyStep step) {
                 stuckAt = lease != null && lease.equals(seenEndOfLease) ? lease : step;
-                advise("apply_stuck", stuckAt, "this command does not end");
+                advise("apply_stuck", stuckAt, "this command makes no progress");
             } else {
                 LOG.log(Level.ERROR, "event=apply_stuck note=\"a write to the store does not end; check the disk\"");
             }
         } else if (!isStuck && health.isStuck) {
             stuckAt = null;
-            LOG.log(
-                    Level.WARNING,
-                    "event=apply_continues note=\"the slow step has finished; do not skip the command\"");
+            LOG.log(Level.WARNING, "event=apply_continues note=\"the slow step has gone on; do not skip the command\"");
         }
         health.isStuck = isStuck;
         seenWork = current;

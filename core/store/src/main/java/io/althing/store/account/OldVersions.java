@@ -8,7 +8,7 @@ import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import java.util.BitSet;
 import java.util.Comparator;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.IntPredicate;
@@ -35,7 +35,9 @@ public final class OldVersions {
     private final AtomicLongArray removedBytes = new AtomicLongArray(KeyspaceId.MAX + 1);
     private final ConcurrentSkipListMap<Share, Long> bytesByShare = new ConcurrentSkipListMap<>(Share.ORDER);
     private final BitSet changedKeyspaces = new BitSet();
-    private final TreeSet<Share> changedShares = new TreeSet<>(Share.ORDER);
+
+    /// The bytes that [#writeTo] has not yet added to [#bytesByShare].
+    private final TreeMap<Share, long[]> changedShares = new TreeMap<>(Share.ORDER);
 
     /// Loads the counts that [#writeTo] has stored.
     public OldVersions(Engine engine) {
@@ -72,9 +74,7 @@ public final class OldVersions {
         totals.addAndGet(keyspace, bytes);
         changedKeyspaces.set(keyspace);
         if (version.account() != 0) {
-            var share = new Share(version.account(), keyspace);
-            bytesByShare.merge(share, sign * bytes, (was, by) -> was + by == 0 ? null : was + by);
-            changedShares.add(share);
+            changedShares.computeIfAbsent(new Share(version.account(), keyspace), _ -> new long[1])[0] += sign * bytes;
         }
     }
 
@@ -86,16 +86,19 @@ public final class OldVersions {
             var row = new ByteWriter(20).writeVarint(addedBytes.get(number)).writeVarint(removedBytes.get(number));
             batch.put(Column.META, new byte[] {KEYSPACE_ROW, (byte) number}, row.toByteArray());
         }
-        for (Share share : changedShares) {
+        for (var changed : changedShares.entrySet()) {
+            Share share = changed.getKey();
             byte[] key = new ByteWriter(10)
                     .writeByte(ACCOUNT_ROW)
                     .writeLong(share.account)
                     .writeByte(share.keyspace)
                     .toByteArray();
-            long bytes = bytesByShare.getOrDefault(share, 0L);
+            long bytes = bytesByShare.getOrDefault(share, 0L) + changed.getValue()[0];
             if (bytes == 0) {
+                bytesByShare.remove(share);
                 batch.delete(Column.META, key);
             } else {
+                bytesByShare.put(share, bytes);
                 batch.put(
                         Column.META, key, new ByteWriter(10).writeVarint(bytes).toByteArray());
             }

@@ -40,13 +40,11 @@ public final class PendingAccounts {
     ///
     /// @param account 0 to charge no user
     /// @param bytes negative to release bytes
-    /// @param overheadBytes the memory that is needed in addition to `bytes`
-    public void charge(long account, long bytes, long overheadBytes) {
-        totalBytes += bytes + overheadBytes;
+    public void charge(long account, long bytes) {
+        totalBytes += bytes;
         if (account != 0) {
             var before = get(account);
-            accounts.put(new AccountEntry(
-                    account, before.storedBytes + bytes + overheadBytes, before.refusals, before.leases));
+            accounts.put(new AccountEntry(account, before.storedBytes + bytes, before.refusals, before.leases));
         }
     }
 

@@ -48,6 +48,10 @@ public final class WorkBudget {
     /// it does not block the writes of other clients.
     private static final int COMMANDS_PER_READ = 4;
 
+    /// A command without limits that has used this many budgets counts as an endless loop, so its
+    /// charges are no longer reported as progress.
+    private static final int RUNAWAY_BUDGETS = 10;
+
     private static final int STEPS = 0;
     private static final int READ = 1;
     private static final int WRITTEN = 2;
@@ -111,6 +115,11 @@ public final class WorkBudget {
 
     private boolean isRead;
 
+    /// Whether the current command is charged exactly as version 1.0 charged it.
+    private boolean isOfFirstLevel;
+
+    private Runnable onProgress = () -> {};
+
     /// Returns the budget of one read. Each charge is also a step of the [MeasuredWork].
     public static WorkBudget forRead() {
         return forRead(Long.MAX_VALUE, Long.MAX_VALUE);
@@ -120,7 +129,7 @@ public final class WorkBudget {
     /// read.
     public static WorkBudget forRead(long stepsMax, long bytesMax) {
         var budget = new WorkBudget();
-        budget.begin("", 0);
+        budget.begin("", 0, false);
         budget.isRead = true;
         Arrays.setAll(budget.own, i -> (COMMANDS_PER_READ - 1) * MAX[i]);
         budget.own[STEPS] = Math.min(budget.own[STEPS], stepsMax - STEPS_MAX);
@@ -131,6 +140,23 @@ public final class WorkBudget {
     /// Charges computation. A step takes about 0.1 µs, such as the comparison of two short texts.
     public void step(long count) {
         charge(STEPS, count);
+    }
+
+    /// Charges computation that version 1.0 did not charge. It is free at feature level 1, where
+    /// all members must charge what that version does. It is also free for reads, which block no
+    /// writer and are limited by their measured time.
+    public void stepSinceLevel2(long count) {
+        charge(STEPS, isOfFirstLevel || isRead ? 0 : count);
+    }
+
+    /// Returns whether this is the budget of a command at feature level 1.
+    public boolean isOfFirstLevel() {
+        return isOfFirstLevel;
+    }
+
+    /// Reports that the command advances with bounded work that was charged earlier.
+    public void reportProgress() {
+        onProgress.run();
     }
 
     /// Charges bytes that are read or copied from the state.
@@ -177,6 +203,9 @@ public final class WorkBudget {
             throw exceeded(counted > own[kind] + MAX[kind] ? Excess.values()[kind] : Excess.ENTRY);
         }
         used[kind] += amount;
+        if (amount > 0 && used[kind] < RUNAWAY_BUDGETS * MAX[kind]) {
+            onProgress.run();
+        }
         if (isRead && isEnforced) {
             MeasuredWork.reportRead();
         }
@@ -242,7 +271,10 @@ public final class WorkBudget {
     }
 
     /// Resets the shared budget at the start of a log entry. Only the store calls this.
-    public void beginEntry() {
+    ///
+    /// @param progressListener is called whenever a command of the entry makes progress
+    public void beginEntry(Runnable progressListener) {
+        onProgress = progressListener;
         Arrays.fill(takenFromEntry, 0);
         takenByUsers.clear();
         entryBytes = 0;
@@ -253,7 +285,9 @@ public final class WorkBudget {
     ///
     /// @param caller the name of the command's user; empty if it has none
     /// @param requestBytes the size of the command's requests to state machine modules
-    public void begin(String caller, long requestBytes) {
+    /// @param isFirstLevel whether the cluster has feature level 1
+    public void begin(String caller, long requestBytes, boolean isFirstLevel) {
+        isOfFirstLevel = isFirstLevel;
         long[] ofUser = takenByUsers.getOrDefault(caller, NOTHING);
         for (int i = 0; i < MAX.length; i++) {
             used[i] = 0;

@@ -29,8 +29,7 @@ public final class ChangeRows {
                 ? ChangeRecord.deletion(place, keyChange.previous(), scratch)
                 : ChangeRecord.put(keyChange, place, milestone, scratch);
         out.put(Column.CHANGES, ChangeKey.of(keyspace, key, pair.modRevision()), record);
-        if (keyspace == KeyspaceId.CLIENTS
-                && endsLife(keyChange.isDelete(), pair.createRevision(), pair.modRevision(), previous)) {
+        if (keyspace == KeyspaceId.CLIENTS && endsLife(keyChange)) {
             byte[] last = new ByteWriter(Long.BYTES).writeLong(previous).toByteArray();
             out.put(Column.DELETIONS, DeletionKey.of(key, pair.modRevision()), last);
         }
@@ -46,6 +45,12 @@ public final class ChangeRows {
                 && endsLife(change.isDelete(), change.createRevision(), revision, change.previousRevision())) {
             out.delete(Column.DELETIONS, DeletionKey.of(key, revision));
         }
+    }
+
+    /// Returns whether a change of a client's key has a row in the deletions column.
+    public static boolean endsLife(KeyChange change) {
+        var pair = change.pair();
+        return endsLife(change.isDelete(), pair.createRevision(), pair.modRevision(), change.previousRevision());
     }
 
     /// Whether a key that existed was deleted, or deleted and created again within one transaction.

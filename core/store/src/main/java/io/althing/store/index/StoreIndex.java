@@ -57,7 +57,7 @@ public final class StoreIndex {
         this.attachments = new TreeEditor<>(
                 Tree.open(pager, LeaseAttachment::decode, checkpoint.attachments()), options.checkpointBytes());
         checkpoint.keyspaces().forEach((number, root) -> keyspaces.put(number, open(number, root)));
-        checkpoint.keyBytes().forEach((account, bytes) -> accounts.charge(account, bytes, 0));
+        checkpoint.keyBytes().forEach(accounts::charge);
         this.checkpointTrees = currentTrees();
     }
 

@@ -100,14 +100,12 @@ public final class KeyEntry extends TreeEntry {
         return (long) key().length + valueBytes;
     }
 
-    /// Charges this key to its account. A module's row with a lease also pays for one lease,
-    /// because that lease may be a timer, which has no user who could be charged.
-    ///
-    /// @param sign 1 to charge the bytes, or -1 to release them
-    void charge(PendingAccounts accounts, int keyspace, int sign) {
+    /// Returns the bytes that this key costs its account. A module's row with a lease also pays for
+    /// one lease, because that lease may be a timer, which has no user who could be charged.
+    long chargedBytes(int keyspace) {
         long ofTimer = lease == 0 || keyspace == KeyspaceId.CLIENTS ? 0 : PendingAccounts.LEASE_BYTES;
         long ofLease = lease == 0 ? 0 : ATTACHED_BYTES + 2L * key().length;
-        accounts.charge(account, sign * sizeBytes(), sign * (ENTRY_BYTES + ofLease + ofTimer));
+        return sizeBytes() + ENTRY_BYTES + ofLease + ofTimer;
     }
 
     /// Returns the pair without its value.

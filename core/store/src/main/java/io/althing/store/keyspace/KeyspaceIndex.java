@@ -4,6 +4,9 @@ import io.althing.store.account.PendingAccounts;
 import io.althing.store.data.KeyValue;
 import io.althing.store.tree.Tree;
 import io.althing.store.tree.TreeEditor;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The current keys of one keyspace, and everything that is derived from them: their total size,
@@ -76,12 +79,31 @@ public final class KeyspaceIndex {
         changesSinceCheckpoint += 1 + entry.sizeBytes() / VALUE_BYTES_PER_CHANGE;
     }
 
-    /// Removes a current entry.
-    void remove(KeyEntry old) {
-        keys.remove(old.key());
-        count(old, -1);
-        moveAttachment(old.key(), old.lease, 0);
-        changesSinceCheckpoint++;
+    /// Removes current entries, which must be in key order.
+    ///
+    /// @param onProgress is called after each change of a page
+    void removeAll(List<KeyEntry> entries, Runnable onProgress) {
+        var removed = new ArrayList<byte[]>(entries.size());
+        var attached = new ArrayList<byte[]>();
+        long chargedBytes = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            KeyEntry old = entries.get(i);
+            removed.add(old.key());
+            if (old.lease != 0) {
+                attached.add(LeaseAttachment.keyOf(old.lease, number, old.key()));
+            }
+            liveBytes -= old.sizeBytes();
+            // Neighbours usually have the same account, which then changes only once.
+            chargedBytes += old.chargedBytes(number);
+            if (i + 1 == entries.size() || entries.get(i + 1).account != old.account) {
+                accounts.charge(old.account, -chargedBytes);
+                chargedBytes = 0;
+            }
+        }
+        keys.removeAll(removed, onProgress);
+        attached.sort(Arrays::compareUnsigned);
+        attachments.removeAll(attached, onProgress);
+        changesSinceCheckpoint += entries.size();
     }
 
     /// Applies a stored or imported change. Changes must come in the order of their revisions.
@@ -95,13 +117,13 @@ public final class KeyspaceIndex {
             long milestone = KeyEntry.milestoneAfter(isNew ? null : old, pair.modRevision());
             put(old, new KeyEntry(pair, valueBytes, milestone, account));
         } else if (old != null) {
-            remove(old);
+            removeAll(List.of(old), () -> {});
         }
     }
 
     private void count(KeyEntry entry, int sign) {
         liveBytes += sign * entry.sizeBytes();
-        entry.charge(accounts, number, sign);
+        accounts.charge(entry.account, sign * entry.chargedBytes(number));
     }
 
     private void moveAttachment(byte[] key, long fromLease, long toLease) {

@@ -2,6 +2,7 @@ package io.althing.store.keyspace;
 
 import io.althing.store.account.OldVersions;
 import io.althing.store.account.PendingAccounts;
+import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The mutable state of one keyspace: its last published state plus all later changes. Used on the
@@ -49,6 +51,16 @@ public final class PendingKeyspace {
     private List<KeyChange> current = new ArrayList<>();
     private boolean hasRepeats;
     private boolean hasDeletes;
+
+    /// Whether the current command has changed a key that existed before it.
+    private boolean hasChangedOldKey;
+
+    /// Until then, the number of keys that the command has created and not deleted again.
+    private int newKeys;
+
+    /// For the unpublished versions of clients' keys that are milestones, the milestone before.
+    private final TreeMap<KeyValue, Long> milestones =
+            new TreeMap<>(Comparator.comparingLong(KeyValue::modRevision).thenComparing(KeyValue::key));
 
     /// A savepoint that is reused until this keyspace next changes, or null. Reuse pays off because
     /// most commands do not touch most keyspaces.
@@ -85,6 +97,11 @@ public final class PendingKeyspace {
         return index.keys();
     }
 
+    /// Returns the current keys in a version that later changes do not affect.
+    Tree<KeyEntry> frozenKeys() {
+        return index.state().keys();
+    }
+
     public @Nullable KeyEntry entry(Bytes key) {
         budget.lookUp(key.length());
         return index.keys().get(key.array());
@@ -115,6 +132,8 @@ public final class PendingKeyspace {
         index.put(old, new KeyEntry(pair, value.length(), KeyEntry.milestoneAfter(old, at), account));
         isPublished = false;
         hasRepeats |= old == null ? hasDeletes && mayHaveChanged(key) : old.modRevision == at;
+        hasChangedOldKey |= old != null && old.modRevision < at;
+        newKeys += old == null ? 1 : 0;
         current.add(new KeyChange(false, pair, KeyEntry.superseded(old), account));
     }
 
@@ -164,15 +183,23 @@ public final class PendingKeyspace {
         return number != KeyspaceId.CLIENTS && old.modRevision == at ? old.version : old.version + 1;
     }
 
-    /// Deletes a key that exists.
-    public void delete(KeyEntry old, long at) {
-        var key = Bytes.wrap(old.key());
+    /// Deletes keys that exist.
+    ///
+    /// @param entries their current entries, in key order
+    public void deleteAll(List<KeyEntry> entries, long at) {
+        if (entries.isEmpty()) {
+            return;
+        }
         unchanged = null;
-        index.remove(old);
+        index.removeAll(entries, budget::reportProgress);
         isPublished = false;
-        hasRepeats |= old.modRevision == at;
         hasDeletes = true;
-        current.add(KeyChange.delete(key, at, KeyEntry.superseded(old)));
+        newKeys -= entries.size();
+        for (KeyEntry old : entries) {
+            hasRepeats |= old.modRevision == at;
+            hasChangedOldKey |= old.modRevision < at;
+            current.add(KeyChange.delete(Bytes.wrap(old.key()), at, KeyEntry.superseded(old)));
+        }
     }
 
     /// Returns at most `limit` pairs of a range, in key order.
@@ -191,14 +218,16 @@ public final class PendingKeyspace {
 
     /// Deletes the keys that are attached to a lease.
     public void deleteAttached(long lease, long at) {
+        var entries = new ArrayList<KeyEntry>();
         for (Bytes key : leases.keysOf(lease, number)) {
             var entry = entry(key);
             if (entry == null) {
                 throw new StoreInvariant.Violation("key " + key + " attached to lease " + lease + " exists");
             }
             budget.delete(1);
-            delete(entry, at);
+            entries.add(entry);
         }
+        deleteAll(entries, at);
     }
 
     /// Reads a current pair with its value, published or not.
@@ -211,7 +240,7 @@ public final class PendingKeyspace {
     /// charging the work budget.
     public KeyValue pair(Bytes key, long modRevision) {
         if (modRevision > publishedRevision) {
-            return pendingPair(key, modRevision);
+            return pendingChange(key, modRevision).pair();
         }
         var pair = versionReader.pair(key, modRevision);
         if (pair == null) {
@@ -221,13 +250,37 @@ public final class PendingKeyspace {
         return pair;
     }
 
-    private KeyValue pendingPair(Bytes key, long modRevision) {
-        KeyValue pair = pendingPairs.find(changesOf(modRevision), modRevision, key);
-        if (pair == null) {
+    /// Loads the values of current pairs, which is faster than reading them one by one. The caller
+    /// is responsible for charging the work budget.
+    public List<KeyValue> withValues(List<KeyValue> bare) {
+        List<KeyValue> stored = bare.stream()
+                .filter(each -> each.modRevision() <= publishedRevision)
+                .toList();
+        MemoryBudget progress = _ -> budget.reportProgress();
+        List<KeyValue> loaded = stored.isEmpty() ? stored : versionReader.withValues(stored, progress);
+        if (loaded == null) {
+            throw new StoreInvariant.Violation("the current versions of keys are in the engine");
+        }
+        var next = loaded.iterator();
+        return bare.stream()
+                .map(each ->
+                        each.modRevision() <= publishedRevision ? next.next() : pair(each.key(), each.modRevision()))
+                .toList();
+    }
+
+    /// Returns the put of a key in a revision that is not published.
+    KeyChange pendingChange(Bytes key, long modRevision) {
+        KeyChange change = pendingPairs.find(changesOf(modRevision), modRevision, key);
+        if (change == null) {
             throw new StoreInvariant.Violation(
                     "the pending version of key " + key + " at " + modRevision + " is known");
         }
-        return pair;
+        return change;
+    }
+
+    /// Returns the milestone that the row of an unpublished put of a client's key has.
+    long pendingMilestone(KeyChange put) {
+        return milestones.getOrDefault(put.pair(), 0L);
     }
 
     /// Returns the changes of an unpublished revision. This needs a search, because for a module
@@ -251,13 +304,8 @@ public final class PendingKeyspace {
 
     /// Returns whether the current command has changed this keyspace.
     public boolean hasChanges() {
-        if (hasRepeats && number != KeyspaceId.CLIENTS) {
-            // A key that a module creates and deletes in one command leaves no trace.
-            current = ChangeDeduplicator.lastOfEachKey(current);
-            current.removeIf(keyChange -> keyChange.isDelete() && keyChange.previousRevision() == 0);
-            hasRepeats = false;
-        }
-        return !current.isEmpty();
+        // A key that a module creates and deletes in one command leaves no trace.
+        return number == KeyspaceId.CLIENTS ? !current.isEmpty() : hasChangedOldKey || newKeys > 0;
     }
 
     /// Adds the changes of the current command to the engine batch as one revision. The revision
@@ -267,25 +315,38 @@ public final class PendingKeyspace {
             pending.add(new RevisionChanges(revision, List.of()));
             return;
         }
-        var keyChanges = hasRepeats ? ChangeDeduplicator.lastOfEachKey(current) : current;
         if (number != KeyspaceId.CLIENTS) {
-            keyChanges.sort(Comparator.comparing(keyChange -> keyChange.pair().key()));
+            current.sort(ChangeDeduplicator.BY_KEY);
+        }
+        var keyChanges = hasRepeats ? ChangeDeduplicator.lastOfEachKey(current) : current;
+        if (hasRepeats && number != KeyspaceId.CLIENTS) {
+            keyChanges.removeIf(keyChange -> keyChange.isDelete() && keyChange.previousRevision() == 0);
         }
         pendingPairs.forget(revision);
         hash.addRevision(number, revision);
         int place = 0;
         for (KeyChange keyChange : keyChanges) {
-            ChangeRows.write(out, number, keyChange, place++, milestoneBefore(keyChange), scratch);
+            long milestone = milestoneBefore(keyChange);
+            ChangeRows.write(out, number, keyChange, place++, milestone, scratch);
+            budget.reportProgress();
             hash.add(keyChange);
             oldVersions.add(number, keyChange.previous());
             if (number != KeyspaceId.CLIENTS) {
                 versionReader.written(keyChange.pair());
+            } else if (milestone != 0) {
+                milestones.put(keyChange.pair(), milestone);
             }
         }
         pending.add(new RevisionChanges(revision, keyChanges));
+        clearCurrent();
+    }
+
+    private void clearCurrent() {
         current = new ArrayList<>(2);
         hasRepeats = false;
         hasDeletes = false;
+        hasChangedOldKey = false;
+        newKeys = 0;
     }
 
     private long milestoneBefore(KeyChange keyChange) {
@@ -315,17 +376,25 @@ public final class PendingKeyspace {
         int savedCount = current.size();
         boolean hadRepeats = hasRepeats;
         boolean hadDeletes = hasDeletes;
+        boolean hadChangedOldKey = hasChangedOldKey;
+        int savedNewKeys = newKeys;
         return () -> {
             unchanged = null;
             ofIndex.run();
             current = new ArrayList<>(savedChanges.subList(0, savedCount));
             hasRepeats = hadRepeats;
             hasDeletes = hadDeletes;
+            hasChangedOldKey = hadChangedOldKey;
+            newKeys = savedNewKeys;
         };
     }
 
-    /// Frees the memory for rolling back the current command.
+    /// Frees the memory for rolling back the current command, which has ended.
     public void forgetSavepoints() {
+        if (!current.isEmpty()) {
+            // These changes have cancelled each other.
+            clearCurrent();
+        }
         if (index.forgetSavepoints()) {
             unchanged = null;
         }
@@ -341,16 +410,11 @@ public final class PendingKeyspace {
         return publishedRevision;
     }
 
-    /// Passes the pairs that a range had at a published revision to the visitor, without their
-    /// values.
-    void publishedAt(KeyRange range, long revision, PastVersionReader pastVersionReader, RangeReader.Visitor visitor) {
-        pastVersionReader.at(published.keys(), range, revision, visitor);
-    }
-
     /// Returns the immutable state of this keyspace. Call it after all changes up to `revision`
     /// have been written to the engine.
     public KeyspaceState publish(long revision) {
         pendingPairs.clear();
+        milestones.clear();
         publishedRevision = revision;
         if (!isPublished) {
             published = index.state();

@@ -1,7 +1,6 @@
 package io.althing.store.keyspace;
 
 import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyValue;
 import io.althing.store.watch.KeyChange;
 import java.util.List;
 import java.util.TreeMap;
@@ -15,7 +14,7 @@ final class PendingPairs {
 
     private static final class Index {
         final List<KeyChange> keyChanges;
-        final TreeMap<Bytes, KeyValue> pairs = new TreeMap<>();
+        final TreeMap<Bytes, KeyChange> puts = new TreeMap<>();
         int count;
 
         Index(List<KeyChange> keyChanges) {
@@ -25,18 +24,18 @@ final class PendingPairs {
 
     private final TreeMap<Long, Index> byRevision = new TreeMap<>();
 
-    /// Returns the pair that a revision has written for a key, or null if the revision did not
+    /// Returns the put of a key in a revision, or null if the revision did not
     /// change the key. The key's last change in the revision must be a put.
     ///
     /// @param keyChanges the changes of the revision. Until [#forget] is called, the same list
     ///     object may only be appended to
     @SuppressWarnings("ReferenceEquality") // A savepoint replaces the list.
     @Nullable
-    KeyValue find(List<KeyChange> keyChanges, long revision, Bytes key) {
+    KeyChange find(List<KeyChange> keyChanges, long revision, Bytes key) {
         if (keyChanges.size() <= SEARCHED_MAX) {
             for (KeyChange keyChange : keyChanges.reversed()) {
                 if (keyChange.pair().key().equals(key)) {
-                    return keyChange.pair();
+                    return keyChange;
                 }
             }
             return null;
@@ -49,10 +48,10 @@ final class PendingPairs {
         for (; index.count < keyChanges.size(); index.count++) {
             KeyChange keyChange = keyChanges.get(index.count);
             if (!keyChange.isDelete()) {
-                index.pairs.put(keyChange.pair().key(), keyChange.pair());
+                index.puts.put(keyChange.pair().key(), keyChange);
             }
         }
-        return index.pairs.get(key);
+        return index.puts.get(key);
     }
 
     void forget(long revision) {

@@ -1,25 +1,76 @@
 package io.althing.store.keyspace;
 
+import io.althing.store.command.Command;
 import io.althing.store.command.MemoryBudget;
-import io.althing.store.data.Bytes;
+import io.althing.store.command.RangeQuery;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.WorkBudget;
+import io.althing.store.engine.Engine;
 import io.althing.store.tree.Tree;
-import io.althing.store.watch.KeyChange;
-import io.althing.store.watch.RevisionChanges;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The source for reads inside a transaction. It includes the transaction's own changes and those
 /// of earlier commands, whether or not they are published.
-///
-/// @param present returns the revision that a read inside the current command reports
-public record PendingSource(PendingKeyspace keyspace, PastVersionReader pastVersionReader, LongSupplier present)
-        implements RangeReader.Source {
+public final class PendingSource implements RangeReader.Source {
+    /// The heap for the deletions that the reads of the past remember until the next publication.
+    private static final long REMEMBERED_BYTES_MAX = 4 << 20;
+
+    private final PendingKeyspace keyspace;
+    private final Engine engine;
+    private final LongSupplier present;
+    private final LongSupplier compacted;
+
+    /// The keys before the current command, if it reads at a revision; otherwise null.
+    private @Nullable Tree<KeyEntry> keysBefore;
+
+    private @Nullable HistoryRows history;
+
+    /// Creates the source for the keyspace of clients.
+    ///
+    /// @param present returns the revision that a read inside the current command reports
+    /// @param compacted returns the compacted revision, including unpublished compactions
+    public PendingSource(PendingKeyspace keyspace, Engine engine, LongSupplier present, LongSupplier compacted) {
+        this.keyspace = keyspace;
+        this.engine = engine;
+        this.present = present;
+        this.compacted = compacted;
+    }
+
+    /// Must be called before a command changes anything.
+    public void beginCommand(Command command) {
+        // Keeping a version of the index makes the next changes copy their pages, so only few commands do it.
+        keysBefore = readsAtRevision(command) ? keyspace.frozenKeys() : null;
+    }
+
+    private static boolean readsAtRevision(Object request) {
+        return switch (request) {
+            case RangeQuery query -> query.revision() > 0;
+            case Command.Transaction(var _, var success, var failure) ->
+                anyReadsAtRevision(success) || anyReadsAtRevision(failure);
+            case Command.Batch(var commands) -> anyReadsAtRevision(commands);
+            default -> false;
+        };
+    }
+
+    private static boolean anyReadsAtRevision(List<?> requests) {
+        for (Object each : requests) {
+            if (readsAtRevision(each)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Must be called at each publication and each compaction.
+    public void forgetHistory() {
+        history = null;
+    }
+
     @Override
     public long revision() {
         return present.getAsLong();
@@ -40,68 +91,13 @@ public record PendingSource(PendingKeyspace keyspace, PastVersionReader pastVers
         return null;
     }
 
-    /// Published revisions are read from the engine; pending revisions up to the requested one are
-    /// merged into them.
     @Override
     public void at(KeyRange range, long revision, RangeReader.Visitor visitor) {
-        if (revision <= keyspace.publishedRevision()) {
-            keyspace.publishedAt(range, revision, pastVersionReader, visitor);
-            return;
+        if (history == null) {
+            var pending = new PendingHistory(keyspace, compacted.getAsLong());
+            history = new HistoryRows(engine, budget(), pending, REMEMBERED_BYTES_MAX);
         }
-        // Only a few changes are pending: the last one of each key counts.
-        var pending = new TreeMap<Bytes, KeyChange>();
-        for (RevisionChanges each : keyspace.pending()) {
-            if (each.revision() <= revision) {
-                each.keyChanges().stream()
-                        .filter(keyChange -> range.contains(keyChange.pair().key()))
-                        .forEach(keyChange -> pending.put(keyChange.pair().key(), keyChange));
-            }
-        }
-        var merge = new Overlay(pending, visitor);
-        keyspace.publishedAt(range, keyspace.publishedRevision(), pastVersionReader, merge);
-        merge.showBefore(null);
-    }
-
-    /// Merges pending changes into published pairs, both in key order.
-    private static final class Overlay implements RangeReader.Visitor {
-        private final TreeMap<Bytes, KeyChange> pending;
-        private final RangeReader.Visitor visitor;
-        private boolean goesOn = true;
-
-        Overlay(TreeMap<Bytes, KeyChange> pending, RangeReader.Visitor visitor) {
-            this.pending = pending;
-            this.visitor = visitor;
-        }
-
-        @Override
-        public boolean visit(KeyValue bare, int valueBytes) {
-            showBefore(bare.key());
-            var keyChange = pending.remove(bare.key());
-            if (keyChange == null) {
-                goesOn = goesOn && visitor.visit(bare, valueBytes);
-            } else {
-                show(keyChange);
-            }
-            return goesOn;
-        }
-
-        /// Visits the pending changes whose keys sort before `key`, or all remaining ones if `key`
-        /// is null.
-        void showBefore(@Nullable Bytes key) {
-            while (goesOn
-                    && !pending.isEmpty()
-                    && (key == null || pending.firstKey().compareTo(key) < 0)) {
-                show(pending.pollFirstEntry().getValue());
-            }
-        }
-
-        private void show(KeyChange keyChange) {
-            if (goesOn && !keyChange.isDelete()) {
-                var pair = keyChange.pair();
-                goesOn = visitor.visit(
-                        RangeReader.withValue(pair, Bytes.EMPTY), pair.value().length());
-            }
-        }
+        new PastVersionReader(history, budget()).at(Objects.requireNonNull(keysBefore), range, revision, visitor);
     }
 
     @Override

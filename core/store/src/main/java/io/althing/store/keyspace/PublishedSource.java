@@ -4,6 +4,7 @@ import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.WorkBudget;
+import io.althing.store.engine.Engine;
 import io.althing.store.module.VersionCompactedException;
 import io.althing.store.tree.Tree;
 import java.util.List;
@@ -15,13 +16,13 @@ public record PublishedSource(
         Tree<KeyEntry> keys,
         long revision,
         VersionReader versionReader,
-        PastVersionReader pastVersionReader,
+        Engine engine,
         PastIndexCache pastIndexCache,
         WorkBudget budget)
         implements RangeReader.Source {
     /// Returns a copy of this source that charges its work to the given budget.
     public PublishedSource charging(WorkBudget other) {
-        return new PublishedSource(keys, revision, versionReader, pastVersionReader, pastIndexCache, other);
+        return new PublishedSource(keys, revision, versionReader, engine, pastIndexCache, other);
     }
 
     @Override
@@ -31,7 +32,8 @@ public record PublishedSource(
 
     @Override
     public void at(KeyRange range, long pastRevision, RangeReader.Visitor visitor) {
-        pastVersionReader.at(keys, range, pastRevision, visitor);
+        new PastVersionReader(new HistoryRows(engine, budget, HistoryRows.Unpublished.NONE, 0), budget)
+                .at(keys, range, pastRevision, visitor);
     }
 
     @Override

@@ -13,8 +13,6 @@ import io.althing.store.data.WorkBudget;
 import io.althing.store.tree.Tree;
 import io.althing.store.tree.TreeCursor;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -71,9 +69,9 @@ public final class RangeReader {
         if (isInKeyOrder) {
             return readInKeyOrder(source, keys, query, count, memoryBudget);
         }
-        var filterCollector = new FilterCollector(query, memoryBudget);
-        visitRange(keys, query.range(), charged(source, false, filterCollector));
-        return answer(source, query, filterCollector.pairs, count, memoryBudget);
+        var sorter = new PairSorter(source, query, memoryBudget);
+        visitRange(keys, query.range(), charged(source, false, sorter));
+        return sorter.result();
     }
 
     /// Reads one page of a range in key order. The caller must have checked the revision. The
@@ -148,9 +146,9 @@ public final class RangeReader {
             return new CommandResult.Range(
                     source.revision(), pairs, limitCollector.seen, limitCollector.pairs.size() < limitCollector.seen);
         }
-        var filterCollector = new FilterCollector(query, memoryBudget);
-        source.at(query.range(), query.revision(), charged(source, true, filterCollector));
-        return answer(source, query, filterCollector.pairs, filterCollector.seen, memoryBudget);
+        var sorter = new PairSorter(source, query, memoryBudget);
+        source.at(query.range(), query.revision(), charged(source, true, sorter));
+        return sorter.result();
     }
 
     /// Reads a single key with one index lookup. This is the most frequent kind of read.
@@ -186,45 +184,12 @@ public final class RangeReader {
         return new CommandResult.Range(source.revision(), pairs, count, wanted < count);
     }
 
-    private static CommandResult.Range answer(
-            Source source, RangeQuery query, List<KeyValue> kept, long count, MemoryBudget memoryBudget) {
-        boolean byValue = query.target() == Target.VALUE;
-        var sorted = sort(query, byValue ? source.withValues(kept, memoryBudget) : kept);
-        boolean hasMore = query.limit() > 0 && sorted.size() > query.limit();
-        var cut = hasMore ? sorted.subList(0, (int) query.limit()) : sorted;
-        List<KeyValue> pairs = query.keysOnly()
-                ? (byValue ? cut.stream().map(RangeReader::withoutValue).toList() : List.copyOf(cut))
-                : (byValue ? List.copyOf(cut) : source.withValues(cut, memoryBudget));
-        return new CommandResult.Range(source.revision(), pairs, count, hasMore);
-    }
-
-    private static List<KeyValue> sort(RangeQuery query, List<KeyValue> inKeyOrder) {
-        if (query.target() == Target.KEY) {
-            return query.order() == Order.DESCEND ? inKeyOrder.reversed() : inKeyOrder;
-        }
-        Comparator<KeyValue> order = switch (query.target()) {
-            case KEY -> Comparator.comparing(KeyValue::key);
-            case VERSION -> Comparator.comparingLong(KeyValue::version);
-            case CREATE -> Comparator.comparingLong(KeyValue::createRevision);
-            case MOD -> Comparator.comparingLong(KeyValue::modRevision);
-            case VALUE -> Comparator.comparing(KeyValue::value);
-        };
-        var sorted = new ArrayList<>(inKeyOrder);
-        sorted.sort(query.order() == Order.DESCEND ? Collections.reverseOrder(order) : order);
-        return sorted;
-    }
-
-    private static KeyValue withoutValue(KeyValue pair) {
-        return new KeyValue(
-                pair.key(), pair.createRevision(), pair.modRevision(), pair.version(), Bytes.EMPTY, pair.lease());
-    }
-
     public static KeyValue withValue(KeyValue bare, Bytes value) {
         return new KeyValue(bare.key(), bare.createRevision(), bare.modRevision(), bare.version(), value, bare.lease());
     }
 
     /// Collects pairs, and stops when the client has cancelled the request.
-    private abstract static class PairCollector implements Visitor {
+    abstract static class PairCollector implements Visitor {
         private static final int CANCEL_CHECK_EVERY = 1_024;
 
         final List<KeyValue> pairs = new ArrayList<>();
@@ -259,26 +224,6 @@ public final class RangeReader {
             count();
             if (pairs.size() < limit) {
                 memoryBudget.reserve(MemoryBudget.sizeWithoutValue(bare) + (withValues ? valueBytes : 0));
-                pairs.add(bare);
-            }
-            return true;
-        }
-    }
-
-    /// Keeps the pairs that match a query's filters.
-    private static final class FilterCollector extends PairCollector {
-        private final RangeQuery query;
-
-        FilterCollector(RangeQuery query, MemoryBudget memoryBudget) {
-            super(memoryBudget);
-            this.query = query;
-        }
-
-        @Override
-        public boolean visit(KeyValue bare, int valueBytes) {
-            count();
-            if (query.passes(bare)) {
-                memoryBudget.reserve(MemoryBudget.sizeWithoutValue(bare));
                 pairs.add(bare);
             }
             return true;

@@ -29,13 +29,12 @@ final class LeafNode extends TreeNode {
                 fields.splice(position, position, PackedBytes.of(entryFields), editor));
     }
 
-    /// Returns a leaf without the entry at a position.
+    /// Returns a leaf without the entries from `from` (inclusive) to `to` (exclusive).
     ///
     /// @param editor see [PackedBytes#splice]
-    LeafNode without(int position, Object editor) {
+    LeafNode without(int from, int to, Object editor) {
         return new LeafNode(
-                keys.splice(position, position + 1, PackedBytes.EMPTY, editor),
-                fields.splice(position, position + 1, PackedBytes.EMPTY, editor));
+                keys.splice(from, to, PackedBytes.EMPTY, editor), fields.splice(from, to, PackedBytes.EMPTY, editor));
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A list of byte strings that share one array. Compared with one object for each string, this
@@ -90,6 +91,17 @@ final class PackedBytes {
             }
         }
         return -low - 1;
+    }
+
+    /// Returns how many of the first `keys` equal the strings from `position` on.
+    int matches(int position, List<byte[]> keys) {
+        int end = position;
+        while (end < size
+                && end - position < keys.size()
+                && compare(start(end), ends[end], keys.get(end - position)) == 0) {
+            end++;
+        }
+        return end - position;
     }
 
     private int compare(int from, int to, byte[] key) {

@@ -115,6 +115,19 @@ public final class TreeEditor<E extends TreeEntry> {
         change(key, null);
     }
 
+    /// Removes the entries with these keys, which must be in ascending order. Keys that are
+    /// neighbours in a leaf are removed together, which makes a range many times faster.
+    ///
+    /// @param onProgress is called after each change of a leaf
+    public void removeAll(List<byte[]> keys, Runnable onProgress) {
+        for (int done = 0; done < keys.size(); ) {
+            int sizeBefore = current.size();
+            change(keys.get(done), null, keys.subList(done + 1, keys.size()));
+            done += Math.max(1, sizeBefore - current.size());
+            onProgress.run();
+        }
+    }
+
     /// Estimates the heap of the nodes that were created since the last [#write].
     public long dirtyBytes() {
         return dirtyBytes;
@@ -128,10 +141,14 @@ public final class TreeEditor<E extends TreeEntry> {
     }
 
     private void change(byte[] key, byte @Nullable [] fields) {
+        change(key, fields, List.of());
+    }
+
+    private void change(byte[] key, byte @Nullable [] fields, List<byte[]> following) {
         if (isRecording && undo.size() == UNDONE_CHANGES_MAX) {
             undo.add(returnToCurrent());
         }
-        TreeNode root = changed(current.root, key, fields);
+        TreeNode root = changed(current.root, key, fields, following);
         if (root.isTooLarge(pager.fanOut)) {
             root = split(root, key);
         } else if (root instanceof InnerNode inner && inner.size() == 1) {
@@ -148,33 +165,35 @@ public final class TreeEditor<E extends TreeEntry> {
     /// its parent corrects.
     ///
     /// @param fields the fields of the entry to put, or null to remove the entry
-    private TreeNode changed(PageRef ref, byte[] key, byte @Nullable [] fields) {
+    /// @param following keys that are removed too, as far as they directly follow in the same leaf
+    private TreeNode changed(PageRef ref, byte[] key, byte @Nullable [] fields, List<byte[]> following) {
         TreeNode before = nodeToCopy(ref);
         TreeNode after = switch (before) {
-            case LeafNode leaf -> changed(leaf, key, fields);
-            case InnerNode inner -> changed(inner, key, fields);
+            case LeafNode leaf -> changed(leaf, key, fields, following);
+            case InnerNode inner -> changed(inner, key, fields, following);
         };
         dirtyBytes += after.heapBytes() - before.heapBytes();
         return after;
     }
 
-    private LeafNode changed(LeafNode leaf, byte[] key, byte @Nullable [] fields) {
+    private LeafNode changed(LeafNode leaf, byte[] key, byte @Nullable [] fields, List<byte[]> following) {
         int found = leaf.keys.search(key);
+        int count = found < 0 ? 0 : 1 + leaf.keys.matches(found + 1, following);
         if (isRecording && undo.size() < UNDONE_CHANGES_MAX) {
             byte[] oldFields = found < 0 ? null : leaf.fields.get(found);
             // Return to the very version that readers have, not to an equal one. Otherwise the next checkpoint would
             // replace their pages, although no newer revision tells them to move on.
-            undo.add(isShared ? returnToCurrent() : () -> change(key, oldFields));
+            undo.add(isShared || count > 1 ? returnToCurrent() : () -> change(key, oldFields));
         }
         if (fields == null) {
-            return found < 0 ? leaf : leaf.without(found, owner);
+            return found < 0 ? leaf : leaf.without(found, found + count, owner);
         }
         return leaf.with(found, key, fields, owner);
     }
 
-    private InnerNode changed(InnerNode parent, byte[] key, byte @Nullable [] fields) {
+    private InnerNode changed(InnerNode parent, byte[] key, byte @Nullable [] fields, List<byte[]> following) {
         int position = parent.childOf(key);
-        TreeNode child = changed(parent.children[position], key, fields);
+        TreeNode child = changed(parent.children[position], key, fields, following);
         if (child.isTooLarge(pager.fanOut)) {
             return parent.splice(position, position + 1, split(child, key));
         }

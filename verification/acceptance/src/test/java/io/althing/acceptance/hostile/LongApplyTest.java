@@ -73,11 +73,11 @@ class LongApplyTest {
         for (int done = 0; done < KEYS; done += PUTS_PER_TRANSACTION) {
             var puts = IntStream.range(done, done + PUTS_PER_TRANSACTION)
                     .mapToObj(i -> Requests.put("/prefix/key-%08d".formatted(i), "value"));
-            keys(client).txn(TxnRequest.newBuilder().addAllSuccess(puts.toList()).build());
+            keys(client)
+                    .txn(TxnRequest.newBuilder().addAllSuccess(puts.toList()).build());
         }
-        var oldest = firstKey()
-                .setSortTarget(RangeRequest.SortTarget.CREATE)
-                .setSortOrder(RangeRequest.SortOrder.ASCEND);
+        var oldest =
+                firstKey().setSortTarget(RangeRequest.SortTarget.CREATE).setSortOrder(RangeRequest.SortOrder.ASCEND);
         var deletion = DeleteRangeRequest.newBuilder().setKey(FROM).setRangeEnd(TO);
         var softly = new SoftAssertions();
 
@@ -89,12 +89,15 @@ class LongApplyTest {
                 .contains("deleted: " + KEYS);
         long revision = keys(client).range(firstKey().build()).getHeader().getRevision();
         TxnRequest pastReads = putAndReads(firstKey().setRevision(revision), 127);
-        softly.assertThat(beside("put and 127 reads of the past", () -> keys(client).txn(pastReads)))
+        softly.assertThat(beside(
+                        "put and 127 reads of the past", () -> keys(client).txn(pastReads)))
                 .contains("INVALID_ARGUMENT", "steps");
         var compaction = CompactionRequest.newBuilder().setRevision(revision).setPhysical(true);
         softly.assertThat(beside("compaction", () -> keys(client).compact(compaction.build())))
                 .contains("revision");
-        softly.assertThat(beside("the same reads after the compaction", () -> keys(client).txn(pastReads)))
+        softly.assertThat(beside(
+                        "the same reads after the compaction",
+                        () -> keys(client).txn(pastReads)))
                 .contains("succeeded: true");
         for (int i = 0; i < 2; i++) {
             softly.assertThat(beside("Consul's 14 x 6,000 tags", this::alternateTags))
@@ -128,7 +131,9 @@ class LongApplyTest {
                 .map("""
                         {"Service":{"Verb":"set","Node":"n","Service":{"ID":"s","Service":"s","Tags":[%s]}}}"""::formatted)
                 .collect(Collectors.joining(
-                        ",", "[{\"Node\":{\"Verb\":\"set\",\"Node\":{\"Node\":\"n\",\"Address\":\"10.0.0.1\"}}},", "]"));
+                        ",",
+                        "[{\"Node\":{\"Verb\":\"set\",\"Node\":{\"Node\":\"n\",\"Address\":\"10.0.0.1\"}}},",
+                        "]"));
         var url = URI.create("http://" + cluster.protocolAddresses("consul").getFirst() + "/v1/txn");
         try (HttpClient http = HttpClient.newHttpClient()) {
             var request = HttpRequest.newBuilder(url).PUT(HttpRequest.BodyPublishers.ofString(body));

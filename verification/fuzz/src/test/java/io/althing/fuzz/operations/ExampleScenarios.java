@@ -66,7 +66,8 @@ record ExampleScenarios(GoldenLog log, GoldenLog.Example example) {
                 all.add(scenario("long " + place.path() + " #" + text, meter -> grow(meter, ELEMENTS, longer)));
             }
         }
-        all.add(scenario("all lists", meter -> grow(meter, ELEMENTS, (size, salt) -> withAllLists(example, size, salt))));
+        all.add(scenario(
+                "all lists", meter -> grow(meter, ELEMENTS, (size, salt) -> withAllLists(example, size, salt))));
         return all.stream();
     }
 
@@ -107,7 +108,8 @@ record ExampleScenarios(GoldenLog log, GoldenLog.Example example) {
         if (!(list.value() instanceof List<?> own && Place.in(other).getLast().value() instanceof List<?> others)) {
             return null;
         }
-        return list.adding(Stream.of(others, own, others).<Object>flatMap(List::stream).toList(), key -> key);
+        return list.adding(
+                Stream.of(others, own, others).<Object>flatMap(List::stream).toList(), key -> key);
     }
 
     /// Creates many things that differ in one text.
@@ -202,7 +204,9 @@ record ExampleScenarios(GoldenLog log, GoldenLog.Example example) {
     /// Returns an element of a collection or a key of a map, which is generated if there is none.
     private @Nullable Object elementOf(Place list) {
         Collection<?> elements = list.value() instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) list.value();
-        return elements.isEmpty() ? create(list.elementType(0)) : List.copyOf(elements).getLast();
+        return elements.isEmpty()
+                ? create(list.elementType(0))
+                : List.copyOf(elements).getLast();
     }
 
     private @Nullable Object create(Type type) {

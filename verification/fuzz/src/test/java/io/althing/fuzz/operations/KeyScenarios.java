@@ -47,6 +47,10 @@ final class KeyScenarios {
                     readAt(meter, "before the keys", 1);
                     meter.measure("deletion that returns the keys", new Command.DeleteRange(PREFIX, true));
                 }),
+                scenario("deleted beside a put", meter -> {
+                    fill(meter, KEYS, 0);
+                    meter.measure("deletion", new Command.Transaction(List.of(), List.of(DELETION, WRITE), List.of()));
+                }),
                 scenario("deleted", KeyScenarios::deleteAndCompact),
                 scenario("deleted in the same entry", meter -> {
                     fill(meter, KEYS, 0);

@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 record Place(String path, Type type, Object value, Function<Object, @Nullable Object> replace) {
     /// Returns the places in a value. Of a list, only the last element is entered.
     static List<Place> in(Object value) {
-        return new Place("", value.getClass(), value, other -> other).withParts().toList();
+        return new Place("", value.getClass(), value, other -> other)
+                .withParts()
+                .toList();
     }
 
     private Stream<Place> withParts() {

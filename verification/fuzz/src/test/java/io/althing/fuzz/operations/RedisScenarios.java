@@ -35,9 +35,24 @@ final class RedisScenarios {
     private static final List<String> ARGUMENTS = Stream.concat(
                     Stream.of("*x*y", "0 match *x*y count 9999", "2 k k", "k k k", "d k k", "d 2 k k", NAMES),
                     Stream.of(
-                                    "", "0", "2999", "-2999", "e2999", "d", "0 -1", "0 e2999", "1500 x", "e1 1",
-                                    "-inf +inf", "- +", "0 count 9999", "before e2999 x", "d left right",
-                                    "d e2999", NAMES, PAIRS)
+                                    "",
+                                    "0",
+                                    "2999",
+                                    "-2999",
+                                    "e2999",
+                                    "d",
+                                    "0 -1",
+                                    "0 e2999",
+                                    "1500 x",
+                                    "e1 1",
+                                    "-inf +inf",
+                                    "- +",
+                                    "0 count 9999",
+                                    "before e2999 x",
+                                    "d left right",
+                                    "d e2999",
+                                    NAMES,
+                                    PAIRS)
                             .map(rest -> "k " + rest))
             .toList();
 
@@ -47,18 +62,19 @@ final class RedisScenarios {
     private RedisScenarios() {}
 
     static Stream<CostScenario> all() {
-        return FILLS.stream().map(fill -> new CostScenario("redis " + start(fill), List.of(), false, meter -> {
-            if (!meter.measure("filling", command(fill, 1))) {
-                throw new IllegalStateException("the store has refused " + start(fill));
-            }
-            for (RedisCommand each : RedisCommands.all()) {
-                for (String arguments : ARGUMENTS) {
-                    String line = each.name() + " " + arguments;
-                    Command request = command(line, line.length() > ELEMENTS ? 1 : REPEATS);
-                    meter.measure(start(line), new Command.Batch(List.of(request, FAILING)));
-                }
-            }
-        }));
+        return FILLS.stream()
+                .map(fill -> new CostScenario("redis " + start(fill), List.of(), false, meter -> {
+                    if (!meter.measure("filling", command(fill, 1))) {
+                        throw new IllegalStateException("the store has refused " + start(fill));
+                    }
+                    for (RedisCommand each : RedisCommands.all()) {
+                        for (String arguments : ARGUMENTS) {
+                            String line = each.name() + " " + arguments;
+                            Command request = command(line, line.length() > ELEMENTS ? 1 : REPEATS);
+                            meter.measure(start(line), new Command.Batch(List.of(request, FAILING)));
+                        }
+                    }
+                }));
     }
 
     private static Command command(String line, int repeats) {

@@ -261,11 +261,12 @@ final class InstanceWriter {
     }
 
     private void countTags(String service, Collection<String> before, Collection<String> after) {
+        // TreeSet.removeAll would search the other list for each tag.
         var removed = new TreeSet<>(before);
-        removed.removeAll(after);
+        after.forEach(removed::remove);
         removed.forEach(tag -> countTag(new Tag(service, tag), -1));
         var added = new TreeSet<>(after);
-        added.removeAll(before);
+        before.forEach(added::remove);
         added.forEach(tag -> countTag(new Tag(service, tag), 1));
     }
 
