@@ -22,6 +22,7 @@ import io.althing.store.data.StoreInvariant;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.keyspace.IndexRanges;
+import io.althing.store.keyspace.KeyEntry;
 import io.althing.store.keyspace.PendingKeyspace;
 import io.althing.store.keyspace.RangeReader;
 import io.althing.store.module.ApplySupervisor;
@@ -291,16 +292,17 @@ final class CommandApplier {
     CommandResult delete(Command.DeleteRange delete) {
         budget.delete(
                 delete.range().isSingle() ? 1 : IndexRanges.count(clients().keys(), delete.range()));
-        var entries = IndexRanges.entries(clients().keys(), delete.range(), budget);
+        var entries = clients().entries(delete.range());
         var returned = new ArrayList<KeyValue>();
-        for (int i = 0; delete.returnPrevious() && i < entries.size(); i++) {
-            if (answers.tryReserve(MemoryBudget.PAIR_BYTES + entries.get(i).sizeBytes())) {
-                budget.load(entries.get(i).valueBytes, true);
-                returned.add(entries.get(i).withoutValue());
+        for (KeyEntry entry : delete.returnPrevious() ? entries : List.<KeyEntry>of()) {
+            if (!answers.tryReserve(MemoryBudget.PAIR_BYTES + entry.sizeBytes())) {
+                break;
             }
+            budget.load(entry.valueBytes, true);
+            returned.add(entry.withoutValue());
         }
         List<KeyValue> previous = answers.isExceeded() ? List.of() : clients().withValues(returned);
-        clients().deleteAll(entries, pendingState.nextRevision());
+        pendingState.deleteRange(delete.range(), entries);
         return new CommandResult.Deleted(pendingState.readRevision(), entries.size(), previous);
     }
 

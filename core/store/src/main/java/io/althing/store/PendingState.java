@@ -11,8 +11,10 @@ import io.althing.store.cluster.SiteRole;
 import io.althing.store.cluster.Sites;
 import io.althing.store.cluster.StandbyState;
 import io.althing.store.data.ByteWriter;
+import io.althing.store.data.KeyRange;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.AuthRows;
+import io.althing.store.encoding.DeferredRows;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.encoding.MetaRows;
 import io.althing.store.encoding.SiteRows;
@@ -20,6 +22,7 @@ import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import io.althing.store.index.StoreIndex;
 import io.althing.store.keyspace.CompactedRevisions;
+import io.althing.store.keyspace.KeyEntry;
 import io.althing.store.keyspace.KeyspaceState;
 import io.althing.store.keyspace.LeaseEntry;
 import io.althing.store.keyspace.PendingKeyspace;
@@ -46,6 +49,8 @@ final class PendingState {
     private final PendingLeases leases;
     private final PendingAccounts accounts;
     private final OldVersions oldVersions;
+    private final DeferredRows deferredRows;
+    private final int largeDeletionKeys;
     private final PendingKeyspace clients;
     private final List<PendingKeyspace> modules;
     private final PendingSource source;
@@ -82,6 +87,8 @@ final class PendingState {
         this.engine = engine;
         this.accounts = storeIndex.accounts();
         this.oldVersions = storeIndex.oldVersions();
+        this.deferredRows = storeIndex.deferredRows();
+        this.largeDeletionKeys = storeIndex.options().largeDeletionKeys();
         this.leases = new PendingLeases(start.leases(), storeIndex.attachments(), accounts, budget);
         Function<KeyspaceState, PendingKeyspace> pending = state -> new PendingKeyspace(
                 storeIndex.keyspace(state.number()),
@@ -94,7 +101,7 @@ final class PendingState {
         this.clients = pending.apply(start.clients());
         this.modules = start.modules().stream().map(pending).toList();
         this.publishedModules = start.modules();
-        this.source = new PendingSource(clients, engine, this::readRevision, this::compactedRevision);
+        this.source = new PendingSource(clients, engine, deferredRows, this::readRevision, this::compactedRevision);
         this.audit = AuditLogWriter.load(engine);
         this.authState = start.authState();
         this.log = new PendingLog(start.logState(), this::writeRow);
@@ -302,6 +309,19 @@ final class PendingState {
         return lease != null && !lease.isOfModule;
     }
 
+    /// Deletes all keys of clients in a range. Members may differ in when they write the rows,
+    /// because neither results nor charges depend on it.
+    void deleteRange(KeyRange range, List<KeyEntry> entries) {
+        // Version 1.0 could not open a store with an unfinished deletion.
+        if (entries.size() >= largeDeletionKeys
+                && !budget.isOfFirstLevel()
+                && clients.largeDeletionCount() + deferredRows.deletions().size() < DeferredRows.DELETIONS_MAX) {
+            clients.deleteMany(range, entries, nextRevision());
+        } else {
+            clients.deleteAll(entries, nextRevision());
+        }
+    }
+
     /// Ends an existing lease, and deletes the keys of clients that are attached to it.
     ///
     /// @param isByModule whether a state machine module ends the lease
@@ -398,6 +418,7 @@ final class PendingState {
         out.put(Column.META, MetaRows.stateKey(), state.encode(scratch));
         engine.write(out);
         batch = null;
+        clients.largeDeletions().forEach(deferredRows::add);
         source.forgetHistory();
         if (hasUnpublishedModules) {
             hasUnpublishedModules = false;

@@ -75,7 +75,13 @@ final class PublishedReads {
 
     private PublishedSource source(PublishedState of, PastIndexCache pastIndexes) {
         return new PublishedSource(
-                of.keys(), of.applied().revision(), versionReader, engine, pastIndexes, WorkBudget.UNLIMITED_READ);
+                of.keys(),
+                of.applied().revision(),
+                versionReader,
+                engine,
+                index.deferredRows(),
+                pastIndexes,
+                WorkBudget.UNLIMITED_READ);
     }
 
     CommandResult.Range rangeUnchecked(RangeQuery query) {

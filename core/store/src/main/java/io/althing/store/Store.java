@@ -214,7 +214,7 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
         publishedState = pendingState.publish();
         reads.published(publishedState.applied().revision());
         keyspaces.publish(pendingState);
-        if (storeIndex.hasWrittenEarly()) {
+        if (storeIndex.hasWrittenEarly() && !storeIndex.deferredRows().step()) {
             // The checkpoint is overdue, and only a checkpoint finds the pages that are no longer needed.
             checkpointIndex();
         }
@@ -228,6 +228,9 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
     /// Deletes a bounded number of compacted versions, and returns whether more are left. Call it
     /// on the apply thread, when all applied entries are published.
     public boolean compactStep() {
+        if (storeIndex.deferredRows().step()) {
+            return true;
+        }
         long compactedRevision = compactionTask.highestRevision(publishedState.compacted());
         if (storeIndex.checkpointRevision() < compactedRevision) {
             // A start reads the changes after the last checkpoint, so none of them may be deleted.
@@ -244,13 +247,18 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
     /// Returns whether [#maintainIndex] has work. A checkpoint is due sooner if the member is idle.
     /// Call it on the apply thread.
     public boolean isIndexMaintenanceDue(boolean isIdle) {
-        return storeIndex.isCheckpointDue(isIdle)
+        return !storeIndex.deferredRows().deletions().isEmpty()
+                || storeIndex.isCheckpointDue(isIdle)
                 || storeIndex.hasPagesToDelete(applied().timeMillis());
     }
 
-    /// Writes a checkpoint of the index if one is due, or else deletes some of its unused pages.
-    /// Call it on the apply thread, when all applied entries are published.
+    /// Does the first that is due: writes some rows of a large deletion, writes a checkpoint of the
+    /// index, or deletes some of its unused pages. Call it on the apply thread, when all applied
+    /// entries are published.
     public void maintainIndex(boolean isIdle) {
+        if (storeIndex.deferredRows().step()) {
+            return;
+        }
         if (storeIndex.isCheckpointDue(isIdle)) {
             checkpointIndex();
         } else {

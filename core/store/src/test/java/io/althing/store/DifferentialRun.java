@@ -4,6 +4,7 @@ import static io.althing.store.command.MemoryBudget.UNBOUNDED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.store.auth.Caller;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.RangePageQuery;
@@ -11,6 +12,7 @@ import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
+import io.althing.store.encoding.DeferredRows;
 import io.althing.store.engine.CrashableDirectory;
 import io.althing.store.index.StoreOptions;
 import io.althing.store.watch.WatchHub;
@@ -24,6 +26,7 @@ import java.util.TreeMap;
 /// watches on the second.
 final class DifferentialRun {
     private static final int WATCHERS = 6;
+    private static final int LAST_INDEX_OF_FIRST_LEVEL = 500;
 
     private record Entry(long term, long index, List<Command> commands, List<CommandResult> expected) {}
 
@@ -38,6 +41,10 @@ final class DifferentialRun {
     private final TreeMap<Long, Entry> log = new TreeMap<>();
     private final TreeMap<Long, Long> hashes = new TreeMap<>();
     private final TreeMap<Long, Long> revisions = new TreeMap<>();
+
+    /// The charge of each entry, which must not depend on batching, caches or crashes.
+    final TreeMap<Long, Long> steps = new TreeMap<>();
+
     private final List<ReferenceWatcher> watchers = new ArrayList<>();
     private final StoreOptions options;
     private Store store;
@@ -90,6 +97,10 @@ final class DifferentialRun {
             batch.add(command);
             expected.add(referenceStore.apply(term, index, command));
         }
+        if (index == LAST_INDEX_OF_FIRST_LEVEL) {
+            batch.add(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST));
+            expected.add(new CommandResult.Done(referenceStore.revision));
+        }
         var entry = new Entry(term, index, batch, expected);
         log.put(index, entry);
         revisions.put(index, referenceStore.revision);
@@ -100,6 +111,7 @@ final class DifferentialRun {
     private void apply(Entry entry) {
         var commandResults = store.apply(entry.term, entry.index, entry.commands);
         assertThat(commandResults).isEqualTo(entry.expected);
+        assertThat(store.lastSteps()).isEqualTo(steps.computeIfAbsent(entry.index, _ -> store.lastSteps()));
     }
 
     private void publish() {
@@ -115,12 +127,16 @@ final class DifferentialRun {
             var flushed = store.flush();
             log.headMap(flushed.index(), true).clear();
         }
-        int chance = random.nextInt(400);
+        int chance = random.nextInt(hasDeferredRows() ? 80 : 400);
         if (chance == 0) {
             crash();
         } else if (chance == 1) {
             replaceUnderWatchers();
         }
+    }
+
+    private boolean hasDeferredRows() {
+        return !new DeferredRows(store.engine(), 1).readNotes().isEmpty();
     }
 
     private void checkPublished() {

@@ -13,10 +13,11 @@ class DifferentialTest {
     private static final long SEED = 20_261_120;
 
     @Test
-    void bothEnginesMatchTheModelThroughCrashesWithTheSameHash(@TempDir Path directory) {
-        long ofMemory = new DifferentialRun(CrashableDirectory.memory(), SEED, 1, OPERATIONS).run();
-        long ofRocksDb = new DifferentialRun(CrashableDirectory.rocksDb(directory), SEED, 2, OPERATIONS).run();
-        assertThat(ofRocksDb).isEqualTo(ofMemory);
+    void bothEnginesMatchTheModelThroughCrashesWithTheSameHashAndCharges(@TempDir Path directory) {
+        var inMemory = new DifferentialRun(CrashableDirectory.memory(), SEED, 1, OPERATIONS);
+        var onRocksDb = new DifferentialRun(CrashableDirectory.rocksDb(directory), SEED, 2, OPERATIONS);
+        assertThat(onRocksDb.run()).isEqualTo(inMemory.run());
+        assertThat(onRocksDb.steps).isEqualTo(inMemory.steps);
     }
 
     @Test

@@ -56,25 +56,29 @@ public final class OldVersions {
         }
     }
 
+    /// Returns the bytes with which a version counts.
+    public static long bytesOf(SupersededVersion version) {
+        return version.sizeBytes() + OVERHEAD_BYTES;
+    }
+
     /// Counts a version that a change has superseded.
     public void add(int keyspace, SupersededVersion version) {
-        count(addedBytes, keyspace, version, 1);
-    }
-
-    /// Stops counting a version that is being deleted from the disk.
-    public void remove(int keyspace, SupersededVersion version) {
-        count(removedBytes, keyspace, version, -1);
-    }
-
-    private void count(AtomicLongArray totals, int keyspace, SupersededVersion version, int sign) {
-        if (version.revision() == 0) {
-            return;
+        if (version.revision() != 0) {
+            addedBytes.addAndGet(keyspace, bytesOf(version));
+            changed(keyspace, version.account(), bytesOf(version));
         }
-        long bytes = version.sizeBytes() + OVERHEAD_BYTES;
-        totals.addAndGet(keyspace, bytes);
+    }
+
+    /// Stops counting versions that are being deleted from the disk.
+    public void remove(int keyspace, long account, long bytes) {
+        removedBytes.addAndGet(keyspace, bytes);
+        changed(keyspace, account, -bytes);
+    }
+
+    private void changed(int keyspace, long account, long bytes) {
         changedKeyspaces.set(keyspace);
-        if (version.account() != 0) {
-            changedShares.computeIfAbsent(new Share(version.account(), keyspace), _ -> new long[1])[0] += sign * bytes;
+        if (account != 0) {
+            changedShares.computeIfAbsent(new Share(account, keyspace), _ -> new long[1])[0] += bytes;
         }
     }
 

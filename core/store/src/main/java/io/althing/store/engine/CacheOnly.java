@@ -64,7 +64,7 @@ public final class CacheOnly {
     }
 
     /// Engines call this before each read.
-    static void beforeRead() {
+    public static void beforeRead() {
         ThreadState state = STATE.get();
         if (state.isActive) {
             throw new CacheMiss();

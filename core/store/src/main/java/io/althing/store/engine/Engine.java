@@ -22,6 +22,7 @@ public interface Engine extends AutoCloseable {
     /// `to` is null. The cursor sees the content at the time of this call.
     Cursor scan(Column column, byte[] from, byte @Nullable [] to);
 
+    /// Writes a batch atomically. Several threads may call this at the same time.
     void write(Batch batch);
 
     /// Makes every batch written before this call durable. May be called from another thread than

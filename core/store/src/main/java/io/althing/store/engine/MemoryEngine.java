@@ -49,7 +49,7 @@ final class MemoryEngine implements Engine {
     }
 
     @Override
-    public void write(Batch batch) {
+    public synchronized void write(Batch batch) {
         checkOpen();
         ((MemoryBatch) batch).changes.forEach(change -> change.applyTo(editor));
         content = editor.publish();

@@ -10,7 +10,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Failed writes and flushes are only thrown, because their threads stop the member themselves.
 public final class ReportingEngine implements Engine {
+    /// Is called on the reading thread before each scan, with the arguments of [Engine#scan].
+    public interface ScanListener {
+        void beforeScan(Column column, byte[] from, byte @Nullable [] to);
+    }
+
     private final Engine engine;
+    private volatile ScanListener scanListener = (_, _, _) -> {};
     private volatile Consumer<EngineFailure> listener = _ -> {};
 
     public ReportingEngine(Engine engine) {
@@ -20,6 +26,10 @@ public final class ReportingEngine implements Engine {
     /// Sets the listener, which is called on the thread whose read has failed.
     public void reportTo(Consumer<EngineFailure> other) {
         listener = other;
+    }
+
+    public void announceScansTo(ScanListener other) {
+        scanListener = other;
     }
 
     public Consumer<EngineFailure> listener() {
@@ -53,6 +63,11 @@ public final class ReportingEngine implements Engine {
 
     @Override
     public Cursor scan(Column column, byte[] from, byte @Nullable [] to) {
+        try {
+            scanListener.beforeScan(column, from, to);
+        } catch (EngineFailure e) {
+            throw report(e);
+        }
         return new ReportingCursor(engine.scan(column, from, to));
     }
 

@@ -12,7 +12,9 @@ import io.althing.store.engine.Engine;
 import io.althing.store.keyspace.CompactedRevisions;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// Deletes compacted versions from the engine, in steps of bounded size.
 ///
@@ -25,11 +27,15 @@ import java.util.concurrent.atomic.AtomicLong;
 /// The progress of this task differs between members, so it must never be visible in a result.
 public final class CompactionTask {
     /// A step is limited both in revisions and in changes, because one revision can hold many
-    /// changes.
+    /// changes. So a step can end within a revision.
     private static final int STEP_REVISIONS_MIN = 1_000;
 
     private static final int STEP_REVISIONS_MAX = 20_000;
     private static final int CHANGES_PER_REVISION = 10;
+
+    /// @param row the first row that is not yet processed
+    /// @param compactedRevision the target of the interrupted step, which holds for its continuation
+    private record Interruption(byte[] row, long compactedRevision) {}
 
     private final Engine engine;
     private final OldVersions oldVersions;
@@ -40,6 +46,13 @@ public final class CompactionTask {
 
     /// For each keyspace, the revision up to which superseded versions have been deleted.
     private final long[] completed = new long[KeyspaceId.MAX + 1];
+
+    /// Where the last step has ended within a revision, or null if it has ended between two.
+    private @Nullable Interruption interruption;
+
+    /// The bytes, by account, of the deleted versions that [#oldVersions] still counts. They are
+    /// subtracted when their revision is completed, because a crash repeats an incomplete one.
+    private final TreeMap<Long, Long> uncountedBytes = new TreeMap<>();
 
     /// The store's revision at the last step, if that step left work; otherwise 0.
     private long revisionAtLastStep;
@@ -81,44 +94,51 @@ public final class CompactionTask {
         if (!hasWork(compacted)) {
             return false;
         }
-        int keyspace;
-        do {
-            keyspace = keyspaces.remove();
-            keyspaces.add(keyspace);
-        } while (completed[keyspace] >= compacted.of(keyspace));
         long written = revisionAtLastStep == 0 ? 0 : storeRevision - revisionAtLastStep;
-        step(keyspace, compacted.of(keyspace), Math.clamp(2 * written, STEP_REVISIONS_MIN, STEP_REVISIONS_MAX));
+        int revisionsMax = Math.clamp(2 * written, STEP_REVISIONS_MIN, STEP_REVISIONS_MAX);
+        if (interruption instanceof Interruption(var row, var compactedRevision)) {
+            step(row, compactedRevision, revisionsMax);
+        } else {
+            int keyspace;
+            do {
+                keyspace = keyspaces.remove();
+                keyspaces.add(keyspace);
+            } while (completed[keyspace] >= compacted.of(keyspace));
+            step(ChangeKey.from(keyspace, completed[keyspace]), compacted.of(keyspace), revisionsMax);
+        }
         boolean hasMore = hasWork(compacted);
         revisionAtLastStep = hasMore ? storeRevision : 0;
         return hasMore;
     }
 
-    private void step(int keyspace, long compactedRevision, int revisionsMax) {
+    private void step(byte[] from, long compactedRevision, int revisionsMax) {
+        int keyspace = ChangeKey.keyspace(from);
         var batch = engine.newBatch();
-        long done = compactedRevision;
-        long revision = 0;
+        long done = completed[keyspace];
+        long revision = ChangeKey.revision(from);
         int revisions = 0;
         int changes = 0;
+        interruption = null;
         byte[] to = ChangeKey.from(keyspace, compactedRevision + 1);
-        try (var cursor = engine.scan(Column.CHANGES, ChangeKey.from(keyspace, completed[keyspace]), to)) {
-            while (cursor.next()) {
-                byte[] row = cursor.key();
+        try (var cursor = engine.scan(Column.CHANGES, from, to)) {
+            while (true) {
+                boolean hasRow = cursor.next();
+                byte[] row = hasRow ? cursor.key() : to;
                 if (ChangeKey.revision(row) != revision) {
-                    boolean isEnough = revisions >= revisionsMax || changes >= revisionsMax * CHANGES_PER_REVISION;
-                    // Never stop at the revision where this step began, or the task would make no progress.
-                    if (isEnough && revision > completed[keyspace]) {
-                        done = revision;
+                    uncountedBytes.forEach((account, bytes) -> oldVersions.remove(keyspace, account, bytes));
+                    uncountedBytes.clear();
+                    revision = ChangeKey.revision(row);
+                    done = revision - 1;
+                    if (!hasRow || ++revisions > revisionsMax) {
                         break;
                     }
-                    revision = ChangeKey.revision(row);
-                    revisions++;
                 }
-                changes++;
-                removeSuperseded(
-                        batch,
-                        row,
-                        ChangeRecord.decodeHead(cursor.valueHead(ChangeRecord.MAX_HEAD_BYTES)),
-                        compactedRevision);
+                if (++changes > revisionsMax * CHANGES_PER_REVISION) {
+                    interruption = new Interruption(row, compactedRevision);
+                    break;
+                }
+                var change = ChangeRecord.decodeHead(cursor.valueHead(ChangeRecord.MAX_HEAD_BYTES));
+                removeSuperseded(batch, row, change, compactedRevision);
             }
         }
         batch.put(Column.META, MetaRows.compactionKey(keyspace), MetaRows.revisionRow(done));
@@ -135,13 +155,20 @@ public final class CompactionTask {
     private void removeSuperseded(Engine.Batch batch, byte[] row, ChangeRecord change, long compactedRevision) {
         long revision = ChangeKey.revision(row);
         int keyspace = ChangeKey.keyspace(row);
+        boolean isRowDeleted = change.isDelete() && revision < compactedRevision;
         // The revision at which a step begins is visited a second time, but only for its deletions.
         if (revision > completed[keyspace] && change.previousRevision() != 0) {
             ChangeRows.deleteSuperseded(batch, keyspace, ChangeKey.userKey(row), revision, change);
-            oldVersions.remove(keyspace, change.previous());
+            long bytes = OldVersions.bytesOf(change.previous());
+            if (isRowDeleted) {
+                // A repetition will not find this row.
+                oldVersions.remove(keyspace, change.previous().account(), bytes);
+            } else {
+                uncountedBytes.merge(change.previous().account(), bytes, Long::sum);
+            }
             compactedVersions.incrementAndGet();
         }
-        if (change.isDelete() && revision < compactedRevision) {
+        if (isRowDeleted) {
             batch.delete(Column.CHANGES, row);
         }
     }

@@ -4,13 +4,16 @@ import io.althing.store.account.OldVersions;
 import io.althing.store.account.PendingAccounts;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.StoreInvariant;
+import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.ChangeKey;
 import io.althing.store.encoding.ChangeRecord;
+import io.althing.store.encoding.DeferredRows;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.ReportingEngine;
 import io.althing.store.index.IndexCheckpoint.KeyspaceRoot;
+import io.althing.store.keyspace.IndexRanges;
 import io.althing.store.keyspace.KeyEntry;
 import io.althing.store.keyspace.KeyspaceIndex;
 import io.althing.store.keyspace.LeaseAttachment;
@@ -18,8 +21,10 @@ import io.althing.store.tree.Pager;
 import io.althing.store.tree.Tree;
 import io.althing.store.tree.TreeDifference;
 import io.althing.store.tree.TreeEditor;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -37,6 +42,7 @@ public final class StoreIndex {
     private final UnusedPages unusedPages;
     private final PendingAccounts accounts = new PendingAccounts();
     private final OldVersions oldVersions;
+    private final DeferredRows deferredRows;
     private final TreeEditor<LeaseAttachment> attachments;
 
     /// The keyspaces, sorted by number.
@@ -50,6 +56,8 @@ public final class StoreIndex {
         this.engine = engine;
         this.options = options;
         this.oldVersions = new OldVersions(engine);
+        this.deferredRows = new DeferredRows(engine, Math.ceilDiv(options.largeDeletionKeys(), 8));
+        engine.announceScansTo(deferredRows::beforeScan);
         this.checkpoint = IndexCheckpoint.load(engine);
         this.pager =
                 new Pager(new IndexPages(engine), checkpoint.nextPageId(), options.pageCacheBytes(), options.fanOut());
@@ -77,18 +85,43 @@ public final class StoreIndex {
 
     private void catchUp(int number, long revision) {
         byte[] from = ChangeKey.from(number, checkpoint.revision() + 1);
+        var notes = new ArrayDeque<>(number == KeyspaceId.CLIENTS ? deferredRows.readNotes() : List.of());
         try (var cursor = engine.scan(Column.CHANGES, from, ChangeKey.end(number))) {
             while (cursor.next()) {
                 byte[] row = cursor.key();
                 long at = ChangeKey.revision(row);
                 StoreInvariant.check(at <= revision, "no version is newer than the state");
+                repeatDeletions(notes, at);
                 var change = ChangeRecord.decodeHead(cursor.valueHead(ChangeRecord.MAX_HEAD_BYTES));
                 var bare = change.withoutValue(Bytes.wrap(ChangeKey.userKey(row)), at);
                 keyspace(number).replay(bare, change.isDelete(), change.valueBytes(), change.account());
             }
+            repeatDeletions(notes, revision);
         } catch (MissingPageException e) {
             throw e.asDamage();
         }
+    }
+
+    /// Repeats the large deletions up to a revision whose rows are incomplete. No other change of
+    /// such a revision is in the deleted range.
+    private void repeatDeletions(Queue<DeferredRows.Note> notes, long upToRevision) {
+        while (!notes.isEmpty() && notes.element().revision() <= upToRevision) {
+            DeferredRows.Note note = notes.remove();
+            KeyspaceIndex clients = keyspace(KeyspaceId.CLIENTS);
+            var entries = IndexRanges.entries(clients.state().keys(), note.range(), WorkBudget.NONE);
+            StoreInvariant.check(!entries.isEmpty(), "the index has the keys of an unfinished deletion");
+            clients.removeAll(entries, () -> {});
+            deferredRows.add(KeyEntry.deletionOf(entries, note));
+        }
+    }
+
+    /// Thread-safe.
+    public DeferredRows deferredRows() {
+        return deferredRows;
+    }
+
+    public StoreOptions options() {
+        return options;
     }
 
     /// Returns the index of a keyspace, which is empty if the keyspace is new.
@@ -143,6 +176,9 @@ public final class StoreIndex {
     /// @param revision the revision that the trees show
     /// @param nowMillis the cluster time of that state
     public void checkpoint(long revision, long nowMillis) {
+        while (deferredRows.step()) {
+            // A start could not find the keys of an unfinished deletion in the new checkpoint.
+        }
         var roots = new TreeMap<Integer, KeyspaceRoot>();
         keyspaces.forEach((number, keyspace) -> {
             Tree.Root root = keyspace.write();

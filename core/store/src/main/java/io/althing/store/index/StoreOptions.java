@@ -36,6 +36,13 @@ public record StoreOptions(long cacheBytes, int fanOut, int checkpointChanges, l
         return Math.min(cacheBytes / 4, CHECKPOINT_BYTES_MAX);
     }
 
+    /// Returns the number of keys from which a deletion writes its rows later; see
+    /// [io.althing.store.encoding.DeferredRows]. That is 10,000 keys in production, and 2 with
+    /// [#TINY].
+    public int largeDeletionKeys() {
+        return checkpointChanges < 100 ? 2 : checkpointChanges / 3;
+    }
+
     long pageCacheBytes() {
         return (cacheBytes - checkpointBytes() - roleCacheBytes()) / 2;
     }

@@ -1,10 +1,12 @@
 package io.althing.store.keyspace;
 
+import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.ChangeKey;
 import io.althing.store.encoding.ChangeRecord;
 import io.althing.store.encoding.ChangeRows;
+import io.althing.store.encoding.DeferredRows;
 import io.althing.store.encoding.DeletionKey;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.engine.Column;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// the past has no other access to these rows, so it cannot forget a charge. Not thread-safe.
 ///
 /// All members must charge the same, although they publish and clean up at different times. So
-/// unpublished changes count as rows too, and compacted deletions do not count. The engine needs
+/// changes that the engine lacks count too, and compacted deletions do not count. The engine needs
 /// time to pass over compacted deletions until it has dropped them. Scanned parts are therefore
 /// remembered, so that the reads of a log entry do not pass over them again and again.
 final class HistoryRows {
@@ -34,6 +36,9 @@ final class HistoryRows {
     private static final int DELETION_BYTES = 56;
 
     private static final int PART_BYTES = 8 << 10;
+
+    /// The heap for the scanned parts that the apply thread remembers.
+    private static final long REMEMBERED_BYTES_MAX = 4 << 20;
 
     /// The deletion of a key, or a position between deletions.
     ///
@@ -55,57 +60,47 @@ final class HistoryRows {
         }
     }
 
-    /// What a command sees in addition to the engine's rows.
-    interface Unpublished {
-        Unpublished NONE = new Unpublished() {};
-
-        /// Returns a version of a key, or null if that revision is published.
-        default @Nullable ChangeRecord change(byte[] key, long revision) {
-            return null;
-        }
-
-        /// Returns the first deletion at or after a position, or null if there is none.
-        default @Nullable Deletion deletionFrom(Deletion position) {
-            return null;
-        }
-
-        /// Returns the revision up to which deletions are compacted.
-        default long compactedRevision() {
-            return 0;
-        }
-    }
-
     /// All deletions that the engine has from some position up to `end`, which is exclusive.
     private record Part(List<Deletion> deletions, @Nullable Deletion end) {}
 
     private final Engine engine;
     private final WorkBudget budget;
-    private final Unpublished unpublished;
-    private final long rememberedBytesMax;
+    private final @Nullable PendingKeyspace pending;
+    private final long compactedRevision;
+    private final UnwrittenDeletions unwritten;
 
     /// The scanned parts by their first position. They do not overlap.
     private final TreeMap<Deletion, Part> parts = new TreeMap<>();
 
     private long rememberedBytes;
 
-    HistoryRows(Engine engine, WorkBudget budget, Unpublished unpublished, long rememberedBytesMax) {
+    /// Creates a reader that is valid until `pending` is published or compacted.
+    ///
+    /// @param pending the keyspace for the reads of commands; null for a read of a published state
+    /// @param compactedRevision the deletions up to this revision are neither returned nor charged
+    HistoryRows(
+            Engine engine,
+            DeferredRows deferredRows,
+            WorkBudget budget,
+            @Nullable PendingKeyspace pending,
+            long compactedRevision) {
         this.engine = engine;
         this.budget = budget;
-        this.unpublished = unpublished;
-        this.rememberedBytesMax = rememberedBytesMax;
+        this.pending = pending;
+        this.compactedRevision = compactedRevision;
+        this.unwritten = new UnwrittenDeletions(deferredRows.deletions(), compactedRevision);
     }
 
     /// Returns the version of a key that a revision has written, without its value.
     ChangeRecord change(byte[] key, long revision) {
         budget.stepSinceLevel2(CHANGE_STEPS + key.length / KEY_BYTES_PER_STEP);
-        ChangeRecord change = unpublished.change(key, revision);
-        if (change == null) {
-            byte[] record = engine.get(Column.CHANGES, ChangeKey.of(KeyspaceId.CLIENTS, key, revision));
-            if (record == null) {
-                throw new VersionCompactedException();
-            }
-            change = ChangeRecord.decodeHead(record);
+        byte[] record = pending != null && revision > pending.publishedRevision()
+                ? pending.pendingRow(Bytes.wrap(key), revision)
+                : engine.get(Column.CHANGES, ChangeKey.of(KeyspaceId.CLIENTS, key, revision));
+        if (record == null) {
+            throw new VersionCompactedException();
         }
+        var change = ChangeRecord.decodeHead(record);
         // The engine loads the value with the row.
         budget.stepSinceLevel2(change.valueBytes() / VALUE_BYTES_PER_STEP);
         return change;
@@ -118,8 +113,11 @@ final class HistoryRows {
         var end = range.to() == null ? null : new Deletion(range.to().array(), 0, 0);
         Deletion from = after(last);
         Deletion first = storedFrom(from, end);
-        if (unpublished.deletionFrom(from) instanceof Deletion pending && pending.isBefore(first)) {
-            first = pending;
+        if (pending != null) {
+            unwritten.addPending(pending);
+        }
+        if (unwritten.from(from) instanceof Deletion other && other.isBefore(first)) {
+            first = other;
         }
         if (first == null || !first.isBefore(end)) {
             return null;
@@ -149,19 +147,18 @@ final class HistoryRows {
     }
 
     private Part scan(Deletion from, @Nullable Deletion limit) {
-        if (rememberedBytes > rememberedBytesMax) {
+        if (pending == null || rememberedBytes > REMEMBERED_BYTES_MAX) {
             parts.clear();
             rememberedBytes = 0;
         }
         Deletion end = parts.higherKey(from) instanceof Deletion next && next.isBefore(limit) ? next : limit;
-        long compacted = unpublished.compactedRevision();
         var deletions = new ArrayList<Deletion>();
         long bytes = (long) DELETION_BYTES + from.key.length;
         try (var cursor = engine.scan(Column.DELETIONS, from.rowKey(), end == null ? null : end.rowKey())) {
             while (cursor.next()) {
                 byte[] row = cursor.key();
                 budget.reportProgress();
-                if (DeletionKey.revision(row) <= compacted) {
+                if (DeletionKey.revision(row) <= compactedRevision) {
                     continue;
                 }
                 deletions.add(new Deletion(

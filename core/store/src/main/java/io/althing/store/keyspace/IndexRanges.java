@@ -34,19 +34,12 @@ public final class IndexRanges {
     }
 
     /// Returns all entries of a range, and charges the memory of a long list.
+    ///
+    /// @param keys a version that later changes do not affect
     public static List<KeyEntry> entries(Tree<KeyEntry> keys, KeyRange range, WorkBudget budget) {
-        if (range.isSingle()) {
-            var entry = keys.get(range.from().array());
-            return entry == null ? List.of() : List.of(entry);
-        }
-        int count = count(keys, range);
-        var entries = new ArrayList<KeyEntry>(count);
-        var cursor = keys.ascending(firstRank(keys, range));
-        while (entries.size() < count && cursor.next()) {
-            entries.add(cursor.entry());
-            chargeMemory(budget, entries.size(), entries.getLast().key().length);
-        }
-        return entries;
+        int first = firstRank(keys, range);
+        int[] listed = {0};
+        return keys.slice(first, countFrom(first, keys, range), bytes -> chargeMemory(budget, ++listed[0], bytes));
     }
 
     /// Returns at most `limit` pairs of a range, in key order.

@@ -6,8 +6,12 @@ import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.SupersededVersion;
+import io.althing.store.encoding.DeferredRows;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.tree.TreeEntry;
+import io.althing.store.watch.KeyChange;
+import io.althing.store.watch.LargeDeletion;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The index entry of a current key. It holds the key and its metadata. The value is in the row of
@@ -90,6 +94,21 @@ public final class KeyEntry extends TreeEntry {
         return old == null
                 ? SupersededVersion.NONE
                 : new SupersededVersion(old.modRevision, old.sizeBytes(), old.account);
+    }
+
+    /// Returns the change that deletes this key.
+    KeyChange deletionAt(long revision) {
+        return KeyChange.delete(Bytes.wrap(key()), revision, superseded(this));
+    }
+
+    /// Returns the deletion of all keys of a range, given their entries in key order.
+    public static LargeDeletion deletionOf(List<KeyEntry> entries, DeferredRows.Note at) {
+        return new LargeDeletion(
+                at.revision(),
+                at.firstPlace(),
+                at.range(),
+                entries.size(),
+                i -> entries.get(i).deletionAt(at.revision()));
     }
 
     public static boolean isMilestone(long version) {

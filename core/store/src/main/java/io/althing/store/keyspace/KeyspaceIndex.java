@@ -16,6 +16,8 @@ public final class KeyspaceIndex {
     /// Reading this many bytes of a value at the start takes about as long as applying one change.
     private static final int VALUE_BYTES_PER_CHANGE = 1 << 10;
 
+    private static final int REMOVED_TOGETHER = 1_024;
+
     private final int number;
     private final TreeEditor<KeyEntry> keys;
     private final TreeEditor<LeaseAttachment> attachments;
@@ -82,28 +84,37 @@ public final class KeyspaceIndex {
     /// Removes current entries, which must be in key order.
     ///
     /// @param onProgress is called after each change of a page
-    void removeAll(List<KeyEntry> entries, Runnable onProgress) {
-        var removed = new ArrayList<byte[]>(entries.size());
+    public void removeAll(List<KeyEntry> entries, Runnable onProgress) {
         var attached = new ArrayList<byte[]>();
+        for (int from = 0; from < entries.size(); from += REMOVED_TOGETHER) {
+            removeKeys(entries.subList(from, Math.min(entries.size(), from + REMOVED_TOGETHER)), attached, onProgress);
+        }
+        attached.sort(Arrays::compareUnsigned);
+        attachments.removeAll(attached, onProgress);
+        changesSinceCheckpoint += entries.size();
+    }
+
+    /// @param attached receives the keys of the attachments, which the caller must remove
+    private void removeKeys(List<KeyEntry> entries, List<byte[]> attached, Runnable onProgress) {
+        var removed = new ArrayList<byte[]>(entries.size());
+        // Neighbours usually have the same account, which then changes only once.
+        long account = 0;
         long chargedBytes = 0;
-        for (int i = 0; i < entries.size(); i++) {
-            KeyEntry old = entries.get(i);
+        for (KeyEntry old : entries) {
             removed.add(old.key());
             if (old.lease != 0) {
                 attached.add(LeaseAttachment.keyOf(old.lease, number, old.key()));
             }
             liveBytes -= old.sizeBytes();
-            // Neighbours usually have the same account, which then changes only once.
-            chargedBytes += old.chargedBytes(number);
-            if (i + 1 == entries.size() || entries.get(i + 1).account != old.account) {
-                accounts.charge(old.account, -chargedBytes);
+            if (old.account != account) {
+                accounts.charge(account, -chargedBytes);
+                account = old.account;
                 chargedBytes = 0;
             }
+            chargedBytes += old.chargedBytes(number);
         }
+        accounts.charge(account, -chargedBytes);
         keys.removeAll(removed, onProgress);
-        attached.sort(Arrays::compareUnsigned);
-        attachments.removeAll(attached, onProgress);
-        changesSinceCheckpoint += entries.size();
     }
 
     /// Applies a stored or imported change. Changes must come in the order of their revisions.

@@ -9,12 +9,15 @@ import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.StoreInvariant;
 import io.althing.store.data.WorkBudget;
+import io.althing.store.encoding.ChangeRecord;
 import io.althing.store.encoding.ChangeRows;
+import io.althing.store.encoding.DeferredRows;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.encoding.RollingHash;
 import io.althing.store.engine.Engine;
 import io.althing.store.tree.Tree;
 import io.althing.store.watch.KeyChange;
+import io.althing.store.watch.LargeDeletion;
 import io.althing.store.watch.RevisionChanges;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,8 +36,6 @@ public final class PendingKeyspace {
     /// of attached keys already bounds their total size.
     private static final int SMALL_ROW_BYTES = 1 << 10;
 
-    private static final int SEARCHED_CHANGES_MAX = 16;
-
     private final int number;
     private final VersionReader versionReader;
     private final PendingLeases leases;
@@ -48,15 +49,10 @@ public final class PendingKeyspace {
     private long publishedRevision;
     private boolean isPublished = true;
     private List<RevisionChanges> pending = new ArrayList<>();
-    private List<KeyChange> current = new ArrayList<>();
-    private boolean hasRepeats;
-    private boolean hasDeletes;
+    private final CommandChanges current;
 
-    /// Whether the current command has changed a key that existed before it.
-    private boolean hasChangedOldKey;
-
-    /// Until then, the number of keys that the command has created and not deleted again.
-    private int newKeys;
+    /// The large deletions in the pending revisions.
+    private final List<LargeDeletion> largeDeletions = new ArrayList<>();
 
     /// For the unpublished versions of clients' keys that are milestones, the milestone before.
     private final TreeMap<KeyValue, Long> milestones =
@@ -80,6 +76,7 @@ public final class PendingKeyspace {
         this.index = index;
         this.published = index.state();
         this.number = published.number();
+        this.current = new CommandChanges(number != KeyspaceId.CLIENTS);
         this.versionReader = versionReader;
         this.leases = leases;
         this.accounts = accounts;
@@ -131,24 +128,7 @@ public final class PendingKeyspace {
         long account = accounts.accountAfter(old == null ? 0 : old.account);
         index.put(old, new KeyEntry(pair, value.length(), KeyEntry.milestoneAfter(old, at), account));
         isPublished = false;
-        hasRepeats |= old == null ? hasDeletes && mayHaveChanged(key) : old.modRevision == at;
-        hasChangedOldKey |= old != null && old.modRevision < at;
-        newKeys += old == null ? 1 : 0;
-        current.add(new KeyChange(false, pair, KeyEntry.superseded(old), account));
-    }
-
-    /// Returns whether the current command may have changed a key. Most commands have few changes,
-    /// and searching them costs less than removing repeats that do not exist.
-    private boolean mayHaveChanged(Bytes key) {
-        if (current.size() > SEARCHED_CHANGES_MAX) {
-            return true;
-        }
-        for (KeyChange keyChange : current) {
-            if (keyChange.pair().key().equals(key)) {
-                return true;
-            }
-        }
-        return false;
+        current.put(pair, old, account);
     }
 
     /// Refuses a put that would attach too many keys or bytes to a lease. Ending a lease happens in
@@ -190,16 +170,39 @@ public final class PendingKeyspace {
         if (entries.isEmpty()) {
             return;
         }
+        remove(entries);
+        entries.forEach(old -> current.delete(old, at));
+    }
+
+    /// Works like [#deleteAll] for all keys of a range of clients, but leaves it to [DeferredRows] to
+    /// write the rows of the changes.
+    public void deleteMany(KeyRange range, List<KeyEntry> entries, long at) {
+        remove(entries);
+        current.deleteMany(range, entries, at);
+    }
+
+    private void remove(List<KeyEntry> entries) {
         unchanged = null;
         index.removeAll(entries, budget::reportProgress);
         isPublished = false;
-        hasDeletes = true;
-        newKeys -= entries.size();
-        for (KeyEntry old : entries) {
-            hasRepeats |= old.modRevision == at;
-            hasChangedOldKey |= old.modRevision < at;
-            current.add(KeyChange.delete(Bytes.wrap(old.key()), at, KeyEntry.superseded(old)));
+    }
+
+    /// Returns the large deletions of the completed revisions that are not yet published.
+    public List<LargeDeletion> largeDeletions() {
+        return largeDeletions;
+    }
+
+    /// Returns the number of all unpublished large deletions, with those of the current command.
+    public int largeDeletionCount() {
+        return largeDeletions.size() + current.largeDeletions().size();
+    }
+
+    /// Returns the entries of a range in a list that later changes do not affect.
+    public List<KeyEntry> entries(KeyRange range) {
+        if (!range.isSingle()) {
+            return IndexRanges.entries(frozenKeys(), range, budget);
         }
+        return keys().get(range.from().array()) instanceof KeyEntry entry ? List.of(entry) : List.of();
     }
 
     /// Returns at most `limit` pairs of a range, in key order.
@@ -269,7 +272,7 @@ public final class PendingKeyspace {
     }
 
     /// Returns the put of a key in a revision that is not published.
-    KeyChange pendingChange(Bytes key, long modRevision) {
+    private KeyChange pendingChange(Bytes key, long modRevision) {
         KeyChange change = pendingPairs.find(changesOf(modRevision), modRevision, key);
         if (change == null) {
             throw new StoreInvariant.Violation(
@@ -278,9 +281,11 @@ public final class PendingKeyspace {
         return change;
     }
 
-    /// Returns the milestone that the row of an unpublished put of a client's key has.
-    long pendingMilestone(KeyChange put) {
-        return milestones.getOrDefault(put.pair(), 0L);
+    /// Returns the row that an unpublished put of a client's key will have, except for its position.
+    byte[] pendingRow(Bytes key, long modRevision) {
+        KeyChange put = pendingChange(key, modRevision);
+        long milestone = milestones.getOrDefault(put.pair(), 0L);
+        return ChangeRecord.put(put, 0, milestone, new ByteWriter(ChangeRecord.MAX_HEAD_BYTES));
     }
 
     /// Returns the changes of an unpublished revision. This needs a search, because for a module
@@ -292,20 +297,19 @@ public final class PendingKeyspace {
         for (int middle = high; low <= high; middle = (low + high) >>> 1) {
             RevisionChanges found = pending.get(middle);
             if (found.revision() == revision) {
-                return found.keyChanges();
+                return found.withoutLargeDeletions();
             } else if (found.revision() < revision) {
                 low = middle + 1;
             } else {
                 high = middle - 1;
             }
         }
-        return current;
+        return current.withoutLargeDeletions();
     }
 
     /// Returns whether the current command has changed this keyspace.
     public boolean hasChanges() {
-        // A key that a module creates and deletes in one command leaves no trace.
-        return number == KeyspaceId.CLIENTS ? !current.isEmpty() : hasChangedOldKey || newKeys > 0;
+        return current.hasEffect();
     }
 
     /// Adds the changes of the current command to the engine batch as one revision. The revision
@@ -315,38 +319,44 @@ public final class PendingKeyspace {
             pending.add(new RevisionChanges(revision, List.of()));
             return;
         }
-        if (number != KeyspaceId.CLIENTS) {
-            current.sort(ChangeDeduplicator.BY_KEY);
-        }
-        var keyChanges = hasRepeats ? ChangeDeduplicator.lastOfEachKey(current) : current;
-        if (hasRepeats && number != KeyspaceId.CLIENTS) {
-            keyChanges.removeIf(keyChange -> keyChange.isDelete() && keyChange.previousRevision() == 0);
-        }
+        var changes = new RevisionChanges(revision, current.finish());
+        List<LargeDeletion> deferred = current.largeDeletions();
         pendingPairs.forget(revision);
         hash.addRevision(number, revision);
-        int place = 0;
-        for (KeyChange keyChange : keyChanges) {
-            long milestone = milestoneBefore(keyChange);
-            ChangeRows.write(out, number, keyChange, place++, milestone, scratch);
-            budget.reportProgress();
+        for (int place = 0; place < changes.keyChanges().size(); place++) {
+            KeyChange keyChange = changes.peek(place);
+            if (!isInAny(deferred, place)) {
+                write(keyChange, place, out, scratch);
+            }
             hash.add(keyChange);
             oldVersions.add(number, keyChange.previous());
-            if (number != KeyspaceId.CLIENTS) {
-                versionReader.written(keyChange.pair());
-            } else if (milestone != 0) {
-                milestones.put(keyChange.pair(), milestone);
-            }
+            budget.reportProgress();
         }
-        pending.add(new RevisionChanges(revision, keyChanges));
-        clearCurrent();
+        for (LargeDeletion deletion : deferred) {
+            DeferredRows.writeNote(out, deletion);
+            largeDeletions.add(deletion);
+        }
+        pending.add(changes);
+        current.clear();
     }
 
-    private void clearCurrent() {
-        current = new ArrayList<>(2);
-        hasRepeats = false;
-        hasDeletes = false;
-        hasChangedOldKey = false;
-        newKeys = 0;
+    private static boolean isInAny(List<LargeDeletion> deletions, int place) {
+        for (int i = 0; i < deletions.size(); i++) {
+            if (deletions.get(i).hasPlace(place)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void write(KeyChange keyChange, int place, Engine.Batch out, ByteWriter scratch) {
+        long milestone = milestoneBefore(keyChange);
+        ChangeRows.write(out, number, keyChange, place, milestone, scratch);
+        if (number != KeyspaceId.CLIENTS) {
+            versionReader.written(keyChange.pair());
+        } else if (milestone != 0) {
+            milestones.put(keyChange.pair(), milestone);
+        }
     }
 
     private long milestoneBefore(KeyChange keyChange) {
@@ -360,7 +370,7 @@ public final class PendingKeyspace {
     /// Creates a savepoint. Running the returned action rolls back all changes that the current
     /// command makes in this keyspace after this call.
     public Runnable savepoint() {
-        if (!current.isEmpty()) {
+        if (current.isUsed()) {
             return newSavepoint();
         }
         if (unchanged == null) {
@@ -371,29 +381,19 @@ public final class PendingKeyspace {
 
     private Runnable newSavepoint() {
         Runnable ofIndex = index.savepoint();
-        // Within a command the list only grows or is replaced, so it needs no copy.
-        var savedChanges = current;
-        int savedCount = current.size();
-        boolean hadRepeats = hasRepeats;
-        boolean hadDeletes = hasDeletes;
-        boolean hadChangedOldKey = hasChangedOldKey;
-        int savedNewKeys = newKeys;
+        Runnable ofChanges = current.savepoint();
         return () -> {
             unchanged = null;
             ofIndex.run();
-            current = new ArrayList<>(savedChanges.subList(0, savedCount));
-            hasRepeats = hadRepeats;
-            hasDeletes = hadDeletes;
-            hasChangedOldKey = hadChangedOldKey;
-            newKeys = savedNewKeys;
+            ofChanges.run();
         };
     }
 
     /// Frees the memory for rolling back the current command, which has ended.
     public void forgetSavepoints() {
-        if (!current.isEmpty()) {
+        if (current.isUsed()) {
             // These changes have cancelled each other.
-            clearCurrent();
+            current.clear();
         }
         if (index.forgetSavepoints()) {
             unchanged = null;
@@ -415,6 +415,7 @@ public final class PendingKeyspace {
     public KeyspaceState publish(long revision) {
         pendingPairs.clear();
         milestones.clear();
+        largeDeletions.clear();
         publishedRevision = revision;
         if (!isPublished) {
             published = index.state();

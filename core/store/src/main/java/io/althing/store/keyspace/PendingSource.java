@@ -6,6 +6,7 @@ import io.althing.store.command.RangeQuery;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.WorkBudget;
+import io.althing.store.encoding.DeferredRows;
 import io.althing.store.engine.Engine;
 import io.althing.store.tree.Tree;
 import java.util.ArrayList;
@@ -17,11 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// The source for reads inside a transaction. It includes the transaction's own changes and those
 /// of earlier commands, whether or not they are published.
 public final class PendingSource implements RangeReader.Source {
-    /// The heap for the deletions that the reads of the past remember until the next publication.
-    private static final long REMEMBERED_BYTES_MAX = 4 << 20;
-
     private final PendingKeyspace keyspace;
     private final Engine engine;
+    private final DeferredRows deferredRows;
     private final LongSupplier present;
     private final LongSupplier compacted;
 
@@ -34,9 +33,15 @@ public final class PendingSource implements RangeReader.Source {
     ///
     /// @param present returns the revision that a read inside the current command reports
     /// @param compacted returns the compacted revision, including unpublished compactions
-    public PendingSource(PendingKeyspace keyspace, Engine engine, LongSupplier present, LongSupplier compacted) {
+    public PendingSource(
+            PendingKeyspace keyspace,
+            Engine engine,
+            DeferredRows deferredRows,
+            LongSupplier present,
+            LongSupplier compacted) {
         this.keyspace = keyspace;
         this.engine = engine;
+        this.deferredRows = deferredRows;
         this.present = present;
         this.compacted = compacted;
     }
@@ -94,8 +99,7 @@ public final class PendingSource implements RangeReader.Source {
     @Override
     public void at(KeyRange range, long revision, RangeReader.Visitor visitor) {
         if (history == null) {
-            var pending = new PendingHistory(keyspace, compacted.getAsLong());
-            history = new HistoryRows(engine, budget(), pending, REMEMBERED_BYTES_MAX);
+            history = new HistoryRows(engine, deferredRows, budget(), keyspace, compacted.getAsLong());
         }
         new PastVersionReader(history, budget()).at(Objects.requireNonNull(keysBefore), range, revision, visitor);
     }

@@ -4,6 +4,7 @@ import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.WorkBudget;
+import io.althing.store.encoding.DeferredRows;
 import io.althing.store.engine.Engine;
 import io.althing.store.module.VersionCompactedException;
 import io.althing.store.tree.Tree;
@@ -17,12 +18,13 @@ public record PublishedSource(
         long revision,
         VersionReader versionReader,
         Engine engine,
+        DeferredRows deferredRows,
         PastIndexCache pastIndexCache,
         WorkBudget budget)
         implements RangeReader.Source {
     /// Returns a copy of this source that charges its work to the given budget.
     public PublishedSource charging(WorkBudget other) {
-        return new PublishedSource(keys, revision, versionReader, engine, pastIndexCache, other);
+        return new PublishedSource(keys, revision, versionReader, engine, deferredRows, pastIndexCache, other);
     }
 
     @Override
@@ -32,7 +34,7 @@ public record PublishedSource(
 
     @Override
     public void at(KeyRange range, long pastRevision, RangeReader.Visitor visitor) {
-        new PastVersionReader(new HistoryRows(engine, budget, HistoryRows.Unpublished.NONE, 0), budget)
+        new PastVersionReader(new HistoryRows(engine, deferredRows, budget, null, 0), budget)
                 .at(keys, range, pastRevision, visitor);
     }
 

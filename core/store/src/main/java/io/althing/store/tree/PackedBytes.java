@@ -65,6 +65,10 @@ final class PackedBytes {
         return position == 0 ? 0 : ends[position - 1];
     }
 
+    int length(int position) {
+        return ends[position] - start(position);
+    }
+
     byte[] get(int position) {
         return Arrays.copyOfRange(data, start(position), ends[position]);
     }

@@ -1,6 +1,8 @@
 package io.althing.store.tree;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +82,14 @@ public final class Tree<E extends TreeEntry> {
     /// Iterates in descending order from the entry that has `rank` entries below it.
     public TreeCursor<E> descending(int rank) {
         return new TreeCursor<>(this, rank, -1);
+    }
+
+    /// Returns `count` entries from the one that has `rank` entries below it. The list decodes an
+    /// entry at each access. This version must not come from [TreeEditor#view].
+    ///
+    /// @param beforeKey receives the length of each key while the pages are read
+    public List<E> slice(int rank, int count, IntConsumer beforeKey) {
+        return new TreeSlice<>(this, rank, count, beforeKey);
     }
 
     /// Reads the whole tree, and checks its order, counts, separators and heights.

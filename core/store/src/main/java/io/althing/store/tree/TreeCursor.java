@@ -8,8 +8,8 @@ public final class TreeCursor<E extends TreeEntry> {
     private final Tree<E> tree;
     private final int step;
     private int rank;
-    private LeafNode leaf = LeafNode.EMPTY;
-    private int position = -1;
+    LeafNode leaf = LeafNode.EMPTY;
+    int position = -1;
     private @Nullable E decoded;
 
     TreeCursor(Tree<E> tree, int rank, int step) {

@@ -3,6 +3,7 @@ package io.althing.store.watch;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +79,9 @@ final class WatchGroup {
     private Link tail = new Link();
 
     /// Matches of the revision being published; used by the publishing thread only.
-    private List<KeyChange> matches = new ArrayList<>(1);
+    private int[] matches = new int[1];
+
+    private int matchCount;
 
     WatchGroup(KeyRange range, boolean wantsPuts, boolean wantsDeletes) {
         this.range = range;
@@ -100,19 +103,30 @@ final class WatchGroup {
         return keyChange.isDelete() ? wantsDeletes : wantsPuts;
     }
 
-    /// Collects a matching change of the revision that is being published. Returns whether it is
-    /// the first match in this revision.
-    boolean match(KeyChange keyChange) {
-        matches.add(keyChange);
-        return matches.size() == 1;
+    /// Collects the position of a matching change in the revision that is being published. Returns
+    /// whether it is the first match in this revision.
+    boolean match(int place) {
+        if (matchCount == matches.length) {
+            matches = Arrays.copyOf(matches, 2 * matchCount);
+        }
+        matches[matchCount++] = place;
+        return matchCount == 1;
+    }
+
+    private void clearMatches() {
+        matches = matches.length == 1 ? matches : new int[1];
+        matchCount = 0;
     }
 
     /// Appends the matches to the chain and adds the watchers that wait for them to `woken`.
     synchronized void append(RevisionChanges published, List<GroupWatcher> woken) {
-        var matched = matches.size() == published.keyChanges().size()
+        List<KeyChange> all = published.keyChanges();
+        var matched = matchCount == all.size()
                 ? published
-                : new RevisionChanges(published.revision(), matches);
-        matches = new ArrayList<>(1);
+                : new RevisionChanges(
+                        published.revision(),
+                        Arrays.stream(matches, 0, matchCount).mapToObj(all::get).toList());
+        clearMatches();
         var link = new Link(matched, tail);
         tail.next = link;
         tail = link;
@@ -143,7 +157,7 @@ final class WatchGroup {
     /// `woken`.
     synchronized void displace(long publishedRevision, List<GroupWatcher> woken) {
         isDisplaced = true;
-        matches = new ArrayList<>(1);
+        clearMatches();
         fallBack(publishedRevision, woken);
         release(tail, Long.MAX_VALUE);
     }

@@ -188,15 +188,16 @@ public final class WatchHub {
     private void match(RevisionChanges published, List<GroupWatcher> woken) {
         var touched = new ArrayList<WatchGroup>();
         var containing = new ArrayList<WatchGroup>();
-        for (KeyChange keyChange : published.keyChanges()) {
+        for (int place = 0; place < published.keyChanges().size(); place++) {
+            KeyChange keyChange = published.peek(place);
             var key = keyChange.pair().key();
             for (var group : singles.getOrDefault(key, List.of())) {
-                match(group, keyChange, touched);
+                match(group, keyChange, place, touched);
             }
             findRanges(key, containing);
             displaceExcess(containing, woken);
             for (var group : containing) {
-                match(group, keyChange, touched);
+                match(group, keyChange, place, touched);
             }
             chainedBytes += (long) Long.BYTES * containing.size();
         }
@@ -247,8 +248,8 @@ public final class WatchHub {
         }
     }
 
-    private static void match(WatchGroup group, KeyChange keyChange, List<WatchGroup> touched) {
-        if (group.wants(keyChange) && group.match(keyChange)) {
+    private static void match(WatchGroup group, KeyChange keyChange, int place, List<WatchGroup> touched) {
+        if (group.wants(keyChange) && group.match(place)) {
             touched.add(group);
         }
     }

@@ -51,7 +51,7 @@ class GroupWatcherTest {
         // The batch with revision 6 is in memory and in this chain; the hub's revision is still 5.
         var six = put(6);
         hub.ring().add(six, Long.MAX_VALUE);
-        group.match(six.keyChanges().getFirst());
+        group.match(0);
         group.append(six, new ArrayList<>());
 
         for (long start : new long[] {0, 6}) {

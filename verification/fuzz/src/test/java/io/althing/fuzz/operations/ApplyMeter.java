@@ -59,6 +59,10 @@ final class ApplyMeter implements AutoCloseable {
 
     final Store store;
     final List<Cost> costs = new ArrayList<>();
+
+    /// The steps that each entry may take besides its charge.
+    long freeSteps;
+
     private long timeMillis;
 
     /// Opens a store with authentication, in the state after some entries.
@@ -115,7 +119,7 @@ final class ApplyMeter implements AutoCloseable {
         List<CommandResult> results = prepare(encoded.stream()
                 .map(each -> CommandCodec.decode(ByteBuffer.wrap(each)))
                 .toList());
-        costs.add(new Cost(request, nanos + THREADS.getCurrentThreadCpuTime(), store.lastSteps() + bytes));
+        costs.add(new Cost(request, nanos + THREADS.getCurrentThreadCpuTime(), store.lastSteps() + bytes + freeSteps));
         return results.getLast();
     }
 

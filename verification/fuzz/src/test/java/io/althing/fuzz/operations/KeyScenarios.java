@@ -23,6 +23,7 @@ final class KeyScenarios {
     /// The most reads that a transaction can have beside a write, with default flags.
     private static final int READS = 127;
 
+    private static final int PASSING_STEPS = 3;
     private static final long LEASE = 7;
     private static final KeyRange PREFIX = KeyRange.prefix(Bytes.utf8("/prefix/"));
     private static final Command.Put WRITE = put(Bytes.utf8("other"), 0);
@@ -78,11 +79,15 @@ final class KeyScenarios {
         fill(meter, KEYS, 0);
         long filled = meter.store.revision();
         meter.measure("deletion", DELETION);
+        readAt(meter, "just after the deletion", filled + 1);
         meter.maintain();
         readAt(meter, "after the deletion", filled + 1);
         readAt(meter, "before the deletion", filled);
         meter.measure("put", WRITE);
         meter.measure("compaction", new Command.Compact(meter.store.revision()));
+        // Until the engine has dropped the compacted deletions, an entry passes over them once. That
+        // cannot be charged, because each member drops them at another time.
+        meter.freeSteps = (long) PASSING_STEPS * KEYS;
         readAt(meter, "during the compaction", meter.store.revision());
         meter.maintain();
         readAt(meter, "after the compaction", meter.store.revision());
