@@ -46,6 +46,7 @@ commands_of_checkout() {
   chaos --load etcd|zookeeper|consul|redis --operations N   let the checker of another project judge such a run
   chaos --soak [--minutes M]                 run clients of all protocols for an hour, and look for leaks
   fuzz [--minutes M] [--seed S] [--only operations|ports]   send generated requests to all features and ports
+  fuzz --only apply                          compare the time of large operations with the work that they are charged
   fuzz --only parsers [--target NAME]        run all parsers' Jazzer targets, or those with NAME; they share the time
   fuzz --only amplification [--program DIR]  search for small requests that cost a member much; DIR has another build
   fuzz --replay FILE [--program DIR]         send a sequence that this search has saved
@@ -270,6 +271,7 @@ fuzz() {
             --minutes,*) minutes=$2 ;;
             --seed,*) seed=$2 ;;
             --only,operations) fuzzers=OperationsFuzzTest ;;
+            --only,apply) fuzzers=ApplyCostFuzzTest ;;
             --only,ports) fuzzers=PortsFuzzTest ;;
             --only,parsers) fuzzers=ParsersCampaign ;;
             --target,*) target=$2 ;;

@@ -6,7 +6,7 @@ import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.KeyOperation;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
-import io.althing.store.keyspace.ConditionEvaluator;
+import io.althing.store.query.ConditionEvaluator;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.althing.store.command.RangeQuery;
 import io.althing.store.command.SiteChange;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
-import io.althing.store.keyspace.RangeReader;
+import io.althing.store.query.RangeReader;
 import io.althing.store.watch.KeyEvent;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -70,6 +70,7 @@ class ArchitectureRulesTest {
         "io.althing.store.index..",
         "io.althing.store.keyspace..",
         "io.althing.store.module..",
+        "io.althing.store.query..",
         "io.althing.store.site..",
         "io.althing.store.tree..",
         "io.althing.platform.encoding",

@@ -63,6 +63,7 @@ class ApplyMonitorTest {
                 scheduler,
                 scheduler,
                 scheduler,
+                scheduler,
                 scheduler::execute,
                 (reason, _) -> lines.add(reason),
                 metrics,

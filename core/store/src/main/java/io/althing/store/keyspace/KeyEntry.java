@@ -53,7 +53,7 @@ public final class KeyEntry extends TreeEntry {
     }
 
     /// Creates the entry for a version, whose value is ignored.
-    KeyEntry(KeyValue pair, int valueBytes, long milestone, long account) {
+    public KeyEntry(KeyValue pair, int valueBytes, long milestone, long account) {
         super(pair.key().array());
         this.createRevision = pair.createRevision();
         this.modRevision = pair.modRevision();

@@ -95,7 +95,7 @@ public final class PendingKeyspace {
     }
 
     /// Returns the current keys in a version that later changes do not affect.
-    Tree<KeyEntry> frozenKeys() {
+    public Tree<KeyEntry> frozenKeys() {
         return index.state().keys();
     }
 
@@ -282,7 +282,7 @@ public final class PendingKeyspace {
     }
 
     /// Returns the row that an unpublished put of a client's key will have, except for its position.
-    byte[] pendingRow(Bytes key, long modRevision) {
+    public byte[] pendingRow(Bytes key, long modRevision) {
         KeyChange put = pendingChange(key, modRevision);
         long milestone = milestones.getOrDefault(put.pair(), 0L);
         return ChangeRecord.put(put, 0, milestone, new ByteWriter(ChangeRecord.MAX_HEAD_BYTES));
@@ -402,7 +402,7 @@ public final class PendingKeyspace {
 
     /// Returns the completed revisions that are not yet written to the engine. The changes of the
     /// current command are not included.
-    List<RevisionChanges> pending() {
+    public List<RevisionChanges> pending() {
         return pending;
     }
 

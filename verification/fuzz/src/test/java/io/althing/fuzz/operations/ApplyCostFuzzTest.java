@@ -41,7 +41,7 @@ class ApplyCostFuzzTest {
     void noRequestTakesFarMoreTimeThanItIsCharged() throws Exception {
         GoldenLog log = GoldenLog.read(Files.createDirectory(directory.resolve("golden")), Target.all());
         var chosen = Pattern.compile(System.getProperty("althing.fuzz.scenarios", ""));
-        List<CostScenario> scenarios = Stream.of(ExampleScenarios.all(log), RedisScenarios.all(), KeyScenarios.all())
+        List<CostScenario> scenarios = Stream.of(KeyScenarios.all(), RedisScenarios.all(), ExampleScenarios.all(log))
                 .flatMap(each -> each)
                 .filter(each -> chosen.matcher(each.name()).find())
                 .toList();
@@ -50,6 +50,10 @@ class ApplyCostFuzzTest {
         for (CostScenario scenario : scenarios) {
             List<Cost> costs = fastestCosts(scenario);
             entries += costs.size();
+            if (scenarios.indexOf(scenario) % 20 == 0) {
+                System.out.printf(
+                        "Scenario %d of %d: %s%n", scenarios.indexOf(scenario) + 1, scenarios.size(), scenario.name());
+            }
             costs.stream()
                     .filter(cost -> cost.isFarAboveCharge() || cost.nanos() > PRINTED_NANOS)
                     .forEach(cost -> System.out.println(

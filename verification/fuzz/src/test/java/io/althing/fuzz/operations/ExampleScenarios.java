@@ -25,7 +25,7 @@ record ExampleScenarios(GoldenLog log, GoldenLog.Example example) {
     private static final List<Integer> ELEMENTS = List.of(6_000, 990, 120, 15);
 
     private static final List<Integer> CHARACTERS = List.of(1_000_000, 60_000, 4_000, 200);
-    private static final int COPIES = 3_000;
+    private static final int COPIES = 2_000;
     private static final int COPIES_PER_ENTRY = 20;
 
     /// Returns an enlarged request for a size and a salt, or null if it is not valid. Requests with

@@ -10,13 +10,10 @@ import static io.althing.feature.registry.state.RegistryTables.NODES;
 import static io.althing.feature.registry.state.RegistryTables.OVERDUE;
 import static io.althing.feature.registry.state.RegistryTables.OVERRIDES;
 import static io.althing.feature.registry.state.RegistryTables.SERVICES;
-import static io.althing.feature.registry.state.RegistryTables.TAGS;
 
 import io.althing.feature.registry.state.RegistryTables.Adjusted;
 import io.althing.feature.registry.state.RegistryTables.CheckKey;
 import io.althing.feature.registry.state.RegistryTables.InstanceKey;
-import io.althing.feature.registry.state.RegistryTables.Subject;
-import io.althing.feature.registry.state.RegistryTables.Tag;
 import io.althing.feature.registry.state.model.Adjustment;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.Instance;
@@ -28,10 +25,8 @@ import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the rows of instances, including the address and the health that are derived from their
@@ -44,12 +39,14 @@ final class InstanceWriter {
     /// restart of the instance's program.
     private static final Duration RESTART_RETENTION = Duration.ofMinutes(1);
 
+    final TagCounts tags;
     private final Workspace keys;
     private final ChangeRevisions revisions;
 
     InstanceWriter(Workspace keys, ChangeRevisions revisions) {
         this.keys = keys;
         this.revisions = revisions;
+        this.tags = new TagCounts(keys, revisions);
     }
 
     /// Registers an instance, or replaces its description.
@@ -78,10 +75,7 @@ final class InstanceWriter {
             return;
         }
         INSTANCES.put(keys, key, after, lease);
-        countTags(
-                instance.service(),
-                before == null ? List.of() : before.definition().tags(),
-                instance.tags());
+        tags.changed(key, before == null ? List.of() : before.definition().tags(), instance.tags());
         changed(instance);
         if (before == null && INSTANCES.where(instance.service()).count(keys) == 1) {
             revisions.serviceCameOrWent(instance.service());
@@ -251,35 +245,12 @@ final class InstanceWriter {
         if (override != null && override.lease() == 0) {
             OVERRIDES.delete(keys, key);
         }
-        countTags(service, instance.definition().tags(), List.of());
+        tags.changed(key, instance.definition().tags(), List.of());
         changed(instance.definition());
         if (INSTANCES.where(service).isEmpty(keys)) {
             SERVICES.delete(keys, service);
             ExpiryBrake.forget(service, keys);
             revisions.serviceCameOrWent(service);
-        }
-    }
-
-    private void countTags(String service, Collection<String> before, Collection<String> after) {
-        // TreeSet.removeAll would search the other list for each tag.
-        var removed = new TreeSet<>(before);
-        after.forEach(removed::remove);
-        removed.forEach(tag -> countTag(new Tag(service, tag), -1));
-        var added = new TreeSet<>(after);
-        before.forEach(added::remove);
-        added.forEach(tag -> countTag(new Tag(service, tag), 1));
-    }
-
-    private void countTag(Tag tag, int change) {
-        int before = Objects.requireNonNullElse(TAGS.get(keys, tag), 0);
-        int after = before + change;
-        if (after == 0) {
-            TAGS.delete(keys, tag);
-        } else {
-            TAGS.put(keys, tag, after);
-        }
-        if (before == 0 || after == 0) {
-            revisions.changed(Subject.SET_OF_SERVICES);
         }
     }
 

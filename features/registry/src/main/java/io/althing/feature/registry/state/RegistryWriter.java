@@ -113,6 +113,7 @@ final class RegistryWriter {
         if (!isCopy) {
             changes.deleteEmptySharedNodes();
         }
+        changes.instances.tags.write();
     }
 
     private static void checkRevision(Supplier<@Nullable Registered<?>> read, long ifRevision, String name) {

@@ -13,6 +13,7 @@ import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.MemberCheck;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +46,9 @@ class RandomOperationsTest {
         random = new Random(seed);
         var registry = new RegistryFixture();
         for (int i = 0; i < 300; i++) {
+            if (i == 150) {
+                registry.apply(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST));
+            }
             if (random.nextInt(5) == 0) {
                 endLease(registry);
             } else {

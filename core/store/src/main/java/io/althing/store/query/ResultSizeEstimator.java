@@ -1,10 +1,12 @@
-package io.althing.store.keyspace;
+package io.althing.store.query;
 
 import io.althing.store.command.Command;
 import io.althing.store.command.KeyOperation;
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.KeyRange;
+import io.althing.store.keyspace.IndexRanges;
+import io.althing.store.keyspace.KeyEntry;
 import io.althing.store.tree.Tree;
 import java.util.List;
 

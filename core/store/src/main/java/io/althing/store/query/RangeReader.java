@@ -1,4 +1,4 @@
-package io.althing.store.keyspace;
+package io.althing.store.query;
 
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MemoryBudget;
@@ -10,6 +10,8 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.WorkBudget;
+import io.althing.store.keyspace.IndexRanges;
+import io.althing.store.keyspace.KeyEntry;
 import io.althing.store.tree.Tree;
 import io.althing.store.tree.TreeCursor;
 import java.util.ArrayList;

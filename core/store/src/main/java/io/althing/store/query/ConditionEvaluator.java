@@ -1,4 +1,4 @@
-package io.althing.store.keyspace;
+package io.althing.store.query;
 
 import io.althing.store.command.KeyCondition;
 import io.althing.store.command.KeyCondition.Target;
@@ -6,6 +6,8 @@ import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
+import io.althing.store.keyspace.IndexRanges;
+import io.althing.store.keyspace.KeyEntry;
 import java.util.List;
 
 /// Evaluates the conditions of transactions on one state.

@@ -1,4 +1,4 @@
-package io.althing.store.keyspace;
+package io.althing.store.query;
 
 import io.althing.store.command.Command;
 import io.althing.store.command.MemoryBudget;
@@ -8,6 +8,8 @@ import io.althing.store.data.KeyValue;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.DeferredRows;
 import io.althing.store.engine.Engine;
+import io.althing.store.keyspace.KeyEntry;
+import io.althing.store.keyspace.PendingKeyspace;
 import io.althing.store.tree.Tree;
 import java.util.ArrayList;
 import java.util.List;

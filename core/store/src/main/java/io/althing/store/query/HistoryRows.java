@@ -1,4 +1,4 @@
-package io.althing.store.keyspace;
+package io.althing.store.query;
 
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -11,6 +11,7 @@ import io.althing.store.encoding.DeletionKey;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
+import io.althing.store.keyspace.PendingKeyspace;
 import io.althing.store.module.VersionCompactedException;
 import java.util.ArrayList;
 import java.util.Arrays;

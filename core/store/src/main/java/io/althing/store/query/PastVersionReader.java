@@ -1,9 +1,11 @@
-package io.althing.store.keyspace;
+package io.althing.store.query;
 
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.WorkBudget;
-import io.althing.store.keyspace.HistoryRows.Deletion;
+import io.althing.store.keyspace.IndexRanges;
+import io.althing.store.keyspace.KeyEntry;
+import io.althing.store.query.HistoryRows.Deletion;
 import io.althing.store.tree.Tree;
 import java.util.Arrays;
 import java.util.Objects;

@@ -1,4 +1,4 @@
-package io.althing.store.keyspace;
+package io.althing.store.query;
 
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.KeyRange;
@@ -6,6 +6,9 @@ import io.althing.store.data.KeyValue;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.DeferredRows;
 import io.althing.store.engine.Engine;
+import io.althing.store.keyspace.KeyEntry;
+import io.althing.store.keyspace.PastIndexCache;
+import io.althing.store.keyspace.VersionReader;
 import io.althing.store.module.VersionCompactedException;
 import io.althing.store.tree.Tree;
 import java.util.List;

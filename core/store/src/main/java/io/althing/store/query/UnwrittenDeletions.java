@@ -1,7 +1,8 @@
-package io.althing.store.keyspace;
+package io.althing.store.query;
 
 import io.althing.store.encoding.ChangeRows;
-import io.althing.store.keyspace.HistoryRows.Deletion;
+import io.althing.store.keyspace.PendingKeyspace;
+import io.althing.store.query.HistoryRows.Deletion;
 import io.althing.store.watch.KeyChange;
 import io.althing.store.watch.LargeDeletion;
 import io.althing.store.watch.RevisionChanges;

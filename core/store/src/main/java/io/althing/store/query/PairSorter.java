@@ -1,4 +1,4 @@
-package io.althing.store.keyspace;
+package io.althing.store.query;
 
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MemoryBudget;
