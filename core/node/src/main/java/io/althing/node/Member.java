@@ -12,6 +12,8 @@ import io.althing.store.command.RangePageQuery;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
+import io.althing.store.module.ClusterTime;
+import io.althing.store.module.EntryTime;
 import io.althing.store.watch.WatchHub;
 import java.time.Duration;
 import java.time.Instant;
@@ -194,10 +196,14 @@ public interface Member {
     /// whether it succeeded.
     void transferLeadership(long memberId);
 
-    /// Returns the clock of the cluster time, which is the time that state machines see (see
-    /// [io.althing.store.module.Workspace#timeMillis]). It is exact on the leader, and an estimate
-    /// on other members.
+    /// Returns the clock of the cluster's date (see [io.althing.store.module.Workspace#dateMillis]).
+    /// It is exact on the leader, and an estimate on other members. For deadlines, use [#time].
     InstantSource clusterClock();
+
+    /// Returns the current time as state machines would see it. Its steady time lags a little.
+    default ClusterTime time() {
+        return ClusterTime.of(EntryTime.of(clusterClock().millis()));
+    }
 
     /// Returns how far the cluster time, which the leader writes into log entries, differs from the
     /// members' wall clocks.

@@ -10,7 +10,7 @@ import io.althing.store.data.KeyValue;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.keyspace.LeaseEntry;
 import io.althing.store.keyspace.PendingKeyspace;
-import io.althing.store.module.EntryTime;
+import io.althing.store.module.ClusterTime;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
@@ -119,7 +119,7 @@ final class ModuleWorkspace implements Workspace {
     }
 
     @Override
-    public EntryTime time() {
+    public ClusterTime time() {
         return pendingState.time();
     }
 

@@ -18,6 +18,7 @@ import io.althing.store.encoding.DeferredRows;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.encoding.MetaRows;
 import io.althing.store.encoding.SiteRows;
+import io.althing.store.encoding.TimeRows;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import io.althing.store.index.StoreIndex;
@@ -28,6 +29,7 @@ import io.althing.store.keyspace.LeaseEntry;
 import io.althing.store.keyspace.PendingKeyspace;
 import io.althing.store.keyspace.PendingLeases;
 import io.althing.store.keyspace.VersionReader;
+import io.althing.store.module.ClusterTime;
 import io.althing.store.module.EntryTime;
 import io.althing.store.query.PendingSource;
 import io.althing.store.site.PendingLog;
@@ -60,6 +62,8 @@ final class PendingState {
     /// The log whose entry is being applied: the cluster's own, or that of its primary.
     private PendingLog log;
 
+    private ClusterTime time;
+    private ClusterTime publishedTime;
     private StandbyState standby;
     private boolean hasJumped;
     private long revision;
@@ -105,6 +109,8 @@ final class PendingState {
         this.audit = AuditLogWriter.load(engine);
         this.authState = start.authState();
         this.log = new PendingLog(start.logState(), this::writeRow);
+        this.time = start.time();
+        this.publishedTime = time;
         this.standby = start.sites().standby();
         this.revision = applied.revision();
         this.configuration = applied.configuration();
@@ -157,8 +163,23 @@ final class PendingState {
         return budget;
     }
 
-    EntryTime time() {
-        return log.time();
+    ClusterTime time() {
+        return time.isSteady() ? time : ClusterTime.of(log.time());
+    }
+
+    /// Advances the time to that of the entry which is being applied. A standby's own entries do not
+    /// advance the steady time: its data has the time of the primary's entries.
+    void advanceTime(EntryTime entry) {
+        ClusterTime before = time();
+        log.advanceTime(entry);
+        if (log.site().role() == SiteRole.STANDBY) {
+            return;
+        }
+        // A restored cluster has a new log, whose date can be before that of its data.
+        time = before.next(log.time().atLeast(before.dates().millis()));
+        if (time.isSteady()) {
+            log.hash().add(time.millis());
+        }
     }
 
     /// Ends the current command. If it has changed keys, its changes become one new revision.
@@ -414,6 +435,8 @@ final class PendingState {
         var state =
                 new MetaRows.State(term(), index(), revision, compactedRevision(), own.stateHash(), own.timeMillis());
         oldVersions.writeTo(batch());
+        TimeRows.differences(publishedTime, time, this::writeRow);
+        publishedTime = time;
         var out = batch();
         out.put(Column.META, MetaRows.stateKey(), state.encode(scratch));
         engine.write(out);
@@ -436,6 +459,7 @@ final class PendingState {
                 own.alarms(),
                 new Sites(own.site(), standby),
                 new Store.Applied(term(), index(), revision, own.stateHash(), own.timeMillis(), configuration),
+                time(),
                 compacted);
     }
 

@@ -15,6 +15,7 @@ import io.althing.store.keyspace.KeyspaceState;
 import io.althing.store.keyspace.LeaseAttachment;
 import io.althing.store.keyspace.LeaseEntry;
 import io.althing.store.keyspace.PendingLeases;
+import io.althing.store.module.ClusterTime;
 import io.althing.store.tree.Tree;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ record PublishedState(
         SortedSet<MemberAlarm> memberAlarms,
         Sites sites,
         Store.Applied applied,
+        ClusterTime time,
         CompactedRevisions compacted) {
     /// The revision of an empty store, which is 1 as in etcd.
     static final long FIRST_REVISION = 1;

@@ -208,7 +208,7 @@ public final class SiteApplier {
         long known = Math.max(pendingState.revision(), sourceRevision);
         long ofSuccessor = old.successor() instanceof Successor successor ? successor.revision() : 0;
         LostWrites lost = old.lostWrites()
-                .next(Math.max(known, ofSuccessor), pendingState.time().calendarMillis());
+                .next(Math.max(known, ofSuccessor), pendingState.log().time().calendarMillis());
         pendingState.jumpTo(lost.revision());
         return lost;
     }
@@ -259,7 +259,7 @@ public final class SiteApplier {
             }
             FollowedEntry entry = decoder.apply(entries.get(i));
             primary.beginEntry(entries.get(i).term(), primary.index() + 1);
-            primary.advanceTime(entry.time());
+            pendingState.advanceTime(entry.time());
             commands.applyEntry(entry.commands(), entry.supervisor());
             heldBytes += commands.heldBytes();
             lastTimed = entry.time().millis() == 0 ? lastTimed : entries.get(i);

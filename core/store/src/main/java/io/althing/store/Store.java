@@ -33,6 +33,7 @@ import io.althing.store.index.StoreOptions;
 import io.althing.store.keyspace.LeaseAttachment;
 import io.althing.store.keyspace.VersionCache;
 import io.althing.store.module.ApplySupervisor;
+import io.althing.store.module.ClusterTime;
 import io.althing.store.module.EntryTime;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModules;
@@ -149,7 +150,7 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
     public List<CommandResult> apply(
             long term, long index, EntryTime time, List<Command> commands, ApplySupervisor supervisor) {
         pendingState.log().beginEntry(term, index);
-        pendingState.log().advanceTime(time);
+        pendingState.advanceTime(time);
         hasUnpublished = true;
         try {
             return commandApplier.applyEntry(commands, supervisor);
@@ -197,6 +198,17 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
     /// probability.
     public long stateHash() {
         return pendingState.log().hash().value();
+    }
+
+    /// Returns the time after the last applied entry, even if that is not published yet. Call it on
+    /// the apply thread.
+    public ClusterTime pendingTime() {
+        return pendingState.time();
+    }
+
+    @Override
+    public ClusterTime time() {
+        return publishedState.time();
     }
 
     /// Returns the means to change the data of a standby. Call it on the apply thread.

@@ -13,12 +13,15 @@ import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.encoding.MembershipRows;
 import io.althing.store.encoding.MetaRows;
 import io.althing.store.encoding.RollingHash;
+import io.althing.store.encoding.TimeRows;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.ReportingEngine;
 import io.althing.store.index.StoreIndex;
 import io.althing.store.index.StoreOptions;
 import io.althing.store.keyspace.KeyspaceImporter;
+import io.althing.store.module.ClusterTime;
+import io.althing.store.module.EntryTime;
 import io.althing.store.watch.KeyChange;
 import java.util.Collection;
 import java.util.TreeMap;
@@ -123,6 +126,11 @@ public final class StoreImporter {
     /// Sets the feature level of the imported data. Call it at most once.
     public void featureLevel(int level) {
         MembershipRows.differences(MembershipState.NONE, MembershipState.NONE.raisedTo(level), this::meta);
+    }
+
+    /// Sets the steady time to which the imported deadlines refer. Call it at most once.
+    public void time(ClusterTime time) {
+        TimeRows.differences(ClusterTime.of(EntryTime.of(0)), time, this::meta);
     }
 
     /// Adds a record to the audit log. Add the records in the order of their sequence numbers

@@ -86,6 +86,7 @@ final class StoreKeyspaces {
                         now.attachments(),
                         now.applied().revision(),
                         now.membershipState().featureLevel(),
+                        now.time(),
                         now.authState().tokenKey(),
                         WorkBudget.UNLIMITED_READ,
                         missing -> checkNotDamaged(missing, now));

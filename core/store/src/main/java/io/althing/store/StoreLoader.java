@@ -8,6 +8,7 @@ import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.encoding.MembershipRows;
 import io.althing.store.encoding.MetaRows;
 import io.althing.store.encoding.SiteRows;
+import io.althing.store.encoding.TimeRows;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import io.althing.store.index.StoreIndex;
@@ -78,6 +79,7 @@ public final class StoreLoader {
                         state.stateHash(),
                         state.timeMillis(),
                         configuration == null ? new byte[0] : configuration),
+                TimeRows.load(engine, state.timeMillis()),
                 CompactedRevisions.load(engine, state.compactedRevision(), modules.numbers()));
     }
 

@@ -13,6 +13,7 @@ import io.althing.store.engine.Engine;
 import io.althing.store.index.CompactionTask;
 import io.althing.store.keyspace.KeyspaceState;
 import io.althing.store.keyspace.LeaseEntry;
+import io.althing.store.module.ClusterTime;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
@@ -133,6 +134,11 @@ public final class StoreSnapshot implements AutoCloseable {
     /// Returns the cluster's [io.althing.store.cluster.FeatureLevel].
     public int featureLevel() {
         return publishedState.membershipState().featureLevel();
+    }
+
+    /// Returns the time to which the deadlines in the data refer.
+    public ClusterTime time() {
+        return publishedState.time();
     }
 
     public AuthState auth() {

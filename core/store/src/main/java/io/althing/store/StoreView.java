@@ -18,6 +18,7 @@ import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.data.StoreSize;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.index.CacheUsage;
+import io.althing.store.module.ClusterTime;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.watch.WatchHub;
 import java.util.List;
@@ -99,6 +100,10 @@ public interface StoreView {
 
     /// Returns the keys of clients that are attached to a lease, in key order.
     List<Bytes> leaseKeys(long id);
+
+    /// Returns the time of the data, which is that of the last applied entry. On a standby, it is
+    /// the time of the last entry from the primary.
+    ClusterTime time();
 
     MembershipState membership();
 

@@ -16,6 +16,7 @@ import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.KeyRange;
+import io.althing.store.module.ClusterTime;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.watch.KeyEvent;
@@ -94,9 +95,19 @@ public final class ControllerContext implements Executor {
         return type.cast(environment.provided().apply(type));
     }
 
-    /// Returns the cluster's time, in milliseconds since 1970.
+    /// Returns the steady time, in milliseconds. Compare it with deadlines, but not with dates.
     public long nowMillis() {
+        return time().millis();
+    }
+
+    /// Returns the cluster's date, in milliseconds since 1970.
+    public long dateMillis() {
         return member().clusterClock().millis();
+    }
+
+    /// Returns the steady time together with the date.
+    public ClusterTime time() {
+        return member().time();
     }
 
     public long nanoTime() {
@@ -110,7 +121,7 @@ public final class ControllerContext implements Executor {
     /// Reads this member's local state, which may be stale; see [#catchUp]. The state is valid only
     /// during `read`, so the result must not refer to it or to one of its rows.
     public <T> T read(StateMachineModule stateMachine, Function<KeyspaceView, T> read) {
-        return OwnState.read(member(), stateMachine.number(), read);
+        return OwnState.read(member(), stateMachine.number(), keys -> read.apply(keys.at(time())));
     }
 
     /// Proposes an operation with all permissions. The future fails if the operation is refused, or

@@ -55,7 +55,8 @@ public record ControllerSpec(String name, Placement placement, Function<Controll
     /// once.
     ///
     /// @param ranges the keys that the time depends on; a change of them recomputes it
-    /// @param dueMillis returns the time in milliseconds since 1970, or [Long#MAX_VALUE] for never
+    /// @param dueMillis returns the steady time, or [Long#MAX_VALUE] for never. For a date, return
+    ///     [io.althing.store.module.ClusterTime#expectedAt]
     public static <O> ControllerSpec whenDue(
             String name,
             TypedStateMachine<O> stateMachine,

@@ -8,7 +8,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.WorkBudget;
-import io.althing.store.module.EntryTime;
+import io.althing.store.module.ClusterTime;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import io.althing.store.watch.KeyEvent;
@@ -80,6 +80,11 @@ public final class Subspace {
         @Override
         public int featureLevel() {
             return keys.featureLevel();
+        }
+
+        @Override
+        public ClusterTime time() {
+            return keys.time();
         }
 
         @Override
@@ -161,11 +166,6 @@ public final class Subspace {
         @Override
         public LostWrites lostWrites() {
             return workspace.lostWrites();
-        }
-
-        @Override
-        public EntryTime time() {
-            return workspace.time();
         }
 
         @Override

@@ -175,7 +175,7 @@ public final class AlthingServer implements AutoCloseable {
                     member,
                     runtime.environment().background(),
                     runtime.environment().monotonicClock(),
-                    runtime.environment().wallClock(),
+                    () -> member.time().millis(),
                     SavedSamples.in(config.dataDirectory()));
             DiskSpaceMonitor.start(member, runtime.environment().background(), volumes);
             RootPasswordReset.start(member, runtime.environment().background(), config.dataDirectory());

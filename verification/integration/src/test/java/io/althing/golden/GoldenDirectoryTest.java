@@ -28,6 +28,7 @@ import io.althing.store.command.RangeQuery;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.module.ApplySupervisor;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
@@ -165,7 +166,8 @@ class GoldenDirectoryTest {
         }
         var batch = CommandBatch.decode(entry.payload());
         List<Command> commands = LogEntryHandler.decodeCommands(batch);
-        List<CommandResult> results = replay.store().apply(entry.term(), entry.index(), batch.timeMillis(), commands);
+        List<CommandResult> results =
+                replay.store().apply(entry.term(), entry.index(), batch.time(), commands, ApplySupervisor.STRICT);
         return IntStream.range(0, commands.size())
                 .filter(i -> Recording.isAccepted(results.get(i)))
                 .mapToObj(commands::get)

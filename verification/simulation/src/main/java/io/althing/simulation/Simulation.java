@@ -6,6 +6,7 @@ import io.althing.platform.feature.Features;
 import io.althing.raft.Raft;
 import io.althing.raft.membership.MemberId;
 import io.althing.simulation.check.DeadlineCheck;
+import io.althing.simulation.check.DurationCheck;
 import io.althing.simulation.check.HistoryRecorder;
 import io.althing.simulation.check.LeaseCheck;
 import io.althing.simulation.check.LinearizabilityCheck;
@@ -73,6 +74,7 @@ public final class Simulation {
     private final ReplicaCheck replicas;
     private final TimeCheck time;
     private final DeadlineCheck deadlines;
+    private final DurationCheck durations;
     private final HistoryRecorder keyHistory;
     private final RequestRecorder recorder;
     private final LeaseLockWorkload leaseLockClients;
@@ -96,6 +98,8 @@ public final class Simulation {
         this.scheduler = new SimScheduler(randomness, traceListener);
         this.deadlines =
                 new DeadlineCheck(scheduler, simulationScript.simConditions().clockDrift());
+        this.durations =
+                new DurationCheck(scheduler, simulationScript.simConditions().clockDrift());
         this.cluster = new SimCluster(
                 scheduler, simulationScript.simConditions(), List.of(members, raftSafety, quorums, deadlines));
         this.replicas = new ReplicaCheck(scheduler);
@@ -288,6 +292,7 @@ public final class Simulation {
                     quorums.observe(consensus);
                 }
                 deadlines.observe(member, consensus);
+                durations.observe(member, consensus);
                 if (replicas.check(member)) {
                     time.observe(member);
                     keyHistory.observe(member);

@@ -7,7 +7,6 @@ import io.althing.simulation.script.SimConditions;
 import io.althing.simulation.workload.RequestRecorder;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
 /// The parts of one run that a [Workload] uses.
 ///
@@ -22,17 +21,5 @@ public record WorkloadContext(
     /// Returns the history of a module's keyspace, which grows during the run.
     public HistoryRecorder history(int module) {
         return Objects.requireNonNull(histories.get(module), () -> "no state machine module has the number " + module);
-    }
-
-    /// Returns by how much a wait in the cluster's time may end early: the difference between the
-    /// wall clocks. After a restart, the cluster's time may also catch up at once with the drift of
-    /// its monotonic clocks.
-    ///
-    /// @param beginNanos the true time at which the wait began
-    /// @param endNanos the true time at which it ended
-    public long timerErrorNanos(long beginNanos, long endNanos) {
-        boolean hasRestart = cluster.members().stream().anyMatch(each -> each.hasStartedBetween(beginNanos, endNanos));
-        long driftedMillis = hasRestart ? TimeUnit.NANOSECONDS.toMillis(endNanos) : 0;
-        return TimeUnit.MILLISECONDS.toNanos((long) scheduler.clockErrorMillis(conditions.clockDrift(), driftedMillis));
     }
 }

@@ -16,8 +16,9 @@ import java.time.InstantSource;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The clock of the *cluster time*, which is the time that state machines see. The leader writes it
-/// into each log entry with commands. Thread-safe.
+/// The clock of the *cluster time*, which is the date that state machines see. The leader writes it
+/// into each log entry with commands. Durations use it only at feature level 1, and from then on
+/// use [SteadyClock]. Thread-safe.
 ///
 /// The cluster time advances with the monotonic clock, and followers copy it from the leader. Wall
 /// clocks only correct it, and only if a majority of the voters' clocks agree on the direction:
@@ -49,7 +50,7 @@ public final class ClusterClock implements InstantSource {
 
     /// The slower rate of correction: one millisecond in every `SLOW_CORRECTION` milliseconds. It
     /// applies if the cluster time is more than one second ahead of the wall clocks, or at most one
-    /// second behind them. While the time catches up, timeouts are shorter by this fraction.
+    /// second behind them.
     private static final long SLOW_CORRECTION = 100;
 
     /// Clocks that agree can still differ by this much, because each reading is rounded to
@@ -288,13 +289,24 @@ public final class ClusterClock implements InstantSource {
 
     /// Returns a copy of an encoded batch with the current cluster time written into it. Only the
     /// leader calls this.
-    public synchronized byte[] stamp(byte[] payload) {
+    ///
+    /// @param passedMillis see [EntryTime#passedMillis]
+    public synchronized byte[] stamp(byte[] payload, long passedMillis) {
         lastMillis = millis();
-        EntryTime time = behindMillis > 0
-                ? new EntryTime(lastMillis, lastMillis + holdMillis(), behindMillis)
-                : EntryTime.of(lastMillis);
+        EntryTime time = announcing(lastMillis, passedMillis);
         last = new LoggedTime(timeTerm, time);
         return CommandBatch.withTime(payload, time);
+    }
+
+    /// Returns the current cluster time, with any pending jump.
+    public synchronized EntryTime dates() {
+        return announcing(millis(), EntryTime.NOT_MEASURED);
+    }
+
+    private EntryTime announcing(long millis, long passedMillis) {
+        return behindMillis > 0
+                ? new EntryTime(millis, millis + holdMillis(), behindMillis, passedMillis)
+                : new EntryTime(millis, 0, 0, passedMillis);
     }
 
     /// Returns the answer to another member's query.

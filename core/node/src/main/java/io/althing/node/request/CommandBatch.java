@@ -11,8 +11,9 @@ import java.util.List;
 /// The layout, with sizes in bytes, is: version (1); time, origin, incarnation and batch id (8
 /// each); the number of commands (4); and for each command its length (4) and its bytes. Version 4
 /// is used if the entry announces a pending jump of the cluster time (see [EntryTime]). The time
-/// and the size of that jump then follow at the end (8 each). The highest bit of a command's length
-/// is set if the command is one of the `followers`.
+/// and the size of that jump then follow at the end (8 each). From feature level 2 on, the version
+/// is higher by 2, and the time since the previous entry comes last (8). The highest bit of a
+/// command's length is set if the command is one of the `followers`.
 ///
 /// @param time the cluster time at which the leader appended the batch (see [ClusterClock]); 0
 ///     until then
@@ -25,7 +26,9 @@ import java.util.List;
 public record CommandBatch(
         EntryTime time, long origin, long incarnation, long batchId, List<ByteBuffer> commands, BitSet followers) {
     private static final byte VERSION = 3;
-    private static final byte VERSION_WITH_STEP = 4;
+    private static final int WITH_STEP = 1;
+    private static final int WITH_PASSED = 2;
+    private static final int VERSION_MAX = VERSION + WITH_STEP + WITH_PASSED;
     private static final int STEP_BYTES = 2 * Long.BYTES;
     private static final int HEAD_BYTES = 1 + 4 * Long.BYTES + Integer.BYTES;
     private static final int COMMAND_HEAD_BYTES = Integer.BYTES;
@@ -85,16 +88,19 @@ public record CommandBatch(
     /// Returns a copy of an encoded batch with the given time, including any pending jump of the
     /// cluster time that it announces.
     static byte[] withTime(byte[] payload, EntryTime time) {
-        if (time.stepMillis() == 0) {
-            return withTime(payload, time.millis());
+        int parts = (time.stepMillis() == 0 ? 0 : WITH_STEP) | (time.isMeasured() ? WITH_PASSED : 0);
+        ByteBuffer out = ByteBuffer.allocate(payload.length + bytesOf(parts)).put(payload);
+        if (time.stepMillis() != 0) {
+            out.putLong(time.stepAtMillis()).putLong(time.stepMillis());
         }
-        return ByteBuffer.allocate(payload.length + STEP_BYTES)
-                .put(payload)
-                .putLong(time.stepAtMillis())
-                .putLong(time.stepMillis())
-                .put(0, VERSION_WITH_STEP)
-                .putLong(1, time.millis())
-                .array();
+        if (time.isMeasured()) {
+            out.putLong(time.passedMillis());
+        }
+        return out.put(0, (byte) (VERSION + parts)).putLong(1, time.millis()).array();
+    }
+
+    private static int bytesOf(int parts) {
+        return ((parts & WITH_STEP) == 0 ? 0 : STEP_BYTES) + ((parts & WITH_PASSED) == 0 ? 0 : Long.BYTES);
     }
 
     public long timeMillis() {
@@ -115,9 +121,9 @@ public record CommandBatch(
             throw new IllegalArgumentException("batch ends early: " + payload.length + " bytes");
         }
         byte version = in.get();
-        if (version != VERSION && version != VERSION_WITH_STEP) {
-            throw new IllegalArgumentException("batch of version " + version + "; this program reads version " + VERSION
-                    + " or " + VERSION_WITH_STEP);
+        if (version < VERSION || version > VERSION_MAX) {
+            throw new IllegalArgumentException(
+                    "batch of version " + version + "; this program reads version " + VERSION + " to " + VERSION_MAX);
         }
         long timeMillis = in.getLong();
         long origin = in.getLong();
@@ -135,17 +141,26 @@ public record CommandBatch(
             }
             commands.add(slice(in));
         }
-        EntryTime time = version == VERSION ? EntryTime.of(timeMillis) : withStep(timeMillis, in);
+        EntryTime time = readTime(timeMillis, version - VERSION, in);
         if (in.hasRemaining()) {
             throw new IllegalArgumentException("batch has " + in.remaining() + " bytes too many");
         }
         return new CommandBatch(time, origin, incarnation, batchId, commands, followers);
     }
 
-    private static EntryTime withStep(long timeMillis, ByteBuffer in) {
-        var time = in.remaining() < STEP_BYTES ? null : new EntryTime(timeMillis, in.getLong(), in.getLong());
-        if (time == null || time.stepMillis() <= 0) {
-            throw new IllegalArgumentException("batch lacks the step of its time");
+    private static EntryTime readTime(long timeMillis, int parts, ByteBuffer in) {
+        if (in.remaining() < bytesOf(parts)) {
+            throw new IllegalArgumentException("batch lacks a part of its time");
+        }
+        boolean hasStep = (parts & WITH_STEP) != 0;
+        boolean hasPassed = (parts & WITH_PASSED) != 0;
+        var time = new EntryTime(
+                timeMillis,
+                hasStep ? in.getLong() : 0,
+                hasStep ? in.getLong() : 0,
+                hasPassed ? in.getLong() : EntryTime.NOT_MEASURED);
+        if ((hasStep && time.stepMillis() <= 0) || (hasPassed && time.passedMillis() < 0)) {
+            throw new IllegalArgumentException("batch has an invalid time: " + time);
         }
         return time;
     }

@@ -6,6 +6,7 @@ import io.althing.node.lease.LeaseManager;
 import io.althing.node.maintenance.StateHashCheck;
 import io.althing.node.membership.ClusterMembership;
 import io.althing.node.request.ClusterClock;
+import io.althing.node.request.SteadyClock;
 import io.althing.raft.RaftInput;
 import io.althing.raft.membership.Configuration;
 import io.althing.raft.membership.MemberId;
@@ -13,6 +14,7 @@ import io.althing.store.Store;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.SiteRole;
 import io.althing.store.cluster.SiteState;
+import io.althing.store.module.ClusterTime;
 import io.althing.store.module.EntryTime;
 import java.util.List;
 import java.util.Set;
@@ -24,6 +26,7 @@ final class AppliedEntryListener implements Applier.Listener {
 
     private final RaftLoop core;
     private final ClusterClock clusterClock;
+    private final SteadyClock steadyClock;
     private final LeaseManager leases;
     private final StoreFlusher storeFlusher;
     private final ClusterMembership clusterMembership;
@@ -38,6 +41,7 @@ final class AppliedEntryListener implements Applier.Listener {
     AppliedEntryListener(
             RaftLoop core,
             ClusterClock clusterClock,
+            SteadyClock steadyClock,
             LeaseManager leases,
             StoreFlusher storeFlusher,
             ClusterMembership clusterMembership,
@@ -47,6 +51,7 @@ final class AppliedEntryListener implements Applier.Listener {
             Runnable removalShutdown) {
         this.core = core;
         this.clusterClock = clusterClock;
+        this.steadyClock = steadyClock;
         this.leases = leases;
         this.storeFlusher = storeFlusher;
         this.clusterMembership = clusterMembership;
@@ -65,8 +70,9 @@ final class AppliedEntryListener implements Applier.Listener {
     }
 
     @Override
-    public void timeApplied(long term, EntryTime time) {
+    public void timeApplied(long term, long index, EntryTime time, ClusterTime ofData) {
         clusterClock.applied(new ClusterClock.LoggedTime(term, time));
+        steadyClock.applied(index, ofData);
     }
 
     @Override
@@ -112,7 +118,8 @@ final class AppliedEntryListener implements Applier.Listener {
                         ? "this cluster"
                         : String.join(",", current.sites().primaryUrls()));
         // A promotion continues the old primary's time if that was ahead.
-        timeApplied(current.applied().term(), EntryTime.of(current.applied().timeMillis()));
+        clusterClock.applied(new ClusterClock.LoggedTime(
+                current.applied().term(), EntryTime.of(current.applied().timeMillis())));
         leases.siteRoleChanged();
         membershipChanged();
     }

@@ -26,6 +26,7 @@ import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.command.SiteChange;
+import io.althing.store.module.ClusterTime;
 import io.althing.store.module.EntryTime;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -50,7 +51,9 @@ final class Applier {
 
         /// Called with the cluster time of an applied entry, or of the last entry in an installed
         /// snapshot.
-        void timeApplied(long term, EntryTime time);
+        ///
+        /// @param ofData the time of the data after that entry
+        void timeApplied(long term, long index, EntryTime time, ClusterTime ofData);
 
         void leaseGranted(Store.Lease lease, long index);
 
@@ -254,7 +257,7 @@ final class Applier {
         CommandBatch batch = CommandBatch.decode(logEntry.payload());
         List<Command> commands = new ArrayList<>(batch.commands().size());
         List<CommandResult> commandResults = decodeAndApply(logEntry, batch, commands);
-        listener.timeApplied(logEntry.term(), batch.time());
+        listener.timeApplied(logEntry.term(), logEntry.index(), batch.time(), store.pendingTime());
         for (int i = 0; i < commands.size(); i++) {
             notifyOf(logEntry, commands.get(i).unwrap(), commandResults.get(i));
             OperationCounter.count(commandResults.get(i), nodeMetrics);
@@ -429,10 +432,9 @@ final class Applier {
     /// already contains are skipped.
     void moveTo(Store other) {
         store = other;
-        listener.timeApplied(
-                other.applied().term(), EntryTime.of(other.applied().timeMillis()));
         term = other.applied().term();
         index = other.applied().index();
+        listener.timeApplied(term, index, EntryTime.of(other.applied().timeMillis()), other.time());
         skipped.ended(index);
         if (!waiting.isEmpty()) {
             resume();

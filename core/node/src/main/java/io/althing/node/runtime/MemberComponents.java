@@ -22,6 +22,7 @@ import io.althing.node.recovery.StartupRecovery;
 import io.althing.node.request.ClusterClock;
 import io.althing.node.request.PendingBatch;
 import io.althing.node.request.ReadIndexQueue;
+import io.althing.node.request.SteadyClock;
 import io.althing.node.request.WriteQueue;
 import io.althing.raft.Raft;
 import io.althing.raft.RaftEffect;
@@ -33,9 +34,12 @@ import io.althing.raft.RecoveredState;
 import io.althing.raft.log.LogEntry;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.Store;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.Command;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
+import io.althing.store.module.EntryTime;
 import java.util.List;
 
 /// Creates the parts of a member, connects them, and starts and stops them in the right order.
@@ -54,6 +58,7 @@ final class MemberComponents {
     private volatile Store store;
 
     final ClusterClock clusterClock;
+    final SteadyClock steadyClock;
     final RaftLoop core;
     final LeaseManager leases;
     final ClusterMembership clusterMembership;
@@ -88,13 +93,21 @@ final class MemberComponents {
         RecoveredState recovered = StartupRecovery.recovered(journal, store);
         Raft raft = newRaft(recovered);
         this.clusterClock = newClusterClock(raft);
+        this.steadyClock =
+                new SteadyClock(environment.monotonicClock(), store.applied().index(), store.time());
         this.clockMonitor = new ClockMonitor(
                 clusterClock, raft, environment.peerNetwork(), environment.monotonicClock(), incarnation);
         WriteQueue writeQueue = newWriteQueue(incarnation);
         ReadIndexQueue readIndexQueue = new ReadIndexQueue(
                 incarnation >>> 1, store.applied().index(), this::requestReadIndex, environment, this::store);
         this.core = new RaftLoop(
-                raft, environment, new Effects(member, raft), writeQueue, readIndexQueue, clusterClock::stamp);
+                raft,
+                environment,
+                new Effects(member, raft),
+                writeQueue,
+                readIndexQueue,
+                this::stamp,
+                steadyClock::refused);
         JournalSyncTimes syncs = new JournalSyncTimes();
         this.journalWriter = new JournalWriter(
                 journal, environment, syncs, sequence -> core.postInput(new RaftInput.Persisted(sequence)));
@@ -134,6 +147,12 @@ final class MemberComponents {
                 periodicTasks.changes,
                 environment.monotonicClock()::nanoTime,
                 member::randomId);
+    }
+
+    private byte[] stamp(byte[] payload) {
+        long passedMillis = steadyClock.takePassedMillis();
+        boolean isKnown = store.membership().featureLevel() >= FeatureLevel.SECOND;
+        return clusterClock.stamp(payload, isKnown ? passedMillis : EntryTime.NOT_MEASURED);
     }
 
     private ClusterClock newClusterClock(Raft raft) {
@@ -196,6 +215,7 @@ final class MemberComponents {
         return new AppliedEntryListener(
                 core,
                 clusterClock,
+                steadyClock,
                 leases,
                 storeFlusher,
                 clusterMembership,
@@ -367,8 +387,10 @@ final class MemberComponents {
             if (leaderInfo.isSelf()) {
                 LogEntry last = raft.lastCommand();
                 clusterClock.leads(leaderInfo.term(), last == null ? null : ClusterClock.LoggedTime.of(last));
+                steadyClock.leads(last == null ? 0 : last.index());
             } else {
                 clusterClock.follows();
+                steadyClock.follows();
                 if (leaderInfo.leader() instanceof MemberId leader) {
                     clockMonitor.ask(leader);
                 }
@@ -412,6 +434,9 @@ final class MemberComponents {
             periodicTasks.tick(nowNanos);
             applyMonitor.tick(nowNanos);
             clockMonitor.tick(nowNanos);
+            if (core.leadership().isSelf() && store.sites().isPrimary() && steadyClock.needsEntry()) {
+                member.write(new Command.CheckState(), outcome -> {});
+            }
         }
     }
 }

@@ -61,6 +61,7 @@ final class RaftLoop {
 
     private final Raft raft;
     private final UnaryOperator<byte[]> timestamp;
+    private final Runnable onStampRefused;
     private final Environment environment;
     private final EffectHandler effectHandler;
     private final BatchingQueue<Runnable> batchingQueue;
@@ -98,15 +99,18 @@ final class RaftLoop {
     /// Creates the loop.
     ///
     /// @param timestamp writes the cluster time into a batch that this member appends as the leader
+    /// @param onStampRefused is called at once if Raft refuses the batch that was stamped last
     RaftLoop(
             Raft raft,
             Environment environment,
             EffectHandler effectHandler,
             WriteQueue writeQueue,
             ReadIndexQueue readIndexQueue,
-            UnaryOperator<byte[]> timestamp) {
+            UnaryOperator<byte[]> timestamp,
+            Runnable onStampRefused) {
         this.raft = raft;
         this.timestamp = timestamp;
+        this.onStampRefused = onStampRefused;
         this.environment = environment;
         this.effectHandler = effectHandler;
         this.writeQueue = writeQueue;
@@ -158,7 +162,13 @@ final class RaftLoop {
         if (isStopped) {
             return;
         }
-        for (RaftEffect raftEffect : raft.step(environment.monotonicClock().nanoTime(), raftInput)) {
+        List<RaftEffect> effects = raft.step(environment.monotonicClock().nanoTime(), raftInput);
+        if (raftInput instanceof RaftInput.Propose
+                && !effects.isEmpty()
+                && effects.getFirst() instanceof RaftEffect.Refused) {
+            onStampRefused.run();
+        }
+        for (RaftEffect raftEffect : effects) {
             execute(raftEffect);
         }
     }

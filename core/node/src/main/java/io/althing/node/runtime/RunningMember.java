@@ -38,6 +38,7 @@ import io.althing.store.command.ModuleRejection;
 import io.althing.store.command.RangePageQuery;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.memory.HeapShare;
+import io.althing.store.module.ClusterTime;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -299,6 +300,11 @@ public final class RunningMember implements Member, AutoCloseable {
     @Override
     public InstantSource clusterClock() {
         return components.clusterClock;
+    }
+
+    @Override
+    public ClusterTime time() {
+        return components.steadyClock.now(components.clusterClock.dates());
     }
 
     @Override

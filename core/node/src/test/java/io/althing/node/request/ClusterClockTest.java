@@ -102,7 +102,8 @@ class ClusterClockTest {
     }
 
     private EntryTime stamp() {
-        byte[] entry = machines.get(leader).clock.stamp(CommandBatch.encode(1, 2, 3, List.of()));
+        byte[] entry =
+                machines.get(leader).clock.stamp(CommandBatch.encode(1, 2, 3, List.of()), EntryTime.NOT_MEASURED);
         EntryTime time = CommandBatch.decode(entry).time();
         last = new LoggedTime(term, time);
         machines.forEach(each -> each.clock.applied(last));

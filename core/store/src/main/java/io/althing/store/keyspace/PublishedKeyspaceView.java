@@ -6,6 +6,7 @@ import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.memory.HeapShare;
+import io.althing.store.module.ClusterTime;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.VersionCompactedException;
 import io.althing.store.tree.Tree;
@@ -25,6 +26,7 @@ public record PublishedKeyspaceView(
         Tree<LeaseAttachment> attachments,
         long revision,
         int featureLevel,
+        ClusterTime time,
         Bytes secret,
         WorkBudget budget,
         Consumer<VersionCompactedException> onMissingPage)
@@ -37,7 +39,13 @@ public record PublishedKeyspaceView(
     @Override
     public KeyspaceView charging(WorkBudget other) {
         return new PublishedKeyspaceView(
-                state, versionReader, leases, attachments, revision, featureLevel, secret, other, onMissingPage);
+                state, versionReader, leases, attachments, revision, featureLevel, time, secret, other, onMissingPage);
+    }
+
+    @Override
+    public KeyspaceView at(ClusterTime now) {
+        return new PublishedKeyspaceView(
+                state, versionReader, leases, attachments, revision, featureLevel, now, secret, budget, onMissingPage);
     }
 
     private <T extends @Nullable Object> T readIndex(Supplier<T> read) {

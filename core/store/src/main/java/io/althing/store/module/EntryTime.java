@@ -1,22 +1,35 @@
 package io.althing.store.module;
 
-/// The cluster time of a log entry, in milliseconds since 1970.
+/// The time that the leader writes into a log entry: the cluster's date, in milliseconds since
+/// 1970, and the time since the previous entry. The store derives the [ClusterTime] from it.
 ///
-/// If the clocks of a majority jump ahead, the cluster time first ignores the jump for a while, and
-/// then catches up in one *step*. Entries of this waiting period announce the step. A timeout that
-/// starts in the period can therefore add the step to its deadline and keep its real length: see
-/// [Workspace#timeAfter].
+/// If the clocks of a majority jump ahead, the date first ignores the jump for a while, and then
+/// catches up in one *step*. Entries of this waiting period announce the step, so that timestamps
+/// can include it. At feature level 1, the deadlines of timeouts include it too: see [#after].
 ///
-/// @param millis the time; 0 if the entry has none
-/// @param stepAtMillis the earliest cluster time at which the step happens; 0 if none is announced
+/// @param millis the date; 0 if the entry has none
+/// @param stepAtMillis the earliest date at which the step happens; 0 if none is announced
 /// @param stepMillis the size of the step; 0 if none is announced
-public record EntryTime(long millis, long stepAtMillis, long stepMillis) {
+/// @param passedMillis how much time has provably passed since the previous entry with commands;
+///     [#NOT_MEASURED] at feature level 1
+public record EntryTime(long millis, long stepAtMillis, long stepMillis, long passedMillis) {
+    public static final long NOT_MEASURED = -1;
+
+    /// Creates a time that has only a date.
+    public EntryTime(long millis, long stepAtMillis, long stepMillis) {
+        this(millis, stepAtMillis, stepMillis, NOT_MEASURED);
+    }
+
+    public boolean isMeasured() {
+        return passedMillis != NOT_MEASURED;
+    }
+
     /// Returns a time that announces no step.
     public static EntryTime of(long millis) {
         return new EntryTime(millis, 0, 0);
     }
 
-    /// Returns the cluster time at which a delay that starts now will end. The announced step is
+    /// Returns the date at which a delay that starts now will end. The announced step is
     /// added if it happens before the delay ends.
     public long after(long delayMillis) {
         long endMillis = millis + delayMillis;
@@ -41,6 +54,7 @@ public record EntryTime(long millis, long stepAtMillis, long stepMillis) {
     public EntryTime atLeast(long laterMillis) {
         return laterMillis <= millis
                 ? this
-                : new EntryTime(laterMillis, stepAtMillis, Math.max(0, millis + stepMillis - laterMillis));
+                : new EntryTime(
+                        laterMillis, stepAtMillis, Math.max(0, millis + stepMillis - laterMillis), passedMillis);
     }
 }

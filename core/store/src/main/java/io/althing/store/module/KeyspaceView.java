@@ -20,6 +20,9 @@ public interface KeyspaceView {
     /// The feature level of the cluster at this state; see [io.althing.store.cluster.FeatureLevel].
     int featureLevel();
 
+    /// The time at this state. It is that of the last applied entry, unless the view is from [#at].
+    ClusterTime time();
+
     @Nullable
     KeyValue get(Bytes key);
 
@@ -74,6 +77,11 @@ public interface KeyspaceView {
     /// elements.
     default WorkBudget budget() {
         return WorkBudget.NONE;
+    }
+
+    /// Returns a copy of this published view that has a later time, such as the current one.
+    default KeyspaceView at(ClusterTime time) {
+        return this;
     }
 
     /// Returns a copy of this published view that charges its work to the given budget.

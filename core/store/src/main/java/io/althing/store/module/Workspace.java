@@ -20,9 +20,9 @@ public interface Workspace extends KeyspaceView {
     /// most one request for each module.
     long nextRevision();
 
-    /// Returns the cluster time at which the leader appended this log entry, in milliseconds since
-    /// 1970. All requests of an entry have the same time. It never goes back, and one wrong clock
-    /// does not affect it.
+    /// Returns the *steady time* of this log entry, in milliseconds. It is the same on every member,
+    /// never goes back, and counts only time that has provably passed: see [ClusterTime]. It is not
+    /// the date, although it usually is close to it.
     ///
     /// Compare deadlines with this time, but compute them with [#timeAfter]. The time is 0 only in
     /// tests that apply commands without a time.
@@ -30,25 +30,26 @@ public interface Workspace extends KeyspaceView {
         return time().millis();
     }
 
-    /// Returns the value that [#timeMillis] will have after a delay. This is usually the current
-    /// time plus the delay. It is later if the cluster is holding back a jump of its clocks and
-    /// will catch up during the delay.
+    /// Returns the deadline for a delay that starts now. [#timeMillis] never reaches it early,
+    /// whatever the wall clocks do. To show it to users, convert it with [ClusterTime#dateOf].
     ///
     /// @param delayMillis must not be negative
     default long timeAfter(long delayMillis) {
         return time().after(delayMillis);
     }
 
-    /// Returns the timestamp to store for something that is shown to users, or that is kept until
-    /// it reaches some age. It is [#timeMillis] plus any clock jump that the cluster is holding
-    /// back.
-    default long calendarMillis() {
-        return time().calendarMillis();
+    /// Returns the cluster's date, in milliseconds since 1970. Compare it only with dates that
+    /// clients have given. It never goes back, and follows a jump of the wall clocks after a wait.
+    default long dateMillis() {
+        return time().dates().millis();
     }
 
-    /// Returns the time of this log entry, from which [#timeMillis], [#timeAfter] and
-    /// [#calendarMillis] are derived.
-    EntryTime time();
+    /// Returns the timestamp to store for something that is shown to users. It is [#dateMillis]
+    /// plus any clock jump that the cluster is holding back. To learn its age, use
+    /// [ClusterTime#timestampAgo] or [ClusterTime#endOf].
+    default long calendarMillis() {
+        return time().dates().calendarMillis();
+    }
 
     /// Returns the Raft term of this log entry. A module can use it to refuse an operation that an
     /// earlier leader has started.

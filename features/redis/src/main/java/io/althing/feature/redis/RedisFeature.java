@@ -3,6 +3,7 @@ package io.althing.feature.redis;
 import io.althing.feature.redis.service.RedisKeysService;
 import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.RedisOperation;
+import io.althing.feature.redis.state.data.Expiries;
 import io.althing.feature.redis.state.data.RedisRestore;
 import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.platform.ProtocolContext;
@@ -36,8 +37,9 @@ public final class RedisFeature implements Feature {
         return List.of(ControllerSpec.soonAfterDue(
                 "expired-keys",
                 RedisModule.MACHINE,
-                RedisTables.EXPIRIES,
+                RedisTables.EXPIRIES.all().range(),
                 RedisTables.REMOVAL_PERIOD_MILLIS,
+                Expiries::nextMillis,
                 new RedisOperation.RemoveExpired()));
     }
 
@@ -70,7 +72,7 @@ public final class RedisFeature implements Feature {
         return new RunningFeature() {
             @Override
             public List<BindableService> nativeServices() {
-                return List.of(new RedisKeysService(state, context.member().clusterClock()));
+                return List.of(new RedisKeysService(state, context.member()::time));
             }
 
             @Override

@@ -27,7 +27,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +47,6 @@ final class RocketMqProtocol implements Protocol {
     private final ScheduledFuture<?> checks;
 
     RocketMqProtocol(ProtocolContext context, boolean createsTopics, BrokerAddresses brokerAddresses) {
-        InstantSource clock = context.member().clusterClock();
         var access = MessagingAccess.of(context);
         var settings = new ServerSettings(access);
         this.sessions = new ClientSessions(access, settings);
@@ -60,8 +58,8 @@ final class RocketMqProtocol implements Protocol {
                 sessions,
                 new TopicRoutes(access, createsTopics),
                 new SendRequests(access, sessions, context.member()::clockStatus),
-                new ReceiveRequests(access, sessions, settings, context.responseMemory(), failures, clock),
-                new DeliveryRequests(access, sessions, clock),
+                new ReceiveRequests(access, sessions, settings, context.responseMemory(), failures),
+                new DeliveryRequests(access, sessions),
                 new PullRequests(context, access, failures),
                 new OffsetRequests(access, settings),
                 failures);

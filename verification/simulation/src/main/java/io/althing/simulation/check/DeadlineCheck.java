@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Checks that no deadline expires too early, measured in the simulator's true time. The check
-/// stops once a fault has changed a wall clock.
+/// Checks that the cluster's date does not run ahead while the wall clocks are right, and stops
+/// once a fault has changed a wall clock. Durations use the date only at feature level 1. From
+/// level 2 on, [DurationCheck] checks them, without a tolerance for wall clocks.
 ///
 /// Any committed entry could start a delay of any length with [EntryTime#after], and any later
 /// entry could end that delay. The check therefore compares the timestamps of the entries, and

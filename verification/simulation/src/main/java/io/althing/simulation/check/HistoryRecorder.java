@@ -40,11 +40,13 @@ public final class HistoryRecorder {
     private final SortedMap<Long, List<KeyEvent>> history = new TreeMap<>();
     private final Map<Long, Long> firstTold = new HashMap<>();
     private final Map<Long, Long> latestMillis = new HashMap<>();
+    private final TreeMap<Long, Long> millisByRevision = new TreeMap<>();
     private final SimScheduler scheduler;
     private final Function<StoreView, WatchHub> hub;
     private final Function<StoreView, List<KeyValue>> keys;
     private long observed;
     private long appliedMillis;
+    private boolean isSteady;
 
     /// Creates a recorder for one keyspace.
     ///
@@ -75,8 +77,12 @@ public final class HistoryRecorder {
     /// Records the member's new events and compares them with the history. Call this after the
     /// member has run.
     public void observe(SimMember member) {
-        appliedMillis =
-                Math.max(appliedMillis, member.member().store().applied().timeMillis());
+        StoreView store = member.member().store();
+        if (store.time().millis() > appliedMillis) {
+            appliedMillis = store.time().millis();
+            isSteady = store.time().isSteady();
+            millisByRevision.put(store.revision(), appliedMillis);
+        }
         MemberWatch memberWatch = memberWatches.get(member.id.value());
         if (memberWatch != null && memberWatch.life == member.incarnation()) {
             takeEvents(member, memberWatch);
@@ -156,7 +162,7 @@ public final class HistoryRecorder {
             memberWatch.next = revision + 1;
             observed++;
             firstTold.putIfAbsent(revision, scheduler.nowNanos());
-            latestMillis.putIfAbsent(revision, member.member().store().applied().timeMillis());
+            latestMillis.putIfAbsent(revision, member.member().store().time().millis());
             List<KeyEvent> known = history.putIfAbsent(revision, List.copyOf(happened));
             if (known != null && !known.equals(happened)) {
                 throw new AssertionError("revision " + revision + " is " + happened + " on member " + member.id
@@ -176,13 +182,25 @@ public final class HistoryRecorder {
         return firstTold.getOrDefault(revision, Long.MAX_VALUE);
     }
 
-    /// Returns an upper bound for the cluster time of the log entry that created the revision.
+    /// Returns whether the steady time has begun, so that a request which is sent now has the
+    /// guarantees of feature level 2.
+    public boolean isSteady() {
+        return isSteady;
+    }
+
+    /// Returns a lower bound for the steady time of the log entry that created the revision.
+    public long earliestMillis(long revision) {
+        var before = millisByRevision.lowerEntry(revision);
+        return before == null ? 0 : before.getValue();
+    }
+
+    /// Returns an upper bound for the steady time of the log entry that created the revision.
     public long latestMillis(long revision) {
         return latestMillis.getOrDefault(revision, Long.MAX_VALUE);
     }
 
-    /// Returns the highest cluster time that any member has applied so far. A request that is sent
-    /// now cannot be executed at an earlier cluster time.
+    /// Returns the highest steady time that any member has applied so far. A request that is sent
+    /// now cannot be executed at an earlier steady time.
     public long appliedMillis() {
         return appliedMillis;
     }

@@ -4,6 +4,8 @@ import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
+import io.althing.store.module.ClusterTime;
+import io.althing.store.module.EntryTime;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.watch.KeyEvent;
 import java.util.Collections;
@@ -36,6 +38,11 @@ public final class KeyspaceReplay implements KeyspaceView {
     @Override
     public int featureLevel() {
         return FeatureLevel.NEWEST;
+    }
+
+    @Override
+    public ClusterTime time() {
+        return ClusterTime.of(EntryTime.of(0));
     }
 
     @Override

@@ -4,9 +4,9 @@ import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
 import org.jspecify.annotations.Nullable;
 
-/// Compares the cluster's time with the simulator's true time. The checks of features use the
-/// cluster's time to verify that nothing is deleted, rolled back or delivered early. This check
-/// extends their result to the true time.
+/// Compares the cluster's date with the simulator's true time. The checks of features use that date
+/// to verify that nothing happens before a date which a client has given. This check extends their
+/// result to the true time. For durations, see [DurationCheck].
 ///
 /// The cluster follows a large jump of the wall clocks only after a waiting period, called a hold.
 /// A run ends, or corrects the clocks, before that period is over.

@@ -173,7 +173,15 @@ public final class SimCluster {
                 .max(Comparator.comparingLong(each -> each.member().status().term()));
     }
 
-    /// Returns the latest cluster time that any running member has applied, or 0 if there is none
+    /// Returns the latest steady time that any running member has applied, or 0 if there is none yet.
+    public long steadyMillis() {
+        return up().stream()
+                .mapToLong(each -> each.member().store().time().millis())
+                .max()
+                .orElse(0);
+    }
+
+    /// Returns the latest date that any running member has applied, or 0 if there is none
     /// yet.
     public long timeMillis() {
         return up().stream()

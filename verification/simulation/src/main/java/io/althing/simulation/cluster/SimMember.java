@@ -22,9 +22,7 @@ import io.althing.raft.membership.MemberId;
 import io.althing.simulation.run.TraceListener.TraceKind;
 import io.althing.store.engine.MemoryDirectory;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +74,6 @@ public final class SimMember {
     private MemoryDirectory home = new MemoryDirectory();
     private @Nullable SimProcess simProcess;
     private @Nullable RunningMember node;
-    private final NavigableSet<Long> startsNanos = new TreeSet<>();
     private int lives;
     private boolean hasStarted;
     private boolean isLeaving;
@@ -166,11 +163,6 @@ public final class SimMember {
         return lives;
     }
 
-    /// Returns whether the process was started between two true times.
-    public boolean hasStartedBetween(long fromNanos, long toNanos) {
-        return startsNanos.ceiling(fromNanos) instanceof Long startNanos && startNanos <= toNanos;
-    }
-
     public void start(StartConditions startConditions) {
         if (isUp() || isUnusable()) {
             return;
@@ -178,7 +170,6 @@ public final class SimMember {
         SimProcess next = new SimProcess(scheduler, random, startConditions.clockRate, new ProcessExit());
         simProcess = next;
         lives++;
-        startsNanos.add(scheduler.nowNanos());
         wallErrorMillis = scheduler.wallErrorMillis(id.value(), lives);
         Disk mount = disk.mount();
         MemberOptions settings = options.apply(lives);

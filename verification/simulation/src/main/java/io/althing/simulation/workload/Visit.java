@@ -53,7 +53,7 @@ public final class Visit {
         return String.format(Locale.ROOT, "%s-%06d", prefix, number);
     }
 
-    /// Returns the cluster's time.
+    /// Returns the cluster's date.
     public long nowMillis() {
         return cluster.timeMillis();
     }

@@ -28,6 +28,8 @@ import io.althing.store.command.ModuleResponse;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPools;
+import io.althing.store.module.ClusterTime;
+import io.althing.store.module.EntryTime;
 import io.althing.store.module.StateMachineModules;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -60,6 +62,7 @@ class TransactionWorkloadTest implements TransactionMembers, SimProcess.ExitHand
         InvocationHandler member = (_, method, arguments) -> switch (method.getName()) {
             case "store" -> store;
             case "clusterClock" -> (InstantSource) () -> Instant.ofEpochMilli(scheduler.nowMillis());
+            case "time" -> ClusterTime.of(EntryTime.of(scheduler.nowMillis()));
             case "clockStatus" -> new ClockStatus(scheduler.nowMillis(), 0, 0, 0);
             case "status" -> status(id);
             case "isPrimary" -> true;

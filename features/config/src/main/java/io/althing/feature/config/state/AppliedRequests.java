@@ -40,7 +40,7 @@ record AppliedRequests(List<Applied> requests) {
         if (number == 0) {
             return;
         }
-        long oldMillis = keys.timeMillis() - KEPT_MILLIS;
+        long oldMillis = keys.time().timestampAgo(KEPT_MILLIS);
         var all = Stream.concat(
                 Stream.of(new Applied(number, keys.nextRevision(), keys.calendarMillis())),
                 stored(keys, number).filter(each -> each.timeMillis >= oldMillis));

@@ -374,13 +374,19 @@ public final class ConfigReader {
     /// Returns the time of the next scheduled release or promotion, in milliseconds since 1970, or
     /// `Long.MAX_VALUE` if none is scheduled. [ConfigOperation.RunDue] must be sent at that time.
     public long nextDueMillis() {
-        return Math.min(Timer.nextMillis(DUE_DRAFTS, keys), Timer.nextMillis(DUE_CANARIES, keys));
+        return Math.min(
+                keys.time().expectedAt(Timer.nextMillis(DUE_DRAFTS, keys)), Timer.nextMillis(DUE_CANARIES, keys));
     }
 
     /// Returns when [ConfigOperation.DeleteEmpty] has work, or `Long.MAX_VALUE` for never.
     public long nextDeletionMillis(long emptyMillis) {
         var first = ConfigTables.EMPTY_ORDER.all().first(keys);
-        return first == null ? Long.MAX_VALUE : first.key().sinceMillis() + emptyMillis;
+        return first == null ? Long.MAX_VALUE : keys.time().endOf(first.key().sinceMillis(), emptyMillis);
+    }
+
+    /// Returns the date at which a canary is promoted, or 0 for never.
+    public long promotionDateMillis(Canary canary) {
+        return keys.time().dateOf(canary.promoteAtMillis());
     }
 
     /// Returns the ranges to watch for changes of [#nextDueMillis] and [#nextDeletionMillis].

@@ -141,8 +141,10 @@ final class ConfigWriter {
     /// Executes the scheduled releases and promotions that are due. Their timers are index rows, so
     /// each timer is removed automatically when its draft or canary changes.
     private void runDue() {
-        var allDue = Stream.of(DUE_DRAFTS, DUE_CANARIES)
-                .flatMap(timers -> timers.all().through(keys.timeMillis()).keys(keys, DUE_MAX).stream())
+        var allDue = Stream.of(
+                        DUE_DRAFTS.all().through(keys.dateMillis()),
+                        DUE_CANARIES.all().through(keys.timeMillis()))
+                .flatMap(timers -> timers.keys(keys, DUE_MAX).stream())
                 .sorted(Comparator.comparingLong(Due::dueMillis))
                 .limit(DUE_MAX)
                 .toList();

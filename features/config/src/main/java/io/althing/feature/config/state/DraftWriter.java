@@ -88,7 +88,7 @@ final class DraftWriter {
         var draft = draft(release.namespace(), release.draft());
         var schedule = new ScheduledRelease(release.atMillis(), release.checkedSettings(), note);
         check(draft, schedule);
-        if (release.atMillis() <= keys.timeMillis()) {
+        if (release.atMillis() <= keys.dateMillis()) {
             release(draft, note);
         } else {
             put(draft.withSchedule(schedule, ""));

@@ -63,7 +63,7 @@ final class EmptyNamespaces {
     /// Deletes some of the namespaces that have been empty for `emptyMillis`.
     void deleteOlderThan(long emptyMillis) {
         for (EmptySince each :
-                EMPTY_ORDER.all().through(keys.timeMillis() - emptyMillis).keys(keys, NAMESPACES_TOGETHER_MAX)) {
+                EMPTY_ORDER.all().through(keys.time().timestampAgo(emptyMillis)).keys(keys, NAMESPACES_TOGETHER_MAX)) {
             if (keys.budget().isSpent() || !deleteOldReleases(each.namespace())) {
                 return;
             }

@@ -38,6 +38,7 @@ final class ConfigWorkload implements Workload {
     /// The cluster's time at which the simulator stopped injecting faults. The master key no longer
     /// changes after that.
     private long calmMillis = Long.MAX_VALUE;
+    private long calmSteadyMillis;
 
     ConfigWorkload(WorkloadContext context) {
         this.context = context;
@@ -91,6 +92,7 @@ final class ConfigWorkload implements Workload {
     @Override
     public void calm() {
         calmMillis = context.cluster().timeMillis();
+        calmSteadyMillis = context.cluster().steadyMillis();
     }
 
     @Override
@@ -102,7 +104,7 @@ final class ConfigWorkload implements Workload {
         return context.cluster()
                 .leader()
                 .map(ConfigWorkload::reader)
-                .filter(reader -> reader.nextDueMillis() > calmMillis
+                .filter(reader -> reader.nextDueMillis() > calmSteadyMillis
                         && ConfigUsers.NAMESPACES.stream()
                                 .flatMap(id -> reader.dataKeys(id).stream())
                                 .allMatch(key -> key.masterKey().equals(masterKey)))

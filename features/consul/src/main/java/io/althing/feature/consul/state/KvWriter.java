@@ -102,7 +102,7 @@ final class KvWriter {
         }
         return folders >= DELETION_FOLDERS_MAX
                 || ConsulTables.DELETIONS_START.get(keys, 0) instanceof Long startMillis
-                        && keys.timeMillis() / DAY_MILLIS > startMillis / DAY_MILLIS;
+                        && keys.dateMillis() / DAY_MILLIS > startMillis / DAY_MILLIS;
     }
 
     /// Releases or deletes the keys that a session has locked, and starts their lock delay. Must be

@@ -102,7 +102,7 @@ public final class Counters {
         }
         long after = after(operation, before);
         if (counter.pasts.isEmpty()) {
-            long oldMillis = keys.timeMillis() - ZERO_KEPT_MILLIS;
+            long oldMillis = keys.time().timestampAgo(ZERO_KEPT_MILLIS);
             Sweep.COUNTERS.run(COUNTERS, keys, other -> other.number == 0 && other.zeroSinceMillis < oldMillis);
         }
         if (overflows) {

@@ -74,7 +74,10 @@ final class WorkerNumbers {
     /// @return the latest reserved time of all rows that were ever removed
     private static long removeOldRows(Workspace keys) {
         long before = Objects.requireNonNullElse(REMOVED_WORKERS.get(keys, 0), 0L);
-        var old = FREE_WORKERS.all().through(keys.timeMillis() - KEPT_MILLIS).keys(keys, REMOVED_TOGETHER_MAX);
+        var old = FREE_WORKERS
+                .all()
+                .through(keys.time().timestampAgo(KEPT_MILLIS))
+                .keys(keys, REMOVED_TOGETHER_MAX);
         old.forEach(free -> WORKERS.delete(keys, free.worker()));
         long after = old.isEmpty() ? before : Math.max(before, old.getLast().reservedMillis());
         if (after > before) {

@@ -71,7 +71,7 @@ final class KeyTransactionList {
                 .setTransaction(KeysMessages.wire(first.transaction()))
                 .setSharded(true)
                 .setPrimaryCluster(lock.primaryCluster())
-                .setSinceMillis(lock.expiresMillis() - KeysLimits.PREWRITE_LOCK.toMillis())
+                .setSinceMillis(keys.time().dateOf(lock.expiresMillis()) - KeysLimits.PREWRITE_LOCK.toMillis())
                 .setLockCount(locked.count(keys))
                 .addAllLockedKeys(locked.keys(keys, KEYS_MAX).stream()
                         .map(each -> new KeyName(true, each.key()).text())

@@ -132,7 +132,7 @@ final class KeyTransactionMethods {
                             .setValue(wire(version.value()))
                             .setRevision(version.timestamp())));
             if (found.blocked() instanceof KeysResponse.Blocked blocked) {
-                page.setLock(KeysMessages.lock(blocked, replica.timeMillis()));
+                page.setLock(KeysMessages.lock(blocked, replica.steadyMillis()));
             }
             return page.build();
         };

@@ -46,8 +46,13 @@ public interface KeysReplica {
 
     void conflicted(KeyName name);
 
-    /// Returns the cluster's time.
+    /// Returns the cluster's date.
     long timeMillis();
+
+    /// Returns the cluster's steady time, in which locks expire.
+    default long steadyMillis() {
+        return timeMillis();
+    }
 
     long clusterId();
 }

@@ -100,7 +100,7 @@ final class KeysRequests {
             case KeysResponse.Blocked blocked -> {
                 replica.conflicted(new KeyName(true, blocked.key()));
                 yield CommitKeysResponse.newBuilder()
-                        .setLock(KeysMessages.lock(blocked, replica.timeMillis()))
+                        .setLock(KeysMessages.lock(blocked, replica.steadyMillis()))
                         .build();
             }
             default -> CommitKeysResponse.getDefaultInstance();

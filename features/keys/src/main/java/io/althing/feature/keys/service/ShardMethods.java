@@ -193,7 +193,7 @@ final class ShardMethods {
         return requests.send(caller, new KeysOperation.Administer(new MapChange.ReleaseSlice(move(request))))
                 .thenCompose(response -> response instanceof KeysResponse.Blocked blocked
                         ? CompletableFuture.completedFuture(ShardSlice.newBuilder()
-                                .setLock(KeysMessages.lock(blocked, replica.timeMillis()))
+                                .setLock(KeysMessages.lock(blocked, replica.steadyMillis()))
                                 .build())
                         : replica.read(
                                 caller,

@@ -1,6 +1,7 @@
 package io.althing.feature.keys.state;
 
 import io.althing.platform.state.Refusal;
+import io.althing.platform.state.Timer;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.Comparator;
@@ -30,6 +31,21 @@ public final class KeyOutcomes {
 
     private static long forgetMillis(TxId transaction) {
         return Math.ceilDiv(transaction.dueMillis() + KEPT_MILLIS, ROUNDING_MILLIS) * ROUNDING_MILLIS;
+    }
+
+    /// Returns the steady time at which [#deleteOld] has work, or [Long#MAX_VALUE] for never.
+    static long nextDeletionMillis(KeyspaceView keys) {
+        long dateMillis = Timer.nextMillis(KeysTables.OUTCOMES, keys);
+        return dateMillis == Long.MAX_VALUE
+                ? dateMillis
+                : Math.max(
+                        keys.time().expectedAt(dateMillis), keys.time().endOf(dateMillis - KEPT_MILLIS, KEPT_MILLIS));
+    }
+
+    /// Deletes the outcomes that are old enough both by the date and by the steady time.
+    static void deleteOld(Workspace keys, int limit) {
+        long dateMillis = Math.min(keys.dateMillis(), keys.time().timestampAgo(KEPT_MILLIS) + KEPT_MILLIS);
+        Timer.run(KeysTables.OUTCOMES.all().through(dateMillis), keys, limit, _ -> {});
     }
 
     /// Returns whether two users may act on each other's transactions.
@@ -78,7 +94,7 @@ public final class KeyOutcomes {
         if (find(keys, transaction, user) instanceof KeysResponse.Ended ended) {
             return ended;
         }
-        if (forgetMillis(transaction) <= keys.timeMillis()) {
+        if (forgetMillis(transaction) <= keys.dateMillis()) {
             return new KeysResponse.Ended(KeysResponse.Ended.State.FORGOTTEN, 0);
         }
         return record(keys, transaction, user, 0);
@@ -90,13 +106,14 @@ public final class KeyOutcomes {
         if (find(keys, transaction, user) != null) {
             throw KeysReason.ENDED.because("the transaction has ended: call Rollback to learn its outcome");
         }
-        if (transaction.dueMillis() <= keys.timeMillis()) {
+        if (transaction.dueMillis() <= keys.dateMillis()) {
             throw KeysReason.TIMED_OUT.because("the transaction has passed its deadline, and did not commit");
         }
     }
 
     private static void requirePlausible(Workspace keys, TxId transaction) {
-        if (transaction.dueMillis() > keys.timeAfter(KeysLimits.TIMEOUT_MAX.toMillis() + KeysLimits.SKEW_MILLIS_MAX)) {
+        if (transaction.dueMillis()
+                > keys.time().dates().after(KeysLimits.TIMEOUT_MAX.toMillis() + KeysLimits.SKEW_MILLIS_MAX)) {
             throw Refusal.Kind.INVALID_ARGUMENT.because("the deadline of the transaction is more than "
                     + KeysLimits.TIMEOUT_MAX.toSeconds() + " s after this cluster's time: choose an earlier one, and"
                     + " check the clocks of all clusters");

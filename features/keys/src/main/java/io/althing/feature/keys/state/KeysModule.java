@@ -33,8 +33,8 @@ public final class KeysModule extends TypedStateMachine<KeysOperation> {
     /// Returns the next time at which [KeysOperation.CleanUp] has work.
     public static long cleanUpMillis(KeyspaceView keys) {
         return Math.min(
-                Timer.nextMillis(KeysTables.OPEN, keys),
-                Math.min(Timer.nextMillis(KeysTables.OUTCOMES, keys), Timer.nextMillis(KeysTables.GARBAGE, keys)));
+                keys.time().expectedAt(Timer.nextMillis(KeysTables.OPEN, keys)),
+                Math.min(KeyOutcomes.nextDeletionMillis(keys), Timer.nextMillis(KeysTables.GARBAGE, keys)));
     }
 
     @Override
@@ -73,8 +73,12 @@ public final class KeysModule extends TypedStateMachine<KeysOperation> {
     }
 
     private static void cleanUp(Workspace keys) {
-        Timer.runDue(KeysTables.OPEN, keys, CLEANED_MAX, transaction -> KeyLocks.release(keys, transaction));
-        Timer.runDue(KeysTables.OUTCOMES, keys, CLEANED_MAX, _ -> {});
+        Timer.run(
+                KeysTables.OPEN.all().through(keys.dateMillis()),
+                keys,
+                CLEANED_MAX,
+                transaction -> KeyLocks.release(keys, transaction));
+        KeyOutcomes.deleteOld(keys, CLEANED_MAX);
         Timer.runDue(KeysTables.GARBAGE, keys, CLEANED_MAX, garbage -> ShardVersions.collect(keys, garbage));
     }
 

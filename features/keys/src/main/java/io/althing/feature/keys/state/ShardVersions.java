@@ -51,7 +51,7 @@ public final class ShardVersions {
     }
 
     static long nextTimestamp(Workspace keys) {
-        long next = Math.max(clock(keys).timestamp() + 2, keys.timeMillis() << COUNTER_BITS);
+        long next = Math.max(clock(keys).timestamp() + 2, keys.dateMillis() << COUNTER_BITS);
         advance(keys, next, 0);
         return next;
     }
@@ -63,7 +63,7 @@ public final class ShardVersions {
                     timestamp + " is not a valid timestamp: get one from Shards.Timestamp");
         }
         if (timestamp > clock(keys).timestamp()
-                && timestamp >> COUNTER_BITS > keys.timeAfter(KeysLimits.SKEW_MILLIS_MAX)) {
+                && timestamp >> COUNTER_BITS > keys.time().dates().after(KeysLimits.SKEW_MILLIS_MAX)) {
             throw Refusal.Kind.INVALID_ARGUMENT.because(
                     "the timestamp is more than " + KeysLimits.SKEW_MILLIS_MAX / 1_000
                             + " s after this cluster's time: check the clocks of all clusters");

@@ -7,7 +7,7 @@ import java.util.HexFormat;
 /// Identifies a transaction. Knowing the id does not allow another user to act on it: see
 /// [KeyOutcomes] and [KeyLocks].
 ///
-/// @param dueMillis the deadline of the transaction, in the cluster's time
+/// @param dueMillis the deadline of the transaction, as a date, because several clusters share it
 
 public record TxId(long dueMillis, long id) implements Timer, Validated {
     @Override

@@ -89,6 +89,11 @@ record SimReplica(Member member) implements KeysReplica {
     }
 
     @Override
+    public long steadyMillis() {
+        return member.time().millis();
+    }
+
+    @Override
     public long clusterId() {
         return member.status().clusterId();
     }

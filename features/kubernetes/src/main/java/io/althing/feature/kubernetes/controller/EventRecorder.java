@@ -48,7 +48,7 @@ final class EventRecorder {
     }
 
     void record(String reconciler, JsonNode object, String type, String reason, String text) {
-        long nowMillis = platform.nowMillis();
+        long nowMillis = platform.dateMillis();
         String message = text.substring(0, Math.min(text.length(), MESSAGE_LENGTH_MAX));
         String source = Metadata.uid(object) + " " + reason;
         String identity = source + " " + message;

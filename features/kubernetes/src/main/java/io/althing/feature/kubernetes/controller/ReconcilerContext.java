@@ -82,9 +82,9 @@ public final class ReconcilerContext {
         return new WriteOptions("", "althing-" + name, WriteOptions.FieldValidation.IGNORE, false, false, _ -> {});
     }
 
-    /// Returns the cluster time, in milliseconds since 1970.
+    /// Returns the cluster's date, in milliseconds since 1970.
     public long nowMillis() {
-        return platform.nowMillis();
+        return platform.dateMillis();
     }
 
     public void enqueue(ObjectKey key) {

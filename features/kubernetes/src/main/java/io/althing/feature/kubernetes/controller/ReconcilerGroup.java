@@ -85,10 +85,12 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
 
     @Override
     public CompletionStage<Long> reconcile(long nowMillis) {
+        // Kubernetes' objects have dates, so the queues of work use dates too.
+        long dateMillis = platform.dateMillis();
         long dueMillis = Long.MAX_VALUE;
         for (Running each : running) {
             KeyedWork work = each.context.work;
-            for (int i = 0; i < STARTS_MAX && work.take(nowMillis) instanceof ObjectKey key; i++) {
+            for (int i = 0; i < STARTS_MAX && work.take(dateMillis) instanceof ObjectKey key; i++) {
                 each.counts.reconciles.increment();
                 var _ = completedFuture(key)
                         .thenCompose(_ -> reconcile(each, key))
@@ -98,7 +100,7 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
             dueMillis = Math.min(dueMillis, work.dueMillis());
         }
         metrics.cachedObjects = cache.size();
-        return Controller.next(Controller.until(dueMillis, nowMillis));
+        return Controller.next(Controller.until(dueMillis, dateMillis));
     }
 
     private CompletionStage<?> reconcile(Running each, ObjectKey key) {
@@ -110,7 +112,7 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
     }
 
     private void ended(Running each, ObjectKey key, @Nullable Throwable failure) {
-        int failures = each.context.work.end(key, failure != null, platform.nowMillis());
+        int failures = each.context.work.end(key, failure != null, platform.dateMillis());
         platform.wake();
         if (failure == null) {
             return;
@@ -118,7 +120,7 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
         each.counts.failures.add(WriteFailures.isRace(failure) ? 0 : 1);
         Throwable cause = WriteFailures.cause(failure);
         if (cause instanceof ObjectLookup.TooManyObjectsException || cause instanceof WorkCancelledException) {
-            each.context.work.retryLate(key, platform.nowMillis());
+            each.context.work.retryLate(key, platform.dateMillis());
         }
         if (cause instanceof ObjectLookup.TooManyObjectsException
                 || cause instanceof ObjectHaltedException

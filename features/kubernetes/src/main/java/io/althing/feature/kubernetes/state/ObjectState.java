@@ -147,7 +147,11 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
         return TeamRestore.of()
                 .derived(DELETIONS)
                 .live(OBJECTS, (_, row) -> row.key().group().equals(LEASE_GROUP))
-                .rewritten(OBJECTS, ObjectState::restore);
+                .rewritten(OBJECTS, ObjectState::restore)
+                .exportedAs(
+                        OBJECTS,
+                        (keys, row) -> row.value()
+                                .withExpiry(keys.time().dateOf(row.value().expiryMillis())));
     }
 
     private static void restore(Workspace keys, StoredKey key, @Nullable StoredObject wanted) {
@@ -159,7 +163,9 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
             remove(Objects.requireNonNull(old), User.ROOT, keys);
         } else if (old == null || !old.value().content().equals(wanted.content())) {
             var condition = new Condition(old == null ? 0 : old.modRevision(), ObjectMark.RULES.revision(keys), 0);
-            long lifeMillis = wanted.expiryMillis() == 0 ? 0 : Math.max(1, wanted.expiryMillis() - keys.timeMillis());
+            long lifeMillis = wanted.expiryMillis() == 0
+                    ? 0
+                    : Math.max(1, keys.time().deadlineOf(wanted.expiryMillis()) - keys.timeMillis());
             var put = new Put(key, condition, wanted.user(), wanted.content(), lifeMillis, null);
             TeamRestore.require(
                     put(put, keys) instanceof ObjectOutcome.Applied,
@@ -194,7 +200,7 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
     /// Removes the oldest records of deletions if there are too many, or if they are older than the
     /// history. It removes up to two for each new record, so that the table shrinks after a peak.
     private static void forgetOldDeletions(Workspace keys) {
-        long oldMillis = keys.timeMillis() - HISTORY_RETENTION.toMillis();
+        long oldMillis = keys.time().timestampAgo(HISTORY_RETENTION.toMillis());
         for (var oldest : DELETION_ORDER.all().keys(keys, 2)) {
             if (DELETIONS.all().count(keys) <= DELETIONS_MAX
                     && Objects.requireNonNull(DELETIONS.get(keys, oldest.key())).timeMillis() >= oldMillis) {

@@ -9,11 +9,15 @@ import org.jspecify.annotations.Nullable;
 /// @param previousRevision the revision of the previous version; 0 if none is known
 /// @param previousDeletion the deletion of the previous version, if this version has created the
 ///     object again; otherwise null
-/// @param expiryMillis the time at which the object expires and is deleted; 0 for never
+/// @param expiryMillis the steady time at which the object expires and is deleted; 0 for never
 public record StoredObject(
         ObjectContent content,
         String user,
         long timeMillis,
         long previousRevision,
         @Nullable ObjectDeletion previousDeletion,
-        long expiryMillis) {}
+        long expiryMillis) {
+    StoredObject withExpiry(long millis) {
+        return new StoredObject(content, user, timeMillis, previousRevision, previousDeletion, millis);
+    }
+}

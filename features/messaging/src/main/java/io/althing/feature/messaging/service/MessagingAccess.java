@@ -23,6 +23,7 @@ import io.althing.platform.read.StateAccess;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.KeyRange;
+import io.althing.store.module.ClusterTime;
 import io.althing.store.module.KeyspaceView;
 import java.time.InstantSource;
 import java.util.List;
@@ -246,5 +247,10 @@ public final class MessagingAccess implements AutoCloseable {
     @Override
     public void close() {
         waitingRequests.close();
+    }
+
+    /// Returns the current time, to convert the expiry of a delivery into a date or a duration.
+    public ClusterTime time() {
+        return member.time();
     }
 }

@@ -1,5 +1,6 @@
 package io.althing.feature.messaging.state;
 
+import io.althing.feature.messaging.state.model.Topic;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
 
@@ -21,7 +22,8 @@ final class Delays {
         return keys.timeAfter(Math.clamp(delayMillis, 0, delayMillisMax));
     }
 
-    static long end(long startMillis, long delayMillis, long delayMillisMax) {
-        return startMillis + Math.clamp(delayMillis, 0, delayMillisMax);
+    /// Returns the steady time at which the retention of messages ends that were stored at a timestamp.
+    static long retentionEnd(Workspace keys, long storedMillis, Topic topic) {
+        return keys.time().endOf(storedMillis, Math.clamp(topic.retentionMillis(), 0, RETENTION_MAX));
     }
 }

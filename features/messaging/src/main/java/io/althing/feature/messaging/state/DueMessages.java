@@ -16,10 +16,12 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
 
 import io.althing.feature.messaging.state.entry.DueTask;
 import io.althing.feature.messaging.state.entry.MessagingTables.ConsumerKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledMessage;
 import io.althing.feature.messaging.state.entry.MessagingTables.TaskTimer;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.Topic;
+import io.althing.platform.state.Slice;
 import io.althing.platform.state.Table;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
@@ -63,7 +65,12 @@ final class DueMessages {
                 break;
             }
         }
-        sendScheduled();
+        boolean hasSent = keys.time().isSteady()
+                && sendScheduled(SCHEDULED.all().through(ScheduledKey.DELAYS + keys.timeMillis()));
+        // One operation sends only one batch. The controller proposes another operation for the rest.
+        if (!hasSent) {
+            sendScheduled(SCHEDULED.all().from(0L).through(keys.dateMillis()));
+        }
     }
 
     /// Runs one task. Does nothing if the task's topic or group was deleted meanwhile.
@@ -130,7 +137,9 @@ final class DueMessages {
     }
 
     /// Moves the delayed messages that are due into their topics, in the order of their due times.
-    private void sendScheduled() {
+    ///
+    /// @return whether any message was due
+    private boolean sendScheduled(Slice<ScheduledKey, ScheduledMessage> due) {
         Topic topic = null;
         long knownRevision = Long.MAX_VALUE;
         var messages = new ArrayList<Message>();
@@ -138,7 +147,6 @@ final class DueMessages {
         Integer queue = null;
         int bytes = 0;
         boolean isFirst = true;
-        var due = SCHEDULED.all().through(keys.timeMillis());
         for (var row : due.scan(keys).limit(MESSAGES_MAX).toList()) {
             if (bytes > BYTES_MAX || !isFirst && keys.budget().isSpent()) {
                 break;
@@ -168,6 +176,7 @@ final class DueMessages {
             bytes += next.message().sizeBytes();
         }
         send(topic, queue, messages, account);
+        return !isFirst;
     }
 
     /// Appends messages to a topic, and clears the list. The messages still count towards the

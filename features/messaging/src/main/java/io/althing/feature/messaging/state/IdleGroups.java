@@ -50,14 +50,15 @@ final class IdleGroups {
     }
 
     private void track(String group) {
-        GROUP_USES.put(keys, group, new GroupUse(keys.calendarMillis(), keys.calendarMillis()));
+        GROUP_USES.put(
+                keys, group, new GroupUse(keys.time().startMillis(), keys.time().startMillis()));
     }
 
     /// Records a use of a group that its subscriptions do not show.
     void markUsed(String group) {
         if (GROUP_USES.get(keys, group) instanceof GroupUse use
-                && keys.calendarMillis() - use.usedMillis() >= PRECISION_MILLIS) {
-            GROUP_USES.put(keys, group, new GroupUse(keys.calendarMillis(), use.checkedMillis()));
+                && keys.time().startMillis() - use.usedMillis() >= PRECISION_MILLIS) {
+            GROUP_USES.put(keys, group, new GroupUse(keys.time().startMillis(), use.checkedMillis()));
         }
     }
 

@@ -79,6 +79,8 @@ public sealed interface MessagingOperation extends Validated
     /// @param queue the queue that receives the messages, or null to let the cluster choose. If a
     ///     queue is chosen in an ordered topic, messages that are sent immediately without an order
     ///     key get one that is derived from the queue
+    /// @param delayMillis the time until the delivery, at most a year. If it is not 0, it replaces
+    ///     `deliverAtMillis`, and no jump of the clocks shortens it
     record Publish(
             String topic,
             List<Message> messages,
@@ -86,7 +88,8 @@ public sealed interface MessagingOperation extends Validated
             long sequence,
             long deliverAtMillis,
             long account,
-            @Nullable Integer queue)
+            @Nullable Integer queue,
+            @Since(2) long delayMillis)
             implements MessagingOperation {
         /// The longest delay of a message, which is one year.
         @Limit(of = "delay of a message", unit = Limit.Unit.MILLISECONDS)
@@ -112,7 +115,7 @@ public sealed interface MessagingOperation extends Validated
                 long sequence,
                 long deliverAtMillis,
                 long account) {
-            this(topic, messages, producer, sequence, deliverAtMillis, account, null);
+            this(topic, messages, producer, sequence, deliverAtMillis, account, null, 0);
         }
 
         /// Creates an operation whose messages are charged to the caller, and for which the cluster
@@ -122,7 +125,12 @@ public sealed interface MessagingOperation extends Validated
         }
 
         public Publish inQueue(@Nullable Integer chosen) {
-            return new Publish(topic, messages, producer, sequence, deliverAtMillis, account, chosen);
+            return new Publish(topic, messages, producer, sequence, deliverAtMillis, account, chosen, delayMillis);
+        }
+
+        /// Returns this operation with a delay instead of a delivery time. It needs feature level 2.
+        public Publish after(long millis) {
+            return new Publish(topic, messages, producer, sequence, 0, account, queue, millis);
         }
 
         @Override
@@ -134,6 +142,9 @@ public sealed interface MessagingOperation extends Validated
             MessagingNames.checkText("name of a producer", producer, PRODUCER_LENGTH_MAX);
             if (sequence < 0 || deliverAtMillis < 0) {
                 throw new IllegalArgumentException("neither the sequence nor the time of a message can be negative");
+            }
+            if (delayMillis < 0 || delayMillis > DELAY_MILLIS_MAX) {
+                throw new IllegalArgumentException("a message can be sent at most a year before its delivery");
             }
         }
     }

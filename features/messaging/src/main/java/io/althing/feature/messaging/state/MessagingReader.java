@@ -410,7 +410,12 @@ public final class MessagingReader {
     /// Returns the next time at which [MessagingOperation.RunDue] has work, or [Long#MAX_VALUE] if
     /// there is none. This is cheap.
     public long nextDueMillis() {
-        return Math.min(Timer.nextMillis(TIMERS, keys), Timer.nextMillis(SCHEDULED, keys));
+        long firstMillis = Timer.nextMillis(SCHEDULED, keys);
+        long delayMillis = firstMillis < 0 ? firstMillis - MessagingTables.ScheduledKey.DELAYS : Long.MAX_VALUE;
+        long dateMillis = firstMillis < 0 ? Timer.nextMillis(SCHEDULED.all().from(0L), keys) : firstMillis;
+        return Math.min(
+                Timer.nextMillis(TIMERS, keys),
+                Math.min(delayMillis, keys.time().expectedAt(dateMillis)));
     }
 
     /// Returns when [MessagingOperation.RemoveIdleGroups] has work, or [Long#MAX_VALUE] for never.

@@ -125,7 +125,7 @@ public final class MessagingRestore {
                 key.lastOffset() < end.nextOffset()
                         && (later.isEmpty() || later.getFirst().firstOffset() > key.lastOffset()),
                 "other messages have these offsets");
-        long dueMillis = Delays.end(key.millis(), topic.retentionMillis(), Delays.RETENTION_MAX);
+        long dueMillis = Delays.retentionEnd(keys, key.millis(), topic);
         TeamRestore.require(dueMillis > keys.timeMillis(), "the messages are older than the retention of their topic");
         MessagingTables.BATCHES.put(keys, key, batch);
         Bytes ids = new MessageIndex(keys).add(key, batch.messages(), Bytes.EMPTY);

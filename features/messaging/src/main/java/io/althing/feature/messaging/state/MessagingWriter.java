@@ -135,7 +135,7 @@ final class MessagingWriter {
     }
 
     private static TopicType type(Publish publish, Message message) {
-        return publish.deliverAtMillis() != 0
+        return publish.deliverAtMillis() != 0 || publish.delayMillis() != 0
                 ? TopicType.DELAYED
                 : message.orderKey().isEmpty() ? TopicType.NORMAL : TopicType.ORDERED;
     }
@@ -158,7 +158,7 @@ final class MessagingWriter {
             return earlier;
         }
         topics.checkQuota(topic, messages);
-        if (publish.deliverAtMillis() <= keys.timeMillis() && !wouldOvertake(publish)) {
+        if (publish.delayMillis() == 0 && publish.deliverAtMillis() <= keys.dateMillis() && !wouldOvertake(publish)) {
             return new Published(send(topic, queue, messages), 0, publish.deliverAtMillis(), false);
         }
         long first = 0;
@@ -167,7 +167,9 @@ final class MessagingWriter {
             first = first == 0 ? number : first;
             SCHEDULED.put(
                     keys,
-                    new ScheduledKey(publish.deliverAtMillis(), number),
+                    publish.delayMillis() == 0
+                            ? new ScheduledKey(publish.deliverAtMillis(), number)
+                            : ScheduledKey.after(keys.time(), publish.delayMillis(), number),
                     new ScheduledMessage(topic.name(), message, queue));
         }
         if (hasWindow) {
@@ -181,7 +183,7 @@ final class MessagingWriter {
     private boolean wouldOvertake(Publish publish) {
         return publish.queue() != null
                 && publish.deliverAtMillis() != 0
-                && !SCHEDULED.all().through(publish.deliverAtMillis()).isEmpty(keys);
+                && !SCHEDULED.all().from(0L).through(publish.deliverAtMillis()).isEmpty(keys);
     }
 
     /// Appends messages to a topic, and assigns them to waiting consumers.

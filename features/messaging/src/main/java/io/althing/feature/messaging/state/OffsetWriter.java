@@ -156,8 +156,8 @@ final class OffsetWriter {
         } else {
             MessagingTables.SCHEDULED.put(
                     keys,
-                    new MessagingTables.ScheduledKey(
-                            Delays.end(keys, back.delayMillis(), Delays.RETRY_MAX), writer.number()),
+                    MessagingTables.ScheduledKey.after(
+                            keys.time(), Math.min(back.delayMillis(), Delays.RETRY_MAX), writer.number()),
                     new MessagingTables.ScheduledMessage(retries.name(), message, null));
         }
     }

@@ -50,7 +50,7 @@ record ProducerWindows(Workspace keys) {
             new DueTask.ForgetProducer(producer).runAt(keys.timeAfter(PRODUCER_MILLIS), keys);
         }
         var window = known == null ? ProducerWindow.NEW : known;
-        PRODUCERS.put(keys, producer, window.with(sequence, keys.calendarMillis()));
+        PRODUCERS.put(keys, producer, window.with(sequence, keys.time().startMillis()));
         return null;
     }
 

@@ -83,7 +83,7 @@ final class QueueWriter {
         Bytes idHashes = index.add(batch, messages, end.idHashes());
         long timerMillis = end.timerMillis();
         if (timerMillis == 0) {
-            timerMillis = Delays.end(millis, topic.retentionMillis(), Delays.RETENTION_MAX);
+            timerMillis = Delays.retentionEnd(keys, millis, topic);
             new DueTask.DeleteOld(topic.name(), queue).runAt(timerMillis, keys);
         }
         var full = new QueueEnd(next, end.sizeBytes() + sizeBytes, timerMillis, end.firstOffset(), idHashes);
@@ -116,15 +116,13 @@ final class QueueWriter {
     int deleteOld(Topic topic, int queue) {
         var end = reader.end(topic.name(), queue);
         var left = end;
-        long before = keys.timeMillis() - topic.retentionMillis();
+        long before = keys.time().timestampAgo(topic.retentionMillis());
         long timerMillis = 0;
         int deleted = 0;
         for (BatchKey found : BATCHES.where(topic.name(), queue).keys(keys, DELETED_MAX + 1)) {
             boolean isTooLarge = left.sizeBytes() > topic.queueBytesMax() && found.lastOffset() < end.nextOffset() - 1;
             if (found.millis() > before && !isTooLarge || deleted == DELETED_MAX) {
-                timerMillis = isTooLarge
-                        ? keys.timeMillis()
-                        : Delays.end(found.millis(), topic.retentionMillis(), Delays.RETENTION_MAX);
+                timerMillis = isTooLarge ? keys.timeMillis() : Delays.retentionEnd(keys, found.millis(), topic);
                 break;
             }
             BATCHES.delete(keys, found);

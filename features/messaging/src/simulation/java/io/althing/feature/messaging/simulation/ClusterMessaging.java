@@ -109,6 +109,11 @@ public final class ClusterMessaging implements MessagingMembers, Workload {
 
     @Override
     public long nowMillis() {
+        return cluster.steadyMillis();
+    }
+
+    @Override
+    public long dateMillis() {
         return cluster.timeMillis();
     }
 

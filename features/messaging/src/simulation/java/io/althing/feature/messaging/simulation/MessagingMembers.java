@@ -15,6 +15,11 @@ public interface MessagingMembers {
     /// Returns the time of the last request that was applied.
     long nowMillis();
 
+    /// Returns the cluster's date, which can be ahead of the steady time of [#nowMillis].
+    default long dateMillis() {
+        return nowMillis();
+    }
+
     /// Sends a request through any running member.
     ///
     /// @param then receives the response, or null if the outcome is unknown or the request was not

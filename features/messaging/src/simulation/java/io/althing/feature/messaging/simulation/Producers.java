@@ -150,7 +150,7 @@ final class Producers {
         }
 
         private void publish(boolean isLater) {
-            long atMillis = isLater ? members.nowMillis() + random.nextLong(3_000) : 0;
+            long atMillis = isLater ? members.dateMillis() + random.nextLong(3_000) : 0;
             var messages = new ArrayList<SentMessage>();
             for (int i = random.nextInt(1, 4); i > 0; i--) {
                 messages.add(message(atMillis, false));

@@ -6,6 +6,7 @@ import io.althing.api.v1.ListRedisKeysRequest;
 import io.althing.api.v1.ListRedisKeysResponse;
 import io.althing.api.v1.RedisElement;
 import io.althing.api.v1.RedisKeySummary;
+import io.althing.feature.redis.state.data.Expiries;
 import io.althing.feature.redis.state.data.RedisDatabase;
 import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.feature.redis.state.data.RedisTables;
@@ -26,9 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads keys and their elements for operators. Keys that have expired are left out, although they
 /// may still be stored.
-///
-/// @param nowMillis the cluster's time
-record RedisKeyBrowser(KeyspaceView keys, long nowMillis) {
+record RedisKeyBrowser(KeyspaceView keys) {
     private static final int PAGE_BYTES_MAX = 1 << 20;
 
     ListRedisKeysResponse list(ListRedisKeysRequest request, Predicate<Bytes> mayRead) {
@@ -88,7 +87,11 @@ record RedisKeyBrowser(KeyspaceView keys, long nowMillis) {
 
     private @Nullable RedisValue find(RedisKey key) {
         RedisValue value = RedisTables.KEYS.get(keys, key);
-        return value == null || value.expiresAtMillis() != 0 && nowMillis > value.expiresAtMillis() ? null : value;
+        return value == null
+                        || value.expiresAtMillis() != 0
+                                && keys.time().millis() > Expiries.lastMillis(keys.time(), value.expiresAtMillis())
+                ? null
+                : value;
     }
 
     private RedisKeySummary summary(RedisKey key, RedisValue value) {
@@ -99,7 +102,7 @@ record RedisKeyBrowser(KeyspaceView keys, long nowMillis) {
                 .setName(ByteStrings.toByteString(key.name()))
                 .setType(value.type().label())
                 .setSize(size)
-                .setExpiresAtMillis(value.expiresAtMillis())
+                .setExpiresAtMillis(Expiries.dateMillis(keys.time(), value.expiresAtMillis()))
                 .build();
     }
 

@@ -13,6 +13,7 @@ import io.althing.api.v1.RedisKeysGrpc;
 import io.althing.api.v1.RedisLock;
 import io.althing.feature.redis.state.RedisOperation;
 import io.althing.feature.redis.state.command.RedisNumbers;
+import io.althing.feature.redis.state.data.Expiries;
 import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.feature.redis.state.data.RedisTables;
@@ -24,11 +25,12 @@ import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.module.ClusterTime;
 import io.althing.store.module.KeyspaceView;
 import io.grpc.stub.StreamObserver;
 import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// Implements the gRPC service `althing.v1.RedisKeys`, which lets operators browse the keys and
 /// locks of Redis clients.
@@ -44,10 +46,10 @@ public final class RedisKeysService extends RedisKeysGrpc.RedisKeysImplBase {
     private static final Bytes RATE = Bytes.utf8("rate");
 
     private final StateAccess<RedisOperation> state;
-    private final InstantSource clock;
+    private final Supplier<ClusterTime> clock;
 
     /// @param clock the cluster's time
-    public RedisKeysService(StateAccess<RedisOperation> state, InstantSource clock) {
+    public RedisKeysService(StateAccess<RedisOperation> state, Supplier<ClusterTime> clock) {
         this.state = state;
         this.clock = clock;
     }
@@ -64,7 +66,7 @@ public final class RedisKeysService extends RedisKeysGrpc.RedisKeysImplBase {
                 () -> state.read(
                         caller,
                         ReadPermission.ANY_USER,
-                        keys -> new RedisKeyBrowser(keys, clock.millis())
+                        keys -> new RedisKeyBrowser(keys.at(clock.get()))
                                 .list(request, name -> state.mayRead(caller, toRead(name)))));
     }
 
@@ -74,7 +76,7 @@ public final class RedisKeysService extends RedisKeysGrpc.RedisKeysImplBase {
         ReadPermission permission = toRead(ByteStrings.toBytes(request.getName()));
         respond(
                 call,
-                () -> state.read(caller, permission, keys -> new RedisKeyBrowser(keys, clock.millis()).get(request)));
+                () -> state.read(caller, permission, keys -> new RedisKeyBrowser(keys.at(clock.get())).get(request)));
     }
 
     @Override
@@ -107,7 +109,8 @@ public final class RedisKeysService extends RedisKeysGrpc.RedisKeysImplBase {
                             .toList())
                     .setToken(row.modRevision())
                     .setSinceMillis(row.value().createdMillis())
-                    .setExpiresAtMillis(row.value().expiresAtMillis()));
+                    .setExpiresAtMillis(
+                            Expiries.dateMillis(keys.time(), row.value().expiresAtMillis())));
         }
         return response.build();
     }

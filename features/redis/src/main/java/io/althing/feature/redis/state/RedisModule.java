@@ -1,6 +1,5 @@
 package io.althing.feature.redis.state;
 
-import static io.althing.feature.redis.state.data.RedisTables.EXPIRIES;
 import static io.althing.feature.redis.state.data.RedisTables.FIELDS;
 import static io.althing.feature.redis.state.data.RedisTables.ITEMS;
 import static io.althing.feature.redis.state.data.RedisTables.KEYS;
@@ -8,16 +7,17 @@ import static io.althing.feature.redis.state.data.RedisTables.SCORES;
 
 import io.althing.feature.redis.state.command.RedisCommand;
 import io.althing.feature.redis.state.command.RedisExecution;
+import io.althing.feature.redis.state.data.Expiries;
 import io.althing.feature.redis.state.data.RedisDatabase;
 import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.feature.redis.state.data.RedisValue;
 import io.althing.feature.redis.state.reply.RedisReply;
-import io.althing.platform.state.Timer;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Limit;
+import io.althing.store.module.ClusterTime;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ public final class RedisModule extends TypedStateMachine<RedisOperation> {
             case RedisOperation.Execute execute -> run(execute, RedisDatabase.forOperation(keys, execute.database()));
             case RedisOperation.RemoveExpired _ -> {
                 var database = RedisDatabase.forOperation(keys, 0);
-                Timer.runDue(EXPIRIES, keys, REMOVED_TOGETHER_MAX, expiry -> database.find(expiry.key()));
+                Expiries.runDue(keys, REMOVED_TOGETHER_MAX, expiry -> database.find(expiry.key()));
                 yield new RedisResult(true, List.of(), keys.revision(), List.of());
             }
         };
@@ -53,12 +53,12 @@ public final class RedisModule extends TypedStateMachine<RedisOperation> {
 
     /// Tries to execute read-only commands on a member's state, without the log.
     ///
-    /// @param nowMillis the cluster's time as this member knows it
+    /// @param now the cluster's time as this member knows it
     /// @return the result, or null if the commands must go through the log because they write, need
     ///     the exact time, or touch a key that has expired or is about to
-    public static @Nullable RedisResult read(RedisOperation.Execute operation, KeyspaceView keys, long nowMillis) {
+    public static @Nullable RedisResult read(RedisOperation.Execute operation, KeyspaceView keys, ClusterTime now) {
         try {
-            return run(operation, RedisDatabase.forRead(keys, nowMillis, operation.database()));
+            return run(operation, RedisDatabase.forRead(keys.at(now), operation.database()));
         } catch (RedisDatabase.NeedsLog _) {
             return null;
         }

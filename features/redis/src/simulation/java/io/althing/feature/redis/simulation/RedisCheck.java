@@ -30,15 +30,10 @@ import org.jspecify.annotations.Nullable;
 /// the history. Each reply must match the model's reply. A key may expire only after its time to
 /// live, counted from when its request was sent.
 ///
-/// The time to live is checked twice. In true time, the check must tolerate the difference between
-/// the wall clocks, which is up to an hour in some runs. In the cluster's time it has no tolerance,
-/// so a key may end early only as far as the cluster's time has really jumped during its life.
+/// The time to live is checked in the cluster's steady time, and also in true time, whatever the
+/// wall clocks do. Only the first check applies to a request from before the rise to feature level
+/// 2, because the cluster then behaves like version 1.0.
 final class RedisCheck {
-    /// The fraction by which the cluster's time may run fast while it catches up with the clocks.
-    private static final double CORRECTION = 1.0 / 8;
-
-    private static final long SLACK_NANOS = 5_000_000L;
-
     /// The state of one key in the model.
     ///
     /// @param holder the text of a string, or the field of a hash
@@ -46,14 +41,12 @@ final class RedisCheck {
 
     /// When a key may expire.
     ///
-    /// @param beginNanos the true time of the request that set the time to live
     /// @param endNanos the earliest true time at which the key may expire
-    /// @param endMillis the earliest cluster time at which the key may expire
-    private record Lifetime(long beginNanos, long endNanos, long endMillis) {
-        static final Lifetime ENDLESS = new Lifetime(0, Long.MAX_VALUE, Long.MAX_VALUE);
+    /// @param endMillis the earliest steady time at which the key may expire
+    private record Lifetime(long endNanos, long endMillis) {
+        static final Lifetime ENDLESS = new Lifetime(Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    private final WorkloadContext context;
     private final HistoryRecorder history;
     private final double clockDrift;
     private final Map<Integer, RedisAction> unexecuted = new TreeMap<>();
@@ -65,17 +58,16 @@ final class RedisCheck {
     private long checked;
 
     RedisCheck(WorkloadContext context) {
-        this.context = context;
         this.history = context.history(RedisModule.NUMBER);
         this.clockDrift = context.conditions().clockDrift();
     }
 
     void sent(RedisAction action, long nowNanos) {
         unexecuted.put(action.id(), action);
-        long ttlNanos = (long) (TimeUnit.MILLISECONDS.toNanos(action.number()) / (1 + clockDrift + CORRECTION));
+        long ttlNanos = (long) (TimeUnit.MILLISECONDS.toNanos(action.number()) / (1 + clockDrift));
         requestedLifetimes.put(
                 action.id(),
-                new Lifetime(nowNanos, nowNanos + ttlNanos - SLACK_NANOS, history.appliedMillis() + action.number()));
+                new Lifetime(history.isSteady() ? nowNanos + ttlNanos : 0, history.appliedMillis() + action.number()));
     }
 
     void ended(RedisAction action, RecordedCall call) {
@@ -153,7 +145,7 @@ final class RedisCheck {
             long atMillis = history.latestMillis(revision);
             Lifetime lifetime = entry.lifetime;
             require(
-                    atNanos >= lifetime.endNanos - context.timerErrorNanos(lifetime.beginNanos, atNanos),
+                    atNanos >= lifetime.endNanos,
                     () -> key + " vanishes too early, at " + atNanos + " in revision " + revision + ": " + entry);
             require(
                     atMillis >= lifetime.endMillis,

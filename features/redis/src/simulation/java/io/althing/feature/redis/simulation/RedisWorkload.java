@@ -87,8 +87,8 @@ final class RedisWorkload implements Workload {
     /// Reads the key `lock` from a member's state without the log, as the protocol does.
     private void read(Member member) {
         var get = RedisOperation.Execute.of(0, RedisAction.words("get", "lock"), RedisRights.ALL);
-        long nowMillis = member.clusterClock().millis();
-        OwnState.read(member, RedisModule.NUMBER, keys -> Optional.ofNullable(RedisModule.read(get, keys, nowMillis)))
+        var now = member.time();
+        OwnState.read(member, RedisModule.NUMBER, keys -> Optional.ofNullable(RedisModule.read(get, keys, now)))
                 .ifPresent(check::read);
     }
 }

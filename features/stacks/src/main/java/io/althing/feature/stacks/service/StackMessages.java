@@ -61,7 +61,7 @@ final class StackMessages {
         if (LOCKS.row(keys, name) instanceof Row<String, Holder> row) {
             Holder holder = row.value();
             summary.setLock(lock(holder.client(), holder.sinceMillis())
-                    .setExpiresAtMillis(holder.expiresAtMillis())
+                    .setExpiresAtMillis(keys.time().dateOf(holder.expiresAtMillis()))
                     .setLease(row.lease())
                     .setToken(holder.token()));
         }

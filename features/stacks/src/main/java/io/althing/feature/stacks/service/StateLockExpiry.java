@@ -44,7 +44,8 @@ public final class StateLockExpiry implements Controller {
         if (due.isEmpty()) {
             return Controller.next(waitMillis(nowMillis));
         }
-        var origin = new RequestOrigin(nowMillis, context.member().status().memberId(), "");
+        var origin = new RequestOrigin(
+                context.dateMillis(), context.member().status().memberId(), "");
         var command = MACHINE.command(ControllerContext.MEMBER.withOrigin(origin), due.get());
         // Ignore a refusal: the holder has released or used the lock first, and the next pass sees that.
         return context.await(ModuleRequests.send(context.member(), command, _ -> 0L));

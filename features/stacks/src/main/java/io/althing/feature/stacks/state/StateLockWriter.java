@@ -93,7 +93,7 @@ final class StateLockWriter {
                 holder.client(),
                 holder.token(),
                 holder.sinceMillis(),
-                holder.expiresAtMillis(),
+                keys.time().dateOf(holder.expiresAtMillis()),
                 row.lease());
     }
 

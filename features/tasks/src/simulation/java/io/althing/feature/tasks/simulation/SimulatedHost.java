@@ -40,12 +40,6 @@ final class SimulatedHost {
         long safeUntilNanos;
         int job;
 
-        /// The true time at which the lease was revoked without the host noticing; 0 if it was not.
-        long revokedNanos;
-
-        /// A lower bound for the cluster's time of the first such revocation.
-        long revokedMillis = Long.MAX_VALUE;
-
         /// The number of steps for which the host remains cut off from the cluster; 0 while it is
         /// connected.
         int silentSteps;
@@ -60,7 +54,6 @@ final class SimulatedHost {
     }
 
     private final int client;
-    private final WorkloadContext context;
     private final HistoryRecorder history;
     private final RequestRecorder recorder;
     private final RandomGenerator random;
@@ -72,7 +65,6 @@ final class SimulatedHost {
 
     SimulatedHost(int client, WorkloadContext context, ActorCheck check) {
         this.client = client;
-        this.context = context;
         this.history = context.history(TaskModule.NUMBER);
         this.recorder = context.recorder();
         this.random = context.scheduler().randomness().of("tasks", client);
@@ -86,23 +78,13 @@ final class SimulatedHost {
         recorder.after(client, random.nextLong(THINK_NANOS), () -> {
             if (!recorder.isClosed()) {
                 if (recorder.nowNanos() < life.safeUntilNanos) {
-                    acknowledgeCalls();
+                    life.hosted.forEach((actor, token) -> check.acknowledged(actor, token, recorder.nowNanos()));
                 }
                 recorder.anyMember(random).ifPresent(this::step);
 
                 next();
             }
         });
-    }
-
-    /// After a revocation, the cluster waits in its own time until the node has stopped serving. So
-    /// a call may be late only if the lease's TTL has passed in the cluster's time, and only by the
-    /// error of that time.
-    private void acknowledgeCalls() {
-        long nowNanos = recorder.nowNanos();
-        boolean hasWaited = history.appliedMillis() - life.revokedMillis >= TTL_SECONDS * 1_000L;
-        long errorNanos = hasWaited ? context.timerErrorNanos(life.revokedNanos, nowNanos) : 0;
-        life.hosted.forEach((actor, token) -> check.acknowledged(actor, token, nowNanos - errorNanos));
     }
 
     private void step(SimMember member) {
@@ -212,9 +194,8 @@ final class SimulatedHost {
             send(member, new TaskOperation.Close(now.lease, ""), _ -> {});
         } else if (choice >= 98) {
             now.silentSteps = random.nextInt(10, 70);
-            if (choice == 99) {
-                now.revokedNanos = recorder.nowNanos();
-                now.revokedMillis = Math.min(now.revokedMillis, history.appliedMillis());
+            // The wait after a revocation is independent of the wall clocks only from feature level 2 on.
+            if (choice == 99 && history.isSteady()) {
                 recorder.write(client, member, new Command.RevokeLease(now.lease), List.of(), _ -> {});
             }
         } else if (choice > 80) {

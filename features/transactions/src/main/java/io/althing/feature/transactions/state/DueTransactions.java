@@ -48,7 +48,7 @@ final class DueTransactions {
         runTimers(TIMERS);
         runTimers(DEADLINES);
         delete(ENDED.all(), Math.min(log.reader.surplus(), DELETIONS_MAX));
-        delete(ENDED.all().through(log.nowMillis() - keepMillis), DELETIONS_MAX);
+        delete(ENDED.all().through(log.time().timestampAgo(keepMillis)), DELETIONS_MAX);
     }
 
     private void runTimers(Table<Timed, Empty> timers) {
@@ -67,7 +67,9 @@ final class DueTransactions {
         var stored = transaction.stored();
         boolean isUndecided = transaction.state == TransactionState.ACTIVE
                 || transaction.isSaga() && transaction.state == TransactionState.COMMITTING;
-        if (isUndecided && stored.deadlineMillis() != 0 && stored.deadlineMillis() <= log.nowMillis()) {
+        // If no branch waits for a visit, the timer that is due can only be that of the timeout.
+        boolean isLate = transaction.next == 0 || log.timeoutEndMillis(stored) <= log.nowMillis();
+        if (isUndecided && stored.deadlineMillis() != 0 && isLate) {
             long timeoutMillis = stored.deadlineMillis() - stored.beganMillis();
             scheduler.decide(transaction, false, "it was not finished after " + timeoutMillis + " ms");
         } else {

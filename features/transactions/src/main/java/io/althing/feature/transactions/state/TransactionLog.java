@@ -5,8 +5,10 @@ import static io.althing.feature.transactions.state.TransactionTables.SPECS;
 import static io.althing.feature.transactions.state.TransactionTables.TRANSACTIONS;
 
 import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.platform.encoding.ValueCodec;
+import io.althing.store.module.ClusterTime;
 import io.althing.store.module.Workspace;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,17 @@ final class TransactionLog {
 
     long nowMillis() {
         return keys.timeMillis();
+    }
+
+    ClusterTime time() {
+        return keys.time();
+    }
+
+    /// Returns the steady time at which a transaction times out, or 0 for never.
+    long timeoutEndMillis(Transaction stored) {
+        return stored.deadlineMillis() == 0
+                ? 0
+                : time().endOf(stored.beganMillis(), stored.deadlineMillis() - stored.beganMillis());
     }
 
     /// See [Workspace#timeAfter].
@@ -113,7 +126,7 @@ final class TransactionLog {
         if (transaction.next != 0) {
             return atOnce();
         }
-        return isUndecided ? stored.deadlineMillis() : 0;
+        return isUndecided ? timeoutEndMillis(stored) : 0;
     }
 
     /// Saves a branch. This also updates the transaction's count of stuck branches, so save the

@@ -208,7 +208,7 @@ public final class TransactionReader {
                 branch.tried,
                 transaction.isSaga() ? result(transaction, branch.number) : Bytes.EMPTY,
                 branch.failures,
-                branch.dueMillis,
+                keys.time().dateOf(branch.dueMillis),
                 branch.answer,
                 branch.times);
     }
@@ -377,7 +377,7 @@ public final class TransactionReader {
         if (endedMillis == Long.MAX_VALUE) {
             return timerMillis;
         }
-        return surplus() > 0 ? 0 : Math.min(timerMillis, endedMillis + keepMillis);
+        return surplus() > 0 ? 0 : Math.min(timerMillis, keys.time().endOf(endedMillis, keepMillis));
     }
 
     /// Returns how many finished transactions must be deleted before their retention ends.

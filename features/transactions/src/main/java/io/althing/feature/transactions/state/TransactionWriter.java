@@ -112,7 +112,7 @@ final class TransactionWriter {
             }
             return;
         }
-        long deadline = begin.timeoutMillis() == 0 ? 0 : log.timeAfter(begin.timeoutMillis());
+        long deadline = begin.timeoutMillis() == 0 ? 0 : log.time().dates().after(begin.timeoutMillis());
         var transaction = new TransactionEntry(
                 new Transaction(
                         begin.transaction(),
@@ -137,7 +137,7 @@ final class TransactionWriter {
         if (begin.isSubmitted()) {
             scheduler.decide(transaction, true, "");
         } else {
-            transaction.checkMillis = begin.check() == null ? 0 : deadline;
+            transaction.checkMillis = begin.check() == null || deadline == 0 ? 0 : log.timeAfter(begin.timeoutMillis());
             log.save(transaction);
         }
     }

@@ -1,6 +1,8 @@
 package io.althing.feature.zookeeper.state;
 
+import io.althing.platform.encoding.Since;
 import io.althing.store.data.Bytes;
+import io.althing.store.module.ClusterTime;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,15 +32,18 @@ record NodeRecord(
     ///
     /// @param inline the data; null if the node has no data, or if the data is stored in a separate
     ///     row
+    /// @param ttlStartMillis the steady time at which the TTL of a TTL node began; 0 for other nodes,
+    ///     and at feature level 1, where the TTL begins at `mtimeMillis`
     record Content(
             long mzxid,
             long mtimeMillis,
             int version,
             int length,
-            @Nullable Bytes inline) {
+            @Nullable Bytes inline,
+            @Since(2) long ttlStartMillis) {
         static Content of(long mzxid, long mtimeMillis, int version, @Nullable Bytes data) {
             int length = data == null ? 0 : data.length();
-            return new Content(mzxid, mtimeMillis, version, length, length > INLINE_BYTES_MAX ? null : data);
+            return new Content(mzxid, mtimeMillis, version, length, length > INLINE_BYTES_MAX ? null : data, 0);
         }
 
         boolean isLarge() {
@@ -88,13 +93,29 @@ record NodeRecord(
         return new NodeRecord(czxid, ctimeMillis, kind, ttlMillis, owner, aversion, ownAcl, newContent);
     }
 
+    /// Returns this node with its TTL counted in steady time, from its last change on.
+    NodeRecord timed(ClusterTime time) {
+        if (kind != NodeKind.TTL || !time.isSteady()) {
+            return this;
+        }
+        long startMillis = Math.max(1, time.endOf(content.mtimeMillis, 0));
+        return withContent(new Content(
+                content.mzxid, content.mtimeMillis, content.version, content.length, content.inline, startMillis));
+    }
+
+    /// Returns the steady time at which the TTL of a TTL node ends.
+    long ttlEndMillis() {
+        return Math.max(0, (content.ttlStartMillis == 0 ? content.mtimeMillis : content.ttlStartMillis) + ttlMillis);
+    }
+
     NodeRecord withAcl(int newVersion, List<AclEntry> newAcl) {
         return new NodeRecord(czxid, ctimeMillis, kind, ttlMillis, owner, newVersion, own(newAcl), content);
     }
 
     NodeRecord withoutAclAndData() {
         return withAcl(aversion, OPEN)
-                .withContent(Content.of(content.mzxid, content.mtimeMillis, content.version, null));
+                .withContent(new Content(
+                        content.mzxid, content.mtimeMillis, content.version, 0, null, content.ttlStartMillis));
     }
 
     int dataLength() {

@@ -8,7 +8,7 @@ import io.althing.feature.zookeeper.state.TreeTables.NodeKey;
 import io.althing.platform.state.Empty;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
-import io.althing.store.module.EntryTime;
+import io.althing.store.module.ClusterTime;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ final class TreeWriter {
     private final Workspace keys;
     private final ZnodeTree tree;
     final Quotas quotas;
-    private final EntryTime time;
+    private final ClusterTime time;
     final long zxid;
     final List<TreeEvent> events = new ArrayList<>(1);
 
@@ -129,7 +129,8 @@ final class TreeWriter {
         require(tree.node(path) == null, ZooKeeperError.NODE_EXISTS);
         require(parent.kind() != NodeKind.EPHEMERAL, ZooKeeperError.NO_CHILDREN_FOR_EPHEMERALS);
         long ttlMillis = create.kind() == NodeKind.TTL ? create.ttlMillis() : 0;
-        var node = NodeRecord.created(zxid, time.startOf(ttlMillis), create, acl, session);
+        var node = NodeRecord.created(zxid, time.dates().startOf(ttlMillis), create, acl, session)
+                .timed(time);
         quotas.check(path, node.dataLength(), 1);
 
         var childCounts = new ChildCounts(0, 0, zxid);
@@ -181,7 +182,8 @@ final class TreeWriter {
         int addedBytes = (data == null ? 0 : data.length()) - node.dataLength();
         int version = nextVersion(node.content().version(), expectedVersion);
 
-        var changed = node.withContent(Content.of(zxid, time.startOf(node.ttlMillis()), version, data));
+        var changed = node.withContent(Content.of(zxid, time.dates().startOf(node.ttlMillis()), version, data))
+                .timed(time);
         var childCounts = tree.childCounts(path, node);
         if (node.content().isLarge() || changed.content().isLarge()) {
             putWithData(path, changed, data);
@@ -285,7 +287,7 @@ final class TreeWriter {
         require(latest < zxid, ZooKeeperError.BAD_ARGUMENTS);
         require(imported.kind() == NodeKind.PERSISTENT || !ZnodePaths.isReserved(path), ZooKeeperError.BAD_ARGUMENTS);
         var before = tree.node(path);
-        var node = NodeRecord.imported(imported, owner);
+        var node = NodeRecord.imported(imported, owner).timed(time);
         if (before == null) {
             String parentPath = parent(path);
             var parent = existing(parentPath);
@@ -367,7 +369,7 @@ final class TreeWriter {
         return switch (node.kind()) {
             case PERSISTENT, EPHEMERAL -> NEVER;
             case CONTAINER -> childCounts.created() == 0 ? NEVER : 0;
-            case TTL -> Math.max(0, node.content().mtimeMillis() + node.ttlMillis());
+            case TTL -> node.ttlEndMillis();
         };
     }
 

@@ -290,18 +290,19 @@ public final class ZooKeeperModule extends TypedStateMachine<ZooKeeperRequest> {
                 var siblings = tree.childCounts(parentPath, writer.existing(parentPath));
                 var content = NodeRecord.Content.of(
                         writer.zxid,
-                        keys.time().startOf(wanted.ttlMillis()),
+                        keys.time().dates().startOf(wanted.ttlMillis()),
                         wanted.content().version(),
                         data);
                 var created = new NodeRecord(
-                        writer.zxid,
-                        wanted.ctimeMillis(),
-                        wanted.kind(),
-                        wanted.ttlMillis(),
-                        0,
-                        wanted.aversion(),
-                        wanted.ownAcl(),
-                        content);
+                                writer.zxid,
+                                wanted.ctimeMillis(),
+                                wanted.kind(),
+                                wanted.ttlMillis(),
+                                0,
+                                wanted.aversion(),
+                                wanted.ownAcl(),
+                                content)
+                        .timed(keys.time());
                 writer.putWithData(path, created, data);
                 writer.schedule(
                         path, TreeWriter.NEVER, TreeWriter.dueMillis(created, new ChildCounts(0, 0, writer.zxid)));

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A reference model of ZooKeeper's tree, written from ZooKeeper's documentation and independently
@@ -300,21 +301,23 @@ final class TreeModel {
         removeAll(ephemeral);
     }
 
-    /// Deletes the given nodes if they are due for deletion at `atMillis`, and returns the paths of
-    /// the deleted nodes.
-    List<String> deleteDue(List<String> paths, long atMillis) {
-        List<String> due = paths.stream().filter(path -> isDue(path, atMillis)).toList();
+    /// Deletes the given nodes if they are due for deletion, and returns the paths of the deleted
+    /// nodes.
+    ///
+    /// @param ageMillis returns the time since the change with a zxid
+    List<String> deleteDue(List<String> paths, LongUnaryOperator ageMillis) {
+        List<String> due = paths.stream().filter(path -> isDue(path, ageMillis)).toList();
         removeAll(due);
         return due;
     }
 
-    private boolean isDue(String path, long atMillis) {
+    private boolean isDue(String path, LongUnaryOperator ageMillis) {
         Node node = nodes.get(path);
         if (node == null || !children(path).isEmpty()) {
             return false;
         }
         return node.kind == NodeKind.CONTAINER && node.created > 0
-                || node.kind == NodeKind.TTL && node.mtimeMillis + node.ttlMillis < atMillis;
+                || node.kind == NodeKind.TTL && node.ttlMillis < ageMillis.applyAsLong(node.mzxid);
     }
 
     private void removeAll(List<String> paths) {

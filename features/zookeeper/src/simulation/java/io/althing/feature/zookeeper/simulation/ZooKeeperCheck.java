@@ -47,6 +47,11 @@ public final class ZooKeeperCheck {
     private final SortedMap<Long, List<KeyEvent>> history;
     private final LongUnaryOperator firstObservedNanos;
     private final LongUnaryOperator latestMillis;
+    private final LongUnaryOperator earliestMillis;
+
+    /// The first revision that has each zxid.
+    private final Map<Long, Long> firstRevisions = new TreeMap<>();
+
     private final double clockDrift;
     private final ZooKeeperObservations observations;
     private final KeyspaceReplay keys = new KeyspaceReplay();
@@ -68,6 +73,7 @@ public final class ZooKeeperCheck {
         this.history = historyRecorder.history();
         this.firstObservedNanos = historyRecorder::firstObservedNanos;
         this.latestMillis = historyRecorder::latestMillis;
+        this.earliestMillis = historyRecorder::earliestMillis;
         this.clockDrift = clockDrift;
         this.observations = observations;
     }
@@ -169,6 +175,7 @@ public final class ZooKeeperCheck {
             model = unknownCause(revision, zxid, nodes, sessions, events);
         }
         states.put(zxid, nodes);
+        firstRevisions.putIfAbsent(zxid, revision);
     }
 
     /// Returns the modification time of each node after the change with this zxid, keyed by path.
@@ -220,7 +227,7 @@ public final class ZooKeeperCheck {
             }
         }
         List<String> paths = events.events().stream().map(TreeEvent::path).toList();
-        ZooKeeperModel cleaned = model.deleteDue(paths, latestMillis.applyAsLong(revision), zxid);
+        ZooKeeperModel cleaned = model.deleteDue(paths, changed -> latestMillis.applyAsLong(revision) - earliestMillis.applyAsLong(firstRevisions.getOrDefault(changed, 0L)), zxid);
         if (!paths.isEmpty() && cleaned.difference(nodes, sessions, events) == null) {
             return cleaned;
         }

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// An immutable reference model of ZooKeeper's state machine. It consists of the sessions and a
@@ -106,10 +107,12 @@ record ZooKeeperModel(long zxid, TreeModel tree, Map<Long, Long> attachments, Ma
                 : new Result(this, new ZooKeeperResponse.Done(zxid, results));
     }
 
-    /// Returns the state after deleting each of the given nodes that is due at `timeMillis`.
-    ZooKeeperModel deleteDue(List<String> paths, long timeMillis, long newZxid) {
+    /// Returns the state after deleting each of the given nodes that is due.
+    ///
+    /// @param ageMillis returns the time since the change with a zxid
+    ZooKeeperModel deleteDue(List<String> paths, LongUnaryOperator ageMillis, long newZxid) {
         TreeModel next = tree.next(newZxid);
-        next.deleteDue(paths, timeMillis);
+        next.deleteDue(paths, ageMillis);
         return with(next, newZxid);
     }
 

@@ -46,6 +46,7 @@ final class BucketNames {
 
     // Keys in the bucket `meta`.
     static final byte[] ALTHING_FEATURE_LEVEL = name("althingFeatureLevel");
+    static final byte[] ALTHING_TIME = name("althingTime");
     static final byte[] CONSISTENT_INDEX = name("consistent_index");
     static final byte[] FINISHED_COMPACTION = name("finishedCompactRev");
     static final byte[] SCHEDULED_COMPACTION = name("scheduledCompactRev");

@@ -15,6 +15,7 @@ import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
 import io.althing.store.encoding.KeyspaceId;
+import io.althing.store.encoding.TimeRows;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -104,8 +105,20 @@ public final class SnapshotReader {
         leases(index);
         target.auth(auth(path, file));
         target.featureLevel(featureLevel());
+        time();
         return target.finish(
                 FIRST_TERM, index, present, restoreOptions.isCompacted ? present : compacted, configuration);
+    }
+
+    /// Imports the steady time, so that all durations continue where the snapshot has left them.
+    private void time() throws IOException {
+        if (value(path, file, BucketNames.META, BucketNames.ALTHING_TIME) instanceof byte[] value) {
+            try {
+                target.time(TimeRows.decode(value));
+            } catch (IllegalArgumentException e) {
+                throw new SnapshotException(path + " is damaged: its time cannot be read");
+            }
+        }
     }
 
     /// Returns the feature level of the data. The restored cluster must start with it, because the

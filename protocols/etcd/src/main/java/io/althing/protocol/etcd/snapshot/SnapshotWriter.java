@@ -9,6 +9,7 @@ import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.data.KeyValue;
 import io.althing.store.encoding.KeyspaceId;
+import io.althing.store.encoding.TimeRows;
 import io.etcd.jetcd.api.AlarmMember;
 import io.etcd.jetcd.api.AlarmType;
 import java.io.IOException;
@@ -191,6 +192,9 @@ public final class SnapshotWriter {
         out.bucket(BucketNames.META);
         if (storeSnapshot.featureLevel() > FeatureLevel.FIRST) {
             out.put(BucketNames.ALTHING_FEATURE_LEVEL, BucketNames.number(storeSnapshot.featureLevel()));
+        }
+        if (storeSnapshot.time().isSteady()) {
+            out.put(BucketNames.ALTHING_TIME, TimeRows.encode(storeSnapshot.time()));
         }
         out.put(
                 BucketNames.CONSISTENT_INDEX,

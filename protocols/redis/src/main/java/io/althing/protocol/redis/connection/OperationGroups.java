@@ -17,6 +17,7 @@ import io.althing.protocol.redis.connection.PlannedReply.Awaited;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.module.ClusterTime;
 import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -58,11 +59,11 @@ record OperationGroups(RedisEnvironment environment) {
         Member member = environment.context.member();
         // Look up the permissions again. They may have been revoked while the member caught up for this read.
         var rights = RedisRights.of(member.store().auth(), caller);
-        long nowMillis = member.clusterClock().millis();
+        ClusterTime now = member.time();
         var replies = new ArrayList<RedisReply>();
         long bytes = 0;
         for (int i = 0; i < group.size() && bytes < READ_BYTES_MAX; i++) {
-            RedisResult result = RedisModule.read(group.get(i).operation().withRights(rights), keys, nowMillis);
+            RedisResult result = RedisModule.read(group.get(i).operation().withRights(rights), keys, now);
             if (result == null) {
                 break;
             }

@@ -104,6 +104,9 @@ final class ClassicSends {
         }
         long deliverAtMillis = deliverAtMillis(sent);
         var publish = new Publish(topic, List.of(sent.message()), "", 0, deliverAtMillis);
+        if (delayMillis(sent) > 0 && member.time().isSteady()) {
+            publish = publish.after(delayMillis(sent));
+        }
         return publish(
                 call,
                 topic,
@@ -144,18 +147,23 @@ final class ClassicSends {
                         .toList());
     }
 
-    /// Returns the cluster time at which a delayed message is due, or 0 for immediate delivery.
-    private long deliverAtMillis(Sent sent) {
+    /// Returns the delay that the sender has asked for, or 0 if it has given a date or nothing.
+    private static long delayMillis(Sent sent) {
         var properties = sent.properties();
-        ClockStatus now = member.clockStatus();
         long level = ClassicProperties.number(properties, "DELAY", 0);
         // This bound only prevents overflow. A delay of more than a year is refused later.
         long delayMax = 2 * Publish.DELAY_MILLIS_MAX;
         long seconds = Math.clamp(ClassicProperties.number(properties, "TIMER_DELAY_SEC", 0), 0, delayMax);
-        long delayMillis = level > 0
+        return level > 0
                 ? ClassicProperties.delayMillis(level)
                 : Math.clamp(ClassicProperties.number(properties, "TIMER_DELAY_MS", 1_000 * seconds), 0, delayMax);
-        long atMillis = Math.max(0, ClassicProperties.number(properties, "TIMER_DELIVER_MS", 0));
+    }
+
+    /// Returns the date at which a delayed message is due, or 0 for immediate delivery.
+    private long deliverAtMillis(Sent sent) {
+        ClockStatus now = member.clockStatus();
+        long delayMillis = delayMillis(sent);
+        long atMillis = Math.max(0, ClassicProperties.number(sent.properties(), "TIMER_DELIVER_MS", 0));
         return delayMillis > 0
                 ? now.clusterMillis() + delayMillis
                 : now.toClusterMillis(atMillis, sent.message().bornMillis());

@@ -25,7 +25,6 @@ import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.althing.protocol.rocketmq.wire.StatusException;
 import io.althing.protocol.rocketmq.wire.Statuses;
 import io.althing.protocol.rocketmq.wire.WireTimes;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -40,12 +39,10 @@ public final class DeliveryRequests {
 
     private final MessagingAccess access;
     private final ClientSessions sessions;
-    private final InstantSource clock;
 
-    public DeliveryRequests(MessagingAccess access, ClientSessions sessions, InstantSource clock) {
+    public DeliveryRequests(MessagingAccess access, ClientSessions sessions) {
         this.access = access;
         this.sessions = sessions;
-        this.clock = clock;
     }
 
     private static Handle handle(String text) {
@@ -74,7 +71,8 @@ public final class DeliveryRequests {
         int expired = 0;
         for (int i = 0; i < handles.size(); i++) {
             AckMessageEntry entry = request.getEntries(i);
-            boolean isExpired = !result.known().get(i) && handles.get(i).expiresMillis() <= clock.millis();
+            boolean isExpired = !result.known().get(i)
+                    && handles.get(i).expiresMillis() <= access.time().millis();
             expired += isExpired ? 1 : 0;
             response.addEntries(AckMessageResultEntry.newBuilder()
                     .setMessageId(entry.getMessageId())

@@ -27,10 +27,10 @@ import io.althing.protocol.rocketmq.wire.WireTimes;
 import io.althing.store.data.Limit;
 import io.althing.store.memory.MemoryLease;
 import io.althing.store.memory.MemoryPool;
+import io.althing.store.module.ClusterTime;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -62,21 +62,18 @@ public final class ReceiveRequests {
     private final ServerSettings settings;
     private final MemoryPool responseMemory;
     private final CountedFailures failures;
-    private final InstantSource clock;
 
     public ReceiveRequests(
             MessagingAccess access,
             ClientSessions sessions,
             ServerSettings settings,
             MemoryPool responseMemory,
-            CountedFailures failures,
-            InstantSource clock) {
+            CountedFailures failures) {
         this.failures = failures;
         this.access = access;
         this.sessions = sessions;
         this.settings = settings;
         this.responseMemory = responseMemory;
-        this.clock = clock;
     }
 
     /// Serves a receive request, and completes the call on success and on failure. Call this in the
@@ -198,14 +195,14 @@ public final class ReceiveRequests {
                 .mapToLong(received -> received.message().message().sizeBytes())
                 .sum());
         call.onNext(ReceiveMessageResponse.newBuilder().setStatus(Statuses.OK).build());
-        long now = clock.millis();
+        ClusterTime now = access.time();
         for (Delivery.Received received : delivery.messages()) {
             call.onNext(ReceiveMessageResponse.newBuilder()
-                    .setMessage(message(request, delivery, received, now))
+                    .setMessage(message(request, delivery, received, now.millis()))
                     .build());
         }
         call.onNext(ReceiveMessageResponse.newBuilder()
-                .setDeliveryTimestamp(WireTimes.timestamp(now))
+                .setDeliveryTimestamp(WireTimes.timestamp(now.dates().millis()))
                 .build());
         call.onCompleted();
     }

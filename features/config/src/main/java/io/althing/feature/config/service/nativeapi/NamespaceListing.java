@@ -105,7 +105,7 @@ record NamespaceListing(ConfigAccess access, ConfigReader reader, Caller caller)
                 .setName(canary.name())
                 .setRule(ConfigMessages.message(canary.rule()))
                 .setHaltAfterFailures(canary.haltAfterFailures())
-                .setPromoteAtMillis(canary.promoteAtMillis())
+                .setPromoteAtMillis(reader.promotionDateMillis(canary))
                 .setHaltReason(canary.haltReason());
         var release = reader.release(id, canary.release());
         return release == null

@@ -10,7 +10,7 @@ package io.althing.feature.config.state.model;
 ///     clients reach its clients too
 /// @param haltAfterFailures the canary is halted once this many clients report that they refuse it
 ///     or are unhealthy with it; 0 for never
-/// @param promoteAtMillis when the canary is released to all clients, in milliseconds since 1970; 0
+/// @param promoteAtMillis when the canary is released to all clients, in steady time; 0
 ///     for never. That requires that at least one client has applied it by then and none has failed
 /// @param haltReason why the canary was halted; empty while it is active. The clients of a halted
 ///     canary receive the same file as the other clients

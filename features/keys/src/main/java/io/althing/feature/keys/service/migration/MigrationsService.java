@@ -87,7 +87,7 @@ public final class MigrationsService extends MigrationsGrpc.MigrationsImplBase {
     }
 
     private Migration.Builder message(String name, MigrationRecord stored) {
-        long nowMillis = member.store().applied().timeMillis();
+        long nowMillis = member.store().time().millis();
         var message = Migration.newBuilder()
                 .setName(name)
                 .setKind(stored.subject().kind())

@@ -183,6 +183,11 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
     }
 
     @Override
+    public long steadyMillis() {
+        return member.time().millis();
+    }
+
+    @Override
     public long clusterId() {
         return member.status().clusterId();
     }

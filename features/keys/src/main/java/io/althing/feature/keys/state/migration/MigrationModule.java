@@ -160,7 +160,7 @@ public final class MigrationModule extends TypedStateMachine<MigrationOperation>
                 StandInLeases.leaseAt(keys.nextRevision()),
                 // The source may still have the fence of an earlier migration with this name.
                 new Owner(keys.nextRevision(), "", begin.source(), HEADROOM_MIN),
-                new State(MigrationPhase.COPYING, 0, Bytes.EMPTY, keys.timeMillis()),
+                new State(MigrationPhase.COPYING, 0, Bytes.EMPTY, keys.dateMillis()),
                 Request.NONE,
                 Bytes.EMPTY);
     }
@@ -212,7 +212,7 @@ public final class MigrationModule extends TypedStateMachine<MigrationOperation>
         };
         require(isAllowed, "the phase cannot change from " + from + " to " + to + ": the request may have expired");
         return before.with(
-                new State(to, before.state().switches() + (isSwitch ? 1 : 0), report.progress(), keys.timeMillis()),
+                new State(to, before.state().switches() + (isSwitch ? 1 : 0), report.progress(), keys.dateMillis()),
                 isSwitch || isRollback || report.isRefusal() ? Request.NONE : before.request());
     }
 

@@ -299,7 +299,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         ConsumerGroup group = access.readNow(reader -> Optional.ofNullable(reader.group(subscription.getGroup())))
                 .orElse(null);
         var response = ConsumeResponse.newBuilder()
-                .addAllMessages(MessagingMessages.wire(delivery))
+                .addAllMessages(MessagingMessages.wire(delivery, access.time()))
                 .setHasOneAttempt(group != null && group.maxAttempts() == 1)
                 .build();
         unsent.resize(unsent.heldBytes() + response.getSerializedSize());

@@ -18,6 +18,7 @@ import io.althing.node.ClockStatus;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.RequiredField;
 import io.althing.store.auth.Caller;
+import io.althing.store.module.ClusterTime;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -144,12 +145,12 @@ final class MessagingMessages {
                 .setStoredMillis(stored.storedMillis());
     }
 
-    static List<ReceivedMessage> wire(Delivery delivery) {
+    static List<ReceivedMessage> wire(Delivery delivery, ClusterTime time) {
         return delivery.messages().stream()
                 .map(each -> wire(each.message())
                         .setAttempt(each.attempt())
                         .setHandle(delivery.handle(each).toString())
-                        .setExpiresMillis(delivery.expiresMillis())
+                        .setExpiresMillis(time.dateOf(delivery.expiresMillis()))
                         .build())
                 .toList();
     }

@@ -277,7 +277,8 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
                     .thenApply(delivery -> delivery == null
                             ? TakeResponse.getDefaultInstance()
                             : TakeResponse.newBuilder()
-                                    .addAllMessages(MessagingMessages.wire(delivery))
+                                    .addAllMessages(MessagingMessages.wire(
+                                            delivery, context.member().time()))
                                     .build());
         });
     }
@@ -318,7 +319,9 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
             return access.send(caller, Extended.class, extend)
                     .thenApply(extended -> ExtendResponse.newBuilder()
                             .setHandle(extended.handle().toString())
-                            .setExpiresMillis(extended.handle().expiresMillis())
+                            .setExpiresMillis(context.member()
+                                    .time()
+                                    .dateOf(extended.handle().expiresMillis()))
                             .build());
         });
     }

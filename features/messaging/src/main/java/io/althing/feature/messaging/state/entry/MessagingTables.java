@@ -12,6 +12,7 @@ import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
+import io.althing.store.module.ClusterTime;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +94,18 @@ public final class MessagingTables {
     /// @param dueMillis the due time in milliseconds since 1970; 0 for immediately
     public record TaskTimer(long dueMillis, DueTask task) implements Timer {}
 
-    public record ScheduledKey(long dueMillis, long number) implements Timer {}
+    /// The key of a delayed message.
+    ///
+    /// @param dueMillis the date that the sender has given. If the sender has given a delay, it is
+    ///     the end of the delay in steady time plus [#DELAYS], and so is negative
+    public record ScheduledKey(long dueMillis, long number) implements Timer {
+        public static final long DELAYS = Long.MIN_VALUE;
+
+        /// Returns the key for a delay that starts now.
+        public static ScheduledKey after(ClusterTime time, long delayMillis, long number) {
+            return new ScheduledKey(time.after(delayMillis) + (time.isSteady() ? DELAYS : 0), number);
+        }
+    }
 
     /// A delayed message that is waiting for its delivery time.
     ///

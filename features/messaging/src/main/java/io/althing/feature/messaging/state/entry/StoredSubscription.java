@@ -5,7 +5,7 @@ import java.util.List;
 /// The filter and the progress of one group in one topic.
 ///
 /// @param next the offset of the next new message, by queue
-/// @param usedMillis when a consumer was last seen with this filter, in milliseconds since 1970 and
+/// @param usedMillis when a consumer was last seen with this filter, in steady time and
 ///     accurate to a few seconds; 0 for never
 public record StoredSubscription(String filter, long generation, List<Long> next, long usedMillis) {
     /// The value in `next` for a queue in which a consumer that reads by offset has not committed

@@ -4,7 +4,7 @@ import java.util.List;
 
 /// A set of messages that were given to one consumer, which must acknowledge them.
 ///
-/// @param expiresMillis the time, in milliseconds since 1970, at which unacknowledged messages are
+/// @param expiresMillis the steady time at which unacknowledged messages are
 ///     redelivered
 /// @param messages the messages; those of one queue are in the order of that queue
 public record Delivery(long id, long expiresMillis, List<Received> messages) {

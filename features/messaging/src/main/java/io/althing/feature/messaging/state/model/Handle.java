@@ -4,7 +4,7 @@ package io.althing.feature.messaging.state.model;
 /// otherwise settle the message.
 ///
 /// @param delivery the id of the delivery, which is unique in the cluster
-/// @param expiresMillis the time, in milliseconds since 1970, from which the message may be
+/// @param expiresMillis the steady time from which the message may be
 ///     redelivered
 public record Handle(long delivery, Position position, long expiresMillis) {
     private static final int PARTS = 4;

@@ -4,6 +4,6 @@ package io.althing.feature.messaging.state.model;
 ///
 /// @param id the id of the transaction
 /// @param checks how many times a sender was asked without a decision
-/// @param checkMillis the time at which a sender is asked next, in milliseconds since 1970
+/// @param checkMillis the steady time at which a sender is asked next
 /// @param sender the id of the client that has prepared the message; empty if it is not known
 public record PreparedMessage(String id, String topic, Message message, int checks, long checkMillis, String sender) {}

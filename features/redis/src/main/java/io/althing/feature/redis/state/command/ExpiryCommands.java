@@ -10,9 +10,11 @@ import static io.althing.feature.redis.state.command.RedisReplies.flag;
 import static io.althing.feature.redis.state.command.RedisReplies.integer;
 
 import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.Expiries;
 import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.feature.redis.state.data.RedisValue;
 import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.store.module.ClusterTime;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -51,7 +53,7 @@ final class ExpiryCommands {
         return deadline(run, words, position, unit);
     }
 
-    /// Parses an expiry argument into an absolute cluster time in milliseconds.
+    /// Parses an argument into an expiry; see [Expiries].
     ///
     /// @param unit the meaning of the argument, named like the options of `SET`: `ex`, `px`, `exat`
     ///     or `pxat`
@@ -59,10 +61,10 @@ final class ExpiryCommands {
         try {
             long millis = Math.multiplyExact(words.integer(position), unit.startsWith("ex") ? MILLIS_PER_SECOND : 1);
             if (unit.endsWith("at")) {
-                return millis;
+                return Expiries.ofDate(run.workspace().time(), millis);
             }
             long sumMillis = Math.addExact(run.workspace().timeMillis(), millis);
-            return millis > 0 ? run.workspace().timeAfter(millis) : sumMillis;
+            return millis > 0 ? run.workspace().timeAfter(millis) : Math.max(0, sumMillis);
         } catch (ArithmeticException _) {
             throw invalid(words);
         }
@@ -93,11 +95,13 @@ final class ExpiryCommands {
             return flag(false);
         }
         long current = value.expiresAtMillis();
+        ClusterTime time = run.workspace().time();
+        int order = Long.compare(Expiries.lastMillis(time, deadline), Expiries.lastMillis(time, current));
         boolean isMet = options.stream().allMatch(option -> switch (option) {
             case "nx" -> current == 0;
             case "xx" -> current != 0;
-            case "gt" -> current != 0 && deadline > current;
-            default -> current == 0 || deadline < current;
+            case "gt" -> current != 0 && order > 0;
+            default -> current == 0 || order < 0;
         });
         if (isMet) {
             expireAt(run, key, value, deadline);
@@ -105,8 +109,13 @@ final class ExpiryCommands {
         return flag(isMet);
     }
 
+    static boolean isOver(RedisExecution run, long deadline) {
+        return Expiries.lastMillis(run.workspace().time(), deadline)
+                <= run.workspace().timeMillis();
+    }
+
     static void expireAt(RedisExecution run, RedisKey key, RedisValue value, long deadline) {
-        if (deadline <= run.workspace().timeMillis()) {
+        if (isOver(run, deadline)) {
             run.database.remove(key, value);
         } else {
             // As in Redis, a key can get an expiry while the memory is full. That adds one row to an index at most.
@@ -119,7 +128,9 @@ final class ExpiryCommands {
         if (value == null || value.expiresAtMillis() == 0) {
             return integer(value == null ? -2 : -1);
         }
-        long millis = isRemaining ? run.database.remainingMillis(value) : value.expiresAtMillis();
+        long millis = isRemaining
+                ? Expiries.remainingMillis(run.workspace().time(), value.expiresAtMillis())
+                : Expiries.dateMillis(run.database.keys().time(), value.expiresAtMillis());
         return integer(millis / unitMillis + 2 * (millis % unitMillis) / unitMillis);
     }
 

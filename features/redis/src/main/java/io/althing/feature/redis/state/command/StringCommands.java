@@ -126,7 +126,7 @@ final class StringCommands {
             case "ifne" -> old == null || !old.text().equals(options.compared);
             default -> true;
         };
-        if (isMet && deadline != 0 && deadline <= run.workspace().timeMillis()) {
+        if (isMet && deadline != 0 && ExpiryCommands.isOver(run, deadline)) {
             KeyspaceCommands.delete(run, key);
         } else if (isMet) {
             long expiresAt = old != null && options.expiry.equals("keepttl") ? old.expiresAtMillis() : deadline;

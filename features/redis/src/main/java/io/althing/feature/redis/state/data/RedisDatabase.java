@@ -8,7 +8,6 @@ import io.althing.platform.state.Refusal;
 import io.althing.platform.state.Row;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
-import io.althing.store.module.EntryTime;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.Comparator;
@@ -87,10 +86,8 @@ public final class RedisDatabase {
     }
 
     /// Returns a read-only view, for reads that bypass the log.
-    ///
-    /// @param nowMillis the cluster's time as this member knows it
-    public static RedisDatabase forRead(KeyspaceView keys, long nowMillis, int index) {
-        return new RedisDatabase(keys, null, nowMillis + TIME_MARGIN_MILLIS, index);
+    public static RedisDatabase forRead(KeyspaceView keys, int index) {
+        return new RedisDatabase(keys, null, keys.time().millis() + TIME_MARGIN_MILLIS, index);
     }
 
     /// Starts to record which keys are read and changed.
@@ -161,7 +158,9 @@ public final class RedisDatabase {
 
     public @Nullable RedisValue find(RedisKey key) {
         RedisValue value = KEYS.get(keys, key);
-        if (value != null && value.expiresAtMillis() != 0 && nowMillis > value.expiresAtMillis()) {
+        if (value != null
+                && value.expiresAtMillis() != 0
+                && nowMillis > Expiries.lastMillis(keys.time(), value.expiresAtMillis())) {
             remove(key, value);
             return null;
         }
@@ -266,14 +265,6 @@ public final class RedisDatabase {
             }
             MESSAGES.put(workspace(), messages++, new RedisTables.Published(channel, payload));
         });
-    }
-
-    /// Returns the milliseconds until a key expires. If the cluster is still holding back a jump of
-    /// the clocks, that jump is not included.
-    public long remainingMillis(RedisValue value) {
-        EntryTime time = workspace().time();
-        boolean includesStep = value.expiresAtMillis() >= time.stepAtMillis() + time.stepMillis();
-        return value.expiresAtMillis() - (includesStep ? time.calendarMillis() : time.millis());
     }
 
     /// Refuses the whole operation if a limit is exceeded. This is for limits that Redis does not

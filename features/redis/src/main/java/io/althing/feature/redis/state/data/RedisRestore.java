@@ -5,6 +5,7 @@ import io.althing.platform.state.Table;
 import io.althing.platform.state.TeamRestore;
 import io.althing.store.module.Workspace;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Restores the Redis keys of a team. A claimed key that expires counts as a lock, and so as live.
@@ -12,7 +13,8 @@ public final class RedisRestore {
 
     private static final TeamRestore OF_KEYS = TeamRestore.of()
             .live(RedisTables.KEYS, (_, row) -> isLock(row.value()))
-            .rewritten(RedisTables.KEYS, RedisRestore::key);
+            .rewritten(RedisTables.KEYS, RedisRestore::key)
+            .exportedAs(RedisTables.KEYS, (keys, row) -> withTtlEnd(row.value(), keys.time()::dateOf));
 
     private RedisRestore() {}
 
@@ -20,8 +22,14 @@ public final class RedisRestore {
         return value != null && value.isClaimed() && value.expiresAtMillis() != 0;
     }
 
+    /// Converts the end of a time to live. An export has it as a date, which all clusters share.
+    private static RedisValue withTtlEnd(RedisValue value, LongUnaryOperator convert) {
+        return value.expiresAtMillis() > 0 ? value.withExpiry(convert.applyAsLong(value.expiresAtMillis())) : value;
+    }
+
     private static void key(Workspace keys, RedisKey key, @Nullable RedisValue wanted) {
-        TeamRestore.copy(RedisTables.KEYS, keys, key, wanted);
+        TeamRestore.copy(
+                RedisTables.KEYS, keys, key, wanted == null ? null : withTtlEnd(wanted, keys.time()::deadlineOf));
         if (wanted == null) {
             keys.runOnAccount(0, () -> RedisTables.REMOVALS.add(keys, RedisDatabase.groupOf(key)));
         }

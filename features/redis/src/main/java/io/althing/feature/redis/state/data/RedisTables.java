@@ -108,10 +108,11 @@ public final class RedisTables {
     private RedisTables() {}
 
     private static List<Expiry> expiriesOf(RedisKey key, RedisValue value) {
-        long lastMillis = value.expiresAtMillis();
+        long origin = value.expiresAtMillis() < 0 ? Expiries.DATES : 0;
+        long lastMillis = value.expiresAtMillis() - origin;
         return lastMillis == 0 || lastMillis > TIMER_MILLIS_MAX
                 ? List.of()
-                : List.of(new Expiry((lastMillis / REMOVAL_PERIOD_MILLIS + 1) * REMOVAL_PERIOD_MILLIS, key));
+                : List.of(new Expiry(origin + (lastMillis / REMOVAL_PERIOD_MILLIS + 1) * REMOVAL_PERIOD_MILLIS, key));
     }
 
     /// Returns the rows of a key's elements.

@@ -7,7 +7,7 @@ import java.util.Locale;
 /// stored in separate rows.
 ///
 /// @param text the content of a string; empty for other types
-/// @param expiresAtMillis the last millisecond of the cluster's time in which the key exists; 0 if
+/// @param expiresAtMillis the expiry of the key, in the form that [Expiries] describes; 0 if
 ///     it does not expire
 /// @param createdMillis the creation time in milliseconds since 1970. For a string, `SET` with a
 ///     different text resets it

@@ -111,7 +111,7 @@ final class DatacenterFollower {
         List<RegistryOperation> entries = reading.entries();
         long tookMicros = TimeUnit.NANOSECONDS.toMicros(reading.tookNanos());
         long roundTripMicros = Math.max(1, tookMicros - TimeUnit.MILLISECONDS.toMicros(response.getWaitedMillis()));
-        long currentMillis = context.nowMillis() - TimeUnit.MICROSECONDS.toMillis(roundTripMicros);
+        long currentMillis = context.dateMillis() - TimeUnit.MICROSECONDS.toMillis(roundTripMicros);
         // Prefer the round trip of an empty response: a large one takes longer regardless of the distance.
         Datacenter reached = new Datacenter(
                 name,

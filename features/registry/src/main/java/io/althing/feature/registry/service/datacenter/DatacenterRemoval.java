@@ -54,7 +54,7 @@ public final class DatacenterRemoval implements Controller {
 
     private List<Registered<Datacenter>> abandoned(long nowMillis) {
         return context.read(DatacentersModule.MACHINE, keys -> new DatacentersView(keys).all()).stream()
-                .filter(each -> each.value().ageMillis(nowMillis) > kept.toMillis())
+                .filter(each -> context.time().endOf(each.value().currentMillis(), kept.toMillis()) < nowMillis)
                 .filter(each -> !followed.contains(each.value().name()))
                 .toList();
     }
