@@ -260,7 +260,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.job }}: the clocks have jumped ahead by {{ $value | humanizeDuration }}, and the cluster follows within ten minutes"
-          runbook: "If the clocks are wrong, set them now: old messages are deleted by the new time. If they are right, wait, or run `ctl accept-clock-jump`."
+          runbook: "If the clocks are wrong, set them now: delayed messages are delivered by the new time. If they are right, wait, or run `ctl accept-clock-jump`."
       - alert: AlthingClusterTimeAhead
         expr: min by (job) (althing_cluster_time_behind_seconds{job=~"althing.*"}) < -60
         for: 5m

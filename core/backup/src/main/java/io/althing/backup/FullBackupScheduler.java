@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -188,8 +189,10 @@ final class FullBackupScheduler {
         if (log.isClockJumpHeld() || !isReplaced) {
             return;
         }
-        List<String> expired = BackupRetention.expiredObjects(
-                catalog, clock.instant(), policy.retention(), HistoryNotes.keptIndexes(backup));
+        Instant proven = log.timestampAgo(policy.retention()).plus(policy.retention());
+        Instant now = Collections.min(List.of(clock.instant(), proven));
+        List<String> expired =
+                BackupRetention.expiredObjects(catalog, now, policy.retention(), HistoryNotes.keptIndexes(backup));
         for (String name : expired) {
             backup.delete(name);
         }

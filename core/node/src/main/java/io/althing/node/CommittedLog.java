@@ -4,6 +4,8 @@ import io.althing.raft.log.LogEntry;
 import io.althing.store.Store;
 import io.althing.store.engine.Engine;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -28,6 +30,12 @@ public interface CommittedLog {
     /// during this time.
     default boolean isClockJumpHeld() {
         return false;
+    }
+
+    /// Returns the latest time that is provably at least `age` ago, whatever the wall clocks have
+    /// done since. A log that does not know returns the end of time.
+    default Instant timestampAgo(Duration age) {
+        return Instant.ofEpochMilli(Long.MAX_VALUE);
     }
 
     /// Reads the entries from `fromIndex` to `toIndex` (both inclusive), up to a total size of

@@ -205,6 +205,11 @@ public interface Member {
         return ClusterTime.of(EntryTime.of(clusterClock().millis()));
     }
 
+    /// Writes a log entry only to record the steady time, unless a recent entry has done so. A
+    /// restart of all members loses the time since the last entry, so call this about once a minute
+    /// while a deadline is pending.
+    default void recordTime() {}
+
     /// Returns how far the cluster time, which the leader writes into log entries, differs from the
     /// members' wall clocks.
     default ClockStatus clockStatus() {

@@ -113,6 +113,34 @@ class StandbyStoreTest {
     }
 
     @Test
+    void durationsContinueAfterAPromotionFromTheLastEntryOfThePrimary() {
+        long dayMillis = Duration.ofDays(1).toMillis();
+        var ofPrimary = new EntryTime(NOW_MILLIS + 5_000, 0, 0, 1_000);
+        long afterIndex = primary.applied().index();
+        primary.apply(1, afterIndex + 1, ofPrimary, List.of(), ApplySupervisor.STRICT);
+        var entries = List.of(new SiteChange.Entry(1, 1, Bytes.EMPTY));
+        var follow = new SiteChange.Follow(
+                afterIndex, entries, OptionalLong.of(primary.stateHash()), StandbyState.Progress.NONE);
+        applyAtStandby(new EntryTime(NOW_MILLIS + dayMillis, 0, 0, 70_000), follow);
+        standby = Store.open(directory.open());
+        standby.standby().follow(follow, _ -> new FollowedEntry(ofPrimary, List.of(), ApplySupervisor.STRICT, null));
+        standby.publish();
+        assertThat(standby.sites().standby().mismatches()).isZero();
+
+        applyAtStandby(
+                new EntryTime(NOW_MILLIS + 2 * dayMillis, 0, 0, 70_000), new SiteChange.Promote(STANDBY_ID, 5, true));
+        standby = Store.open(directory.open());
+        applyAtStandby(new EntryTime(NOW_MILLIS + 3 * dayMillis, 0, 0, 20), put("b"));
+
+        assertThat(standby.time().millis()).isEqualTo(NOW_MILLIS + 1_000 + 20);
+    }
+
+    private void applyAtStandby(EntryTime time, Command command) {
+        standby.apply(1, standby.applied().index() + 1, time, List.of(command), ApplySupervisor.STRICT);
+        standby.publish();
+    }
+
+    @Test
     void anotherStateThanThePrimarysIsNoticedAndStopsTheStandby() {
         replicate(put("b"), put("c"));
         replicate(put("d"));

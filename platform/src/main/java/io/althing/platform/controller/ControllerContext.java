@@ -110,6 +110,16 @@ public final class ControllerContext implements Executor {
         return member().time();
     }
 
+    /// Works like [Controller#until], and also keeps an idle cluster recording its time while the
+    /// deadline is pending. Otherwise, a long deadline would never come in a cluster that is often
+    /// restarted.
+    public long waitFor(long dueMillis, long nowMillis) {
+        if (dueMillis != Long.MAX_VALUE && dueMillis > nowMillis) {
+            member().recordTime();
+        }
+        return Controller.until(dueMillis, nowMillis);
+    }
+
     public long nanoTime() {
         return environment.clock().nanoTime();
     }

@@ -117,7 +117,7 @@ public record ControllerSpec(String name, Placement placement, Function<Controll
             return new Controller() {
                 @Override
                 public long waitMillis(long nowMillis) {
-                    return Controller.until(context.read(stateMachine, dueMillis::applyAsLong), nowMillis);
+                    return context.waitFor(context.read(stateMachine, dueMillis::applyAsLong), nowMillis);
                 }
 
                 @Override

@@ -9,6 +9,7 @@ import io.althing.client.messaging.Topic;
 import io.althing.client.messaging.TopicSettings;
 import io.althing.client.transaction.TransactionOptions;
 import io.althing.client.transaction.TransactionSummary.State;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.testkit.TestCluster;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,11 +77,14 @@ class ClockJumpTest {
     }
 
     @Test
-    void aSingleMemberHoldsBackAJumpAndKeepsWhatBeganMeanwhile() {
+    void anAcceptedJumpDeliversMessagesWithADateAndShortensNoDuration() {
         try (TestCluster cluster = TestCluster.start(1);
                 Althing althing = cluster.connect()) {
             CliRunner ctl = CliRunner.of(cluster);
-            topicWithMessage(althing, "old");
+            Waiting.until(() -> cluster.member(0).store().membership().featureLevel() >= FeatureLevel.SECOND);
+            topicWithMessage(althing, "old")
+                    .publishAt(Instant.now().plus(Duration.ofDays(1)), NewMessage.of("tomorrow"))
+                    .await();
             String oldTransaction = openTransaction(althing);
             assertThat(ctl.run("accept-clock-jump", "--yes").out()).contains("no jump is held back");
 
@@ -98,11 +102,24 @@ class ClockJumpTest {
             assertThat(ctl.run("accept-clock-jump", "--yes").out())
                     .containsPattern("accepted a jump of (4 d 0|3 d 23) h");
 
-            Waiting.until(() -> messages(althing, "old") == 0 && state(althing, oldTransaction) == State.ROLLED_BACK);
+            Waiting.until(() -> messages(althing, "old") == 2);
+            assertThat(state(althing, oldTransaction)).isEqualTo(State.ACTIVE);
             assertThat(messages(althing, "new")).isOne();
             assertThat(messages(althing, "delayed")).isOne();
             assertThat(state(althing, newTransaction)).isEqualTo(State.ACTIVE);
             assertThat(ctl.run("audit").out()).contains("clock.accept");
+
+            // Retentions and timeouts still end, although the steady time is now days behind the date.
+            althing.messagingAdmin()
+                    .create(TopicSettings.of("short").retention(Duration.ofSeconds(1)))
+                    .await();
+            althing.topic("short").publish(NewMessage.of("gone")).await();
+            String brief = althing.transactions()
+                    .with(TransactionOptions.of("test").timeout(Duration.ofSeconds(1)))
+                    .tcc()
+                    .id();
+            Waiting.until(() -> messages(althing, "short") == 0 && state(althing, brief) == State.ROLLED_BACK);
+            assertThat(messages(althing, "old")).isEqualTo(2);
         }
     }
 }

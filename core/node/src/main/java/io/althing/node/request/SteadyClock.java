@@ -14,9 +14,8 @@ import io.althing.store.module.EntryTime;
 public final class SteadyClock {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /// The longest time without an entry. A restart of all members loses the time since the last
-    /// entry, so without this limit, nothing would ever expire in an idle cluster that restarts.
-    private static final long RECORD_NANOS = 60_000 * NANOS_PER_MILLI;
+    /// The time without an entry after which [#needsEntry] asks for one.
+    private static final long RECORD_NANOS = 30_000 * NANOS_PER_MILLI;
 
     private final MonotonicClock monotonicClock;
     private ClusterTime applied;

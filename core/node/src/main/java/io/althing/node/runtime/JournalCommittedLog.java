@@ -5,11 +5,13 @@ import io.althing.journal.JournalException;
 import io.althing.node.CommittedLog;
 import io.althing.node.LeaderInfo;
 import io.althing.node.environment.Environment;
-import io.althing.node.request.ClusterClock;
 import io.althing.raft.log.LogEntry;
 import io.althing.store.Store;
 import io.althing.store.engine.Engine;
+import io.althing.store.module.ClusterTime;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -23,7 +25,7 @@ final class JournalCommittedLog implements CommittedLog {
     private final RaftLoop core;
     private final LogRetention logRetention;
     private final Supplier<Store> store;
-    private final ClusterClock clock;
+    private final Supplier<ClusterTime> clock;
     private final BooleanSupplier hasOwnData;
 
     JournalCommittedLog(
@@ -33,7 +35,7 @@ final class JournalCommittedLog implements CommittedLog {
             RaftLoop core,
             LogRetention logRetention,
             Supplier<Store> store,
-            ClusterClock clock,
+            Supplier<ClusterTime> clock,
             BooleanSupplier hasOwnData) {
         this.hasOwnData = hasOwnData;
         this.clusterId = clusterId;
@@ -47,7 +49,12 @@ final class JournalCommittedLog implements CommittedLog {
 
     @Override
     public boolean isClockJumpHeld() {
-        return clock.status().behindMillis() > 0;
+        return clock.get().dates().stepMillis() > 0;
+    }
+
+    @Override
+    public Instant timestampAgo(Duration age) {
+        return Instant.ofEpochMilli(clock.get().timestampAgo(age.toMillis()));
     }
 
     @Override

@@ -35,7 +35,6 @@ import io.althing.raft.log.LogEntry;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.Store;
 import io.althing.store.cluster.FeatureLevel;
-import io.althing.store.command.Command;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
@@ -434,9 +433,6 @@ final class MemberComponents {
             periodicTasks.tick(nowNanos);
             applyMonitor.tick(nowNanos);
             clockMonitor.tick(nowNanos);
-            if (core.leadership().isSelf() && store.sites().isPrimary() && steadyClock.needsEntry()) {
-                member.write(new Command.CheckState(), outcome -> {});
-            }
         }
     }
 }

@@ -308,6 +308,13 @@ public final class RunningMember implements Member, AutoCloseable {
     }
 
     @Override
+    public void recordTime() {
+        if (components.steadyClock.needsEntry()) {
+            write(new Command.CheckState(), outcome -> {});
+        }
+    }
+
+    @Override
     public ClockStatus clockStatus() {
         return components.clusterClock.status();
     }
@@ -336,7 +343,7 @@ public final class RunningMember implements Member, AutoCloseable {
                 core,
                 components.logRetention,
                 this::store,
-                components.clusterClock,
+                this::time,
                 () -> isPrimary() || store().sites().own().role() == SiteRole.RETIRED);
     }
 

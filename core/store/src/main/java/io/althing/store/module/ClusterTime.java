@@ -31,7 +31,7 @@ public record ClusterTime(long millis, EntryTime dates, List<Mark> marks) {
     /// That holds until the next mark.
     public record Mark(long dateMillis, long steadyMillis) {
         long steadyAt(long otherDateMillis) {
-            return steadyMillis + (otherDateMillis - dateMillis);
+            return plus(otherDateMillis, steadyMillis - dateMillis);
         }
     }
 
@@ -67,6 +67,11 @@ public record ClusterTime(long millis, EntryTime dates, List<Mark> marks) {
             startMillis = Math.min(startMillis, marks.get(at).steadyMillis);
         }
         return Math.min(startMillis, marks.get(at).steadyAt(timestampMillis)) + lengthMillis;
+    }
+
+    /// Returns [#endOf] as a date, for code that otherwise works with dates. Do not store it.
+    public long endDateOf(long timestampMillis, long lengthMillis) {
+        return endOf(timestampMillis, lengthMillis) + (dates.millis() - millis);
     }
 
     /// Returns the latest timestamp that is provably at least `ageMillis` old.

@@ -109,7 +109,7 @@ public final class MaintenanceCommands {
         @Override
         protected void execute(Althing althing) {
             commonOptions.confirm(
-                    "delete the messages and end the transactions that are too old by the members' clocks,"
+                    "deliver the messages and expire the keys whose date has come by the members' clocks,"
                             + " which cannot be undone",
                     confirmOption.isConfirmed());
             long millis = althing.membership().acceptClockJump().await().toMillis();

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.althing.node.Outcome;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.AuthChange;
+import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -135,6 +137,44 @@ class RedisOperationsTest {
         assertThat(outcome.join() instanceof Outcome.Answered<CommandResult>(CommandResult.Done _))
                 .as("%s", outcome.join())
                 .isTrue();
+    }
+
+    @Test
+    void anAcceptedJumpOfTheClocksEndsKeysWithADateButNoTimeToLive() throws IOException {
+        try (var cluster = TestCluster.inJvm(1).withProtocols("redis").startAll();
+                var client = new RespClient(cluster.protocolPort(0, "redis"))) {
+            var member = cluster.member(0);
+            Polling.await(
+                    "the level rises", LIMIT, () -> member.store().membership().featureLevel() >= FeatureLevel.SECOND);
+            client.run("SET kept a");
+            long hourMillis = Duration.ofHours(1).toMillis();
+            long nowMillis = member.clusterClock().millis();
+            client.run("SET lock a NX PX " + hourMillis);
+            client.run("SET today a PXAT " + (nowMillis + hourMillis));
+            client.run("SET later a PXAT " + (nowMillis + 26 * hourMillis));
+
+            cluster.shiftClock(0, Duration.ofDays(1));
+            member.write(new Command.AcceptClockJump(Long.MAX_VALUE), outcome -> {});
+
+            Polling.await("the controller deletes a key", LIMIT, () -> cluster.metric(0, "althing_redis_keys") == 3);
+            assertThat(client.run("EXISTS today")).isEqualTo(":0");
+            assertThat(client.run("SET lock b NX PX 1000")).isEqualTo("$-1");
+            assertThat(number(client, "PTTL lock")).isBetween(hourMillis / 2, hourMillis);
+            assertThat(number(client, "PEXPIRETIME lock") - nowMillis)
+                    .isBetween(24 * hourMillis + hourMillis / 2, 26 * hourMillis);
+            assertThat(number(client, "PTTL later")).isBetween(hourMillis, 2 * hourMillis + 1_000);
+            assertThat(number(client, "PEXPIRETIME later")).isEqualTo(nowMillis + 26 * hourMillis);
+            assertThat(client.run("PEXPIRE later " + hourMillis + " GT")).isEqualTo(":0");
+            assertThat(client.run("PEXPIREAT lock " + (nowMillis + 24 * hourMillis + 1) + " GT"))
+                    .isEqualTo(":0");
+
+            client.run("PEXPIRE lock 1");
+            Polling.await("a time to live still ends", LIMIT, () -> cluster.metric(0, "althing_redis_keys") == 2);
+        }
+    }
+
+    private static long number(RespClient client, String command) throws IOException {
+        return Long.parseLong(client.run(command).substring(1));
     }
 
     @Test

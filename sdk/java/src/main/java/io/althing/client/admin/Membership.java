@@ -177,8 +177,8 @@ public final class Membership {
 
     /// Accepts a jump of the members' clocks. When the clocks jump, the cluster's own time does not
     /// follow at once, so that a wrong clock cannot expire data early. After this call the
-    /// cluster's time jumps too, and everything that is due by the new time, such as an expiry,
-    /// happens at once. Needs the role `root`.
+    /// cluster's time jumps too, and everything whose date has come, such as a delayed message,
+    /// happens at once. Timeouts and retentions keep their length. Needs the role `root`.
     ///
     /// @return the size of the jump; zero if no jump was waiting to be accepted
     public Answer<Duration> acceptClockJump() {

@@ -63,6 +63,7 @@ class TransactionWorkloadTest implements TransactionMembers, SimProcess.ExitHand
             case "store" -> store;
             case "clusterClock" -> (InstantSource) () -> Instant.ofEpochMilli(scheduler.nowMillis());
             case "time" -> ClusterTime.of(EntryTime.of(scheduler.nowMillis()));
+            case "recordTime" -> null;
             case "clockStatus" -> new ClockStatus(scheduler.nowMillis(), 0, 0, 0);
             case "status" -> status(id);
             case "isPrimary" -> true;

@@ -13,6 +13,7 @@ import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.ObjectKey;
 import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.platform.controller.ControllerContext;
+import io.althing.store.module.ClusterTime;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -85,6 +86,12 @@ public final class ReconcilerContext {
     /// Returns the cluster's date, in milliseconds since 1970.
     public long nowMillis() {
         return platform.dateMillis();
+    }
+
+    /// Returns the time with which to measure a period that began at a timestamp of an object. A
+    /// jump of the clocks does not shorten such a period.
+    public ClusterTime time() {
+        return platform.time();
     }
 
     public void enqueue(ObjectKey key) {

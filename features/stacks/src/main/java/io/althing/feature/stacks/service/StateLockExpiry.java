@@ -26,7 +26,7 @@ public final class StateLockExpiry implements Controller {
 
     @Override
     public long waitMillis(long nowMillis) {
-        return Controller.until(context.read(MACHINE, keys -> Timer.nextMillis(EXPIRIES, keys)), nowMillis);
+        return context.waitFor(context.read(MACHINE, keys -> Timer.nextMillis(EXPIRIES, keys)), nowMillis);
     }
 
     @Override

@@ -18,8 +18,8 @@ public record DueZnodes(ControllerContext context) implements Controller {
 
     @Override
     public CompletionStage<Long> reconcile(long nowMillis) {
-        boolean isIdle = context.read(ZooKeeperModule.MACHINE, keys -> new ZnodeTree(keys).dueNodes(nowMillis, 1))
-                .isEmpty();
+        long dueMillis = context.read(ZooKeeperModule.MACHINE, keys -> new ZnodeTree(keys).nextDueMillis());
+        boolean isIdle = context.waitFor(dueMillis, nowMillis) >= 0;
         // After a deletion, run again at once. One log entry deletes a limited number of nodes, so with one entry
         // per interval, expired nodes could pile up.
         return isIdle

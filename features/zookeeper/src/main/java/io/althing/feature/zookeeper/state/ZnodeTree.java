@@ -7,6 +7,7 @@ import io.althing.feature.zookeeper.state.TreeTables.DueNode;
 import io.althing.feature.zookeeper.state.TreeTables.NodeKey;
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Row;
+import io.althing.platform.state.Timer;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
@@ -205,5 +206,10 @@ public final class ZnodeTree {
             return NODES.keyOf(row).path();
         }
         return TreeTables.CHILD_COUNTS.has(row) ? TreeTables.CHILD_COUNTS.keyOf(row) : null;
+    }
+
+    /// Returns the steady time after which [#dueNodes] has a node, or [Long#MAX_VALUE] for never.
+    public long nextDueMillis() {
+        return Timer.nextMillis(TreeTables.DUE_NODES, keys);
     }
 }

@@ -227,7 +227,11 @@ public final class ZooKeeperCheck {
             }
         }
         List<String> paths = events.events().stream().map(TreeEvent::path).toList();
-        ZooKeeperModel cleaned = model.deleteDue(paths, changed -> latestMillis.applyAsLong(revision) - earliestMillis.applyAsLong(firstRevisions.getOrDefault(changed, 0L)), zxid);
+        ZooKeeperModel cleaned = model.deleteDue(
+                paths,
+                changed -> latestMillis.applyAsLong(revision)
+                        - earliestMillis.applyAsLong(firstRevisions.getOrDefault(changed, 0L)),
+                zxid);
         if (!paths.isEmpty() && cleaned.difference(nodes, sessions, events) == null) {
             return cleaned;
         }

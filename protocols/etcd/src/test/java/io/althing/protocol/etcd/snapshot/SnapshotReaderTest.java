@@ -27,6 +27,8 @@ import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.module.ApplySupervisor;
+import io.althing.store.module.EntryTime;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
 import io.althing.store.module.Workspace;
@@ -405,6 +407,28 @@ class SnapshotReaderTest {
                     .isInstanceOf(SnapshotException.class)
                     .hasMessageContainingAll("written by another build", "restore it with that build");
             assertThat(file).hasBinaryContent(before);
+        }
+    }
+
+    @Test
+    void durationsContinueAfterARestoreWhereTheSnapshotHasLeftThem() throws IOException {
+        var engine = new MemoryDirectory().open();
+        try (Store original = store()) {
+            original.apply(1, ++index, new EntryTime(1_000, 0, 0, 0), List.of(), ApplySupervisor.STRICT);
+            original.apply(1, ++index, new EntryTime(50_000, 0, 0, 300), List.of(), ApplySupervisor.STRICT);
+            original.publish();
+            SnapshotReader.content(
+                            write(original), SnapshotReader.RestoreOptions.NONE, SnapshotReader.ReadProgress.NONE)
+                    .fill(engine, new byte[] {1}, List.of());
+        }
+
+        try (Store restored = Store.open(engine)) {
+            var muchLater = new EntryTime(9_000_000, 0, 0, 20);
+            restored.apply(1, restored.applied().index() + 1, muchLater, List.of(), ApplySupervisor.STRICT);
+            restored.publish();
+
+            assertThat(restored.time().millis()).isEqualTo(1_320);
+            assertThat(restored.time().timestampAgo(200)).isBetween(1_000L, 49_999L);
         }
     }
 

@@ -16,6 +16,7 @@ import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectKey;
 import io.althing.feature.kubernetes.object.ObjectTags;
 import io.althing.feature.kubernetes.object.Timestamps;
+import io.althing.store.module.ClusterTime;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -86,23 +87,26 @@ public final class JobReconciler implements ObjectReconciler {
                     ? context.run(key, object, new WritePlan().update(PODS, JobPods.untracked(object)))
                     : completedFuture(null);
         } else if (!isRunning(object)) {
-            return context.run(key, object, expiry(object, context.nowMillis()));
+            return context.run(key, object, expiry(object, context.time()));
         }
         String manager = object.path("spec").path("managedBy").asText();
         if (!manager.isEmpty() && !manager.equals("kubernetes.io/job-controller")) {
             return completedFuture(null);
         }
         creator.settle(object);
-        var run = new JobRun(object, () -> context.stored().controlledBy(object, PODS), context.nowMillis());
+        var run = new JobRun(object, () -> context.stored().controlledBy(object, PODS), context.time());
         return context.run(key, object, run.plan).thenCompose(_ -> creator.create(object, run.newPods));
     }
 
-    static WritePlan expiry(ObjectNode job, long nowMillis) {
+    static WritePlan expiry(ObjectNode job, ClusterTime time) {
         JsonNode seconds = job.path("spec").path("ttlSecondsAfterFinished");
         if (Metadata.isDeleting(job) || !seconds.isNumber()) {
             return new WritePlan();
         }
-        long dueMillis = Timestamps.millis(JobRun.ending(job).path("lastTransitionTime")) + seconds.asLong() * 1000;
-        return dueMillis <= nowMillis ? new WritePlan().delete(JOBS, job) : new WritePlan().againAt(dueMillis);
+        long dueMillis = time.endDateOf(
+                Timestamps.millis(JobRun.ending(job).path("lastTransitionTime")), seconds.asLong() * 1000);
+        return dueMillis <= time.dates().millis()
+                ? new WritePlan().delete(JOBS, job)
+                : new WritePlan().againAt(dueMillis);
     }
 }

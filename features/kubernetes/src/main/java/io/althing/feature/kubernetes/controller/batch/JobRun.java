@@ -13,6 +13,7 @@ import io.althing.feature.kubernetes.controller.workload.PodCreator;
 import io.althing.feature.kubernetes.controller.workload.RemovalOrder;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.Timestamps;
+import io.althing.store.module.ClusterTime;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -39,6 +40,7 @@ final class JobRun {
     private final ObjectNode status;
     private final JobTally tally;
     private final IndexRetries retries;
+    private final ClusterTime time;
     private final long nowMillis;
 
     /// The first active pods, and the first of those that have lost the tracking finalizer.
@@ -55,11 +57,12 @@ final class JobRun {
     private long activeRestarts;
 
     /// @param pods returns a new stream of the Job's pods for each pass
-    JobRun(ObjectNode job, Supplier<Stream<ObjectNode>> pods, long nowMillis) {
+    JobRun(ObjectNode job, Supplier<Stream<ObjectNode>> pods, ClusterTime time) {
         this.job = job;
         this.spec = job.path("spec");
         this.pods = pods;
-        this.nowMillis = nowMillis;
+        this.time = time;
+        this.nowMillis = time.dates().millis();
         this.status = StatusConditions.statusOf(job);
         this.retries = new IndexRetries(job, pods);
         this.tally = new JobTally(job, status, retries);
@@ -148,8 +151,9 @@ final class JobRun {
         long limit = spec.path("backoffLimit").asLong();
         long restarts = spec.at("/template/spec/restartPolicy").asText().equals("OnFailure") ? activeRestarts : 0;
         long deadlineMillis = spec.hasNonNull("activeDeadlineSeconds") && !isSuspended()
-                ? Timestamps.millis(status.path("startTime"))
-                        + Math.min(spec.path("activeDeadlineSeconds").asLong(), Integer.MAX_VALUE) * 1000
+                ? time.endDateOf(
+                        Timestamps.millis(status.path("startTime")),
+                        Math.min(spec.path("activeDeadlineSeconds").asLong(), Integer.MAX_VALUE) * 1000)
                 : Long.MAX_VALUE;
         int successRule = tally.metSuccessRule();
         if (!tally.fatalFailure.isEmpty()) {

@@ -7,6 +7,7 @@ import io.althing.feature.kubernetes.controller.StatusConditions;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.Timestamps;
+import io.althing.store.module.ClusterTime;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -79,7 +80,8 @@ final class NodeTaints {
     ///
     /// @param failuresFromMillis the earliest time from which the taints `unreachable` and
     ///     `not-ready` count
-    static long evictionMillis(JsonNode pod, JsonNode node, long failuresFromMillis, long nowMillis) {
+    static long evictionMillis(JsonNode pod, JsonNode node, long failuresFromMillis, ClusterTime time) {
+        long nowMillis = time.dates().millis();
         long dueMillis = Long.MAX_VALUE;
         for (JsonNode taint : node.path("spec").path("taints")) {
             long addedMillis = taint.hasNonNull("timeAdded") ? Timestamps.millis(taint.path("timeAdded")) : nowMillis;
@@ -89,7 +91,7 @@ final class NodeTaints {
                     Math.max(Math.max(addedMillis, Metadata.creationMillis(pod)), isFailure ? failuresFromMillis : 0);
             long seconds = toleratedSeconds(pod, taint);
             if (evicts(taint) && fromMillis != Long.MAX_VALUE && seconds < Integer.MAX_VALUE) {
-                dueMillis = Math.min(dueMillis, fromMillis + Math.max(0, seconds) * 1000);
+                dueMillis = Math.min(dueMillis, seconds <= 0 ? fromMillis : time.endDateOf(fromMillis, seconds * 1000));
             }
         }
         return dueMillis;

@@ -17,6 +17,7 @@ import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.ObjectKey;
 import io.althing.feature.kubernetes.object.ObjectTags;
+import io.althing.store.module.ClusterTime;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -108,14 +109,16 @@ public final class PodEvictor implements ObjectReconciler {
         if (pod == null || PodFacts.node(pod).isEmpty()) {
             return completedFuture(null);
         }
-        long nowMillis = context.nowMillis();
+        ClusterTime time = context.time();
+        long nowMillis = time.dates().millis();
         ObjectNode node = context.stored().get(NODES.key("", PodFacts.node(pod)));
         if (node == null) {
             if (strandedMillis.size() < settings.queueKeysMax()) {
                 strandedMillis.putIfAbsent(key, nowMillis);
             }
-            long dueMillis = strandedMillis.getOrDefault(key, nowMillis)
-                    + settings.nodeGrace().toMillis();
+            long dueMillis = time.endDateOf(
+                    strandedMillis.getOrDefault(key, nowMillis),
+                    settings.nodeGrace().toMillis());
             return dueMillis > nowMillis
                     ? context.run(key, pod, new WritePlan().againAt(dueMillis))
                     : forceDelete(pod, "PodGC: node no longer exists").thenRun(() -> strandedMillis.remove(key));
@@ -129,7 +132,7 @@ public final class PodEvictor implements ObjectReconciler {
                             .contains("node.kubernetes.io/out-of-service");
             return isOff ? forceDelete(pod, "PodGC: node is out of service") : completedFuture(null);
         }
-        long dueMillis = NodeTaints.evictionMillis(pod, node, anyReadyMillis, nowMillis);
+        long dueMillis = NodeTaints.evictionMillis(pod, node, anyReadyMillis, time);
         if (dueMillis > nowMillis) {
             return context.run(key, pod, new WritePlan().againAt(dueMillis));
         }

@@ -14,6 +14,8 @@ import io.althing.feature.kubernetes.controller.PodFacts;
 import io.althing.feature.kubernetes.controller.WritePlan;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.Timestamps;
+import io.althing.store.module.ClusterTime;
+import io.althing.store.module.EntryTime;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +39,7 @@ class JobRunTest {
 
     private void settle(long nowMillis) {
         for (int i = 0; i < 6 && JobRun.ending(job()).isMissingNode(); i++) {
-            var run = new JobRun(job(), store.list(PODS)::stream, nowMillis);
+            var run = new JobRun(job(), store.list(PODS)::stream, at(nowMillis));
             ExampleObjects.apply(run.plan, store);
             for (ObjectNode pod : run.newPods) {
                 Metadata.of(pod)
@@ -73,7 +75,7 @@ class JobRunTest {
             // A leader that stops after the status leaves the finalizer to the next one.
             job().set(
                             "status",
-                            ((WritePlan.Update) new JobRun(job(), store.list(PODS)::stream, NOW)
+                            ((WritePlan.Update) new JobRun(job(), store.list(PODS)::stream, at(NOW))
                                             .plan
                                             .steps()
                                             .getFirst())
@@ -84,8 +86,10 @@ class JobRunTest {
         }
         assertThat(ending()).isEqualTo("CompletionsReached");
         assertThat(job().at("/status/succeeded").asInt()).isEqualTo(5).isEqualTo(created);
-        assertThat(JobReconciler.expiry(job(), NOW).dueMillis()).isEqualTo(NOW + 10_000);
-        assertThat(JobReconciler.expiry(job(), NOW + 10_000).steps())
+        assertThat(JobReconciler.expiry(job(), at(NOW)).dueMillis()).isEqualTo(NOW + 10_000);
+        var jumped = at(NOW).next(new EntryTime(NOW + 86_400_000, 0, 0, 1_000));
+        assertThat(JobReconciler.expiry(job(), jumped).dueMillis()).isEqualTo(NOW + 86_400_000 + 9_000);
+        assertThat(JobReconciler.expiry(job(), at(NOW + 10_000)).steps())
                 .hasOnlyElementsOfType(WritePlan.Delete.class)
                 .hasSize(1);
     }
@@ -191,5 +195,9 @@ class JobRunTest {
         settle(NOW);
         assertThat(JobRun.ending(job()).path("message").asText()).isEqualTo("Matched rules at index 1");
         assertThat(active()).isEmpty();
+    }
+
+    private static ClusterTime at(long millis) {
+        return ClusterTime.of(EntryTime.of(millis));
     }
 }

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.controller.StatusConditions;
+import io.althing.store.module.ClusterTime;
+import io.althing.store.module.EntryTime;
 import org.junit.jupiter.api.Test;
 
 class NodeFailureTest {
@@ -44,14 +46,19 @@ class NodeFailureTest {
     void aPodStaysAsLongAsItTolerates() {
         ObjectNode patient =
                 tolerating("'key':'node.kubernetes.io/unreachable','operator':'Exists','tolerationSeconds':30");
-        assertThat(NodeTaints.evictionMillis(patient, node, 0, NOW)).isEqualTo(NOW + 30_000);
-        assertThat(NodeTaints.evictionMillis(patient, node, NOW + 7_000, NOW)).isEqualTo(NOW + 37_000);
-        assertThat(NodeTaints.evictionMillis(patient, node, Long.MAX_VALUE, NOW))
+        assertThat(NodeTaints.evictionMillis(patient, node, 0, at(NOW))).isEqualTo(NOW + 30_000);
+        assertThat(NodeTaints.evictionMillis(patient, node, NOW + 7_000, at(NOW)))
+                .isEqualTo(NOW + 37_000);
+        assertThat(NodeTaints.evictionMillis(patient, node, Long.MAX_VALUE, at(NOW)))
                 .as("while no node is ready")
                 .isEqualTo(Long.MAX_VALUE);
-        assertThat(NodeTaints.evictionMillis(tolerating("'operator':'Exists'"), node, 0, NOW))
+        assertThat(NodeTaints.evictionMillis(tolerating("'operator':'Exists'"), node, 0, at(NOW)))
                 .isEqualTo(Long.MAX_VALUE);
-        assertThat(NodeTaints.evictionMillis(tolerating("'key':'other','operator':'Exists'"), node, 0, NOW))
+        assertThat(NodeTaints.evictionMillis(tolerating("'key':'other','operator':'Exists'"), node, 0, at(NOW)))
                 .isEqualTo(NOW);
+    }
+
+    private static ClusterTime at(long millis) {
+        return ClusterTime.of(EntryTime.of(millis));
     }
 }
