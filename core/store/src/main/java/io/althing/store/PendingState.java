@@ -167,12 +167,12 @@ final class PendingState {
         return time.isSteady() ? time : ClusterTime.of(log.time());
     }
 
-    /// Advances the time to that of the entry which is being applied. A standby's own entries do not
-    /// advance the steady time: its data has the time of the primary's entries.
+    /// Advances the time to that of the entry which is being applied. Only the entries of a primary
+    /// advance the steady time, because it belongs to the data.
     void advanceTime(EntryTime entry) {
         ClusterTime before = time();
         log.advanceTime(entry);
-        if (log.site().role() == SiteRole.STANDBY) {
+        if (log.site().role() != SiteRole.PRIMARY) {
             return;
         }
         // A restored cluster has a new log, whose date can be before that of its data.
