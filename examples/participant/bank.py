@@ -43,10 +43,12 @@ class Refused(Exception):
 class Barrier:
     """Lets one call take effect once. Each method with a reply returns (HTTP status, body)."""
 
-    def __init__(self, database, transaction, branch, kind):
+    def __init__(self, database, transaction, branch, kind, began):
         self.database = database
         self.key = (transaction, branch)
         self.kind = kind
+        # Tells apart the runs of an id that is used again after its retention. None if the caller has not sent it.
+        self.began = began
 
     def run(self, direction, work):
         # The block commits, or rolls back after an exception.
@@ -66,6 +68,8 @@ class Barrier:
             return 409, "this branch has no successful try, so there is nothing to confirm"
         if not self.insert(direction, "done"):
             return self.stored_reply(direction)
+        if self.began:
+            self.insert("began", "done", self.began)
         reply = work()
         self.database.execute(
             "UPDATE barriers SET reply = ? WHERE transaction_id = ? AND branch = ? AND direction = ?",
@@ -73,6 +77,10 @@ class Barrier:
         return 200, reply
 
     def undo(self, work):
+        is_confirmed = self.is_done("try") and self.is_done("forward")
+        if is_confirmed or (self.began and self.row("began")[1] not in (None, self.began)):
+            # An earlier run has done the work, so the work stays.
+            return 200, ""
         if self.insert("backward", "done"):
             # These rows refuse the work if it comes later.
             self.insert("try", "refused", LATE)
@@ -136,7 +144,7 @@ class Handler(BaseHTTPRequestHandler):
             return
         amount = json.loads(body)["amount"]
         with connect() as database:
-            barrier = Barrier(database, transaction, branch, kind)
+            barrier = Barrier(database, transaction, branch, kind, self.headers.get("Althing-Began"))
             self.respond(*barrier.run(direction, lambda: change(database, self.path, amount, direction != "backward")))
 
     def respond(self, status, text):

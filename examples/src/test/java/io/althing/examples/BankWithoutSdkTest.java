@@ -37,6 +37,7 @@ class BankWithoutSdkTest {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final List<Process> banks = new ArrayList<>();
     private String bank;
+    private long beganMillis = 1;
 
     @TempDir
     Path folder;
@@ -78,6 +79,7 @@ class BankWithoutSdkTest {
     /// Makes a call as the cluster does, and returns the status.
     private int call(String transaction, String path, String direction, int amount) throws Exception {
         return send(post(URI.create(bank + path), input(amount))
+                        .header("Althing-Began", Long.toString(beganMillis))
                         .header("Althing-Transaction", transaction)
                         .header("Althing-Branch", "account")
                         .header("Althing-Kind", path.startsWith("/freeze") ? "tcc" : "saga")
@@ -138,6 +140,19 @@ class BankWithoutSdkTest {
         assertThat(call("salary", "/deposit", "forward", 100)).isEqualTo(200);
         assertThat(call("refused", "/withdraw", "forward", 150)).isEqualTo(409);
         assertAccount(bank, 200, 0);
+    }
+
+    @Test
+    void aSecondRunOfAnIdUndoesNothing() throws Exception {
+        assertThat(call("transfer", "/withdraw", "forward", 30)).isEqualTo(200);
+        assertThat(call("order", "/freeze", "try", 20)).isEqualTo(200);
+        assertThat(call("order", "/freeze/confirm", "forward", 20)).isEqualTo(200);
+        assertThat(call("order", "/freeze/cancel", "backward", 20)).isEqualTo(200);
+        for (beganMillis = 2; beganMillis <= 3; beganMillis++) {
+            assertThat(call("transfer", "/withdraw", "forward", 30)).isEqualTo(200);
+            assertThat(call("transfer", "/withdraw/undo", "backward", 30)).isEqualTo(200);
+        }
+        assertAccount(bank, 50, 0);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.althing.node;
 
 import io.althing.store.StoreUsage;
 import io.althing.store.data.KeyspaceUsage;
+import io.althing.store.data.Limit;
 import io.althing.store.encoding.KeyspaceId;
 import java.util.Map;
 
@@ -14,6 +15,39 @@ import java.util.Map;
 /// @param sharedBytes the most that all features with a default quota get together
 public record StorageQuota(long bytesMax, Map<String, Long> featureBytes, long sharedBytes) {
     public static final StorageQuota NONE = new StorageQuota(0);
+
+    /// The name of the audit log in `featureBytes`.
+    public static final String AUDIT = "audit";
+
+    @Limit(
+            of = "audit log (`--feature-quota-bytes audit=BYTES`)",
+            unit = Limit.Unit.BYTES,
+            beyond = "audited requests of the users who have filled it are refused")
+    private static final long AUDIT_BYTES_DEFAULT = 64 << 20;
+
+    @Limit(of = "percentage of a quota up to which users who have not filled it may add data")
+    private static final int OTHERS_PERCENT = 105;
+
+    /// Returns whether a user may add to data that all users share. Once the quota is reached, the
+    /// users who have filled it are refused, and the others are not.
+    ///
+    /// At the quota, a user is refused if it has half of the quota. That share falls evenly to 0 at
+    /// [#OTHERS_PERCENT]. For example, at 104 % users with less than a tenth of the quota go on.
+    ///
+    /// @param bytesMax the quota; 0 or less for none
+    /// @param ownBytes the user's part of `usedBytes`, or an upper bound for it
+    static boolean hasSpace(long bytesMax, long usedBytes, long ownBytes) {
+        if (bytesMax <= 0 || usedBytes < bytesMax) {
+            return true;
+        }
+        double leftShare = (OTHERS_PERCENT - 100.0 * usedBytes / bytesMax) / (OTHERS_PERCENT - 100);
+        return ownBytes < leftShare * bytesMax / 2;
+    }
+
+    /// Returns the quota of the audit log in bytes, or 0 if it has none.
+    public long auditBytesMax() {
+        return Math.max(0, featureBytes.getOrDefault(AUDIT, AUDIT_BYTES_DEFAULT));
+    }
 
     public StorageQuota {
         featureBytes = Map.copyOf(featureBytes);

@@ -4,7 +4,9 @@ import io.althing.store.StoreView;
 import io.althing.store.account.StoredBytesLimit;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserPermissions;
+import io.althing.store.cluster.AuditAction;
 import io.althing.store.cluster.MemberAlarm;
+import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.GrowthLimit;
 import io.althing.store.command.KeyOperation;
@@ -80,6 +82,32 @@ public record WriteAdmission(StorageQuota quota, MemoryPool leases, StoreView st
                 : null;
     }
 
+    /// Returns whether a command must be refused, because it needs a record in an audit log that
+    /// its user has filled.
+    public boolean isAuditLogFull(Command command) {
+        if (!(command instanceof Command.Audited(var _, var action, var asked))) {
+            return false;
+        }
+        String user = asked instanceof Command.Authenticated named ? named.user() : "";
+        boolean isAdministrator =
+                !store.auth().isEnabled() || store.auth().permissions(user).isRoot();
+        if (isAdministrator && isRepair(command.unwrap(), action)) {
+            return false;
+        }
+        var usage = store.usage().ofAudit(user, action);
+        // Expired records are deleted by the next record, so they must not keep it out.
+        return !usage.hasExpired() && !StorageQuota.hasSpace(quota.auditBytesMax(), usage.bytes(), usage.ownBytes());
+    }
+
+    /// Returns whether an administrator may need a command to keep the cluster running or secure.
+    private static boolean isRepair(Command plain, AuditAction action) {
+        return switch (plain) {
+            case Command.ModuleRequest request -> !request.takesSpace();
+            case Command.Batch _, AuthChange.SignIn _ -> false;
+            default -> !action.isRefusal();
+        };
+    }
+
     /// Returns the command with the growth limit that each of its requests to a module needs.
     public Command limited(Command command) {
         return limited(command, "");
@@ -113,13 +141,22 @@ public record WriteAdmission(StorageQuota quota, MemoryPool leases, StoreView st
         if (!request.takesSpace()) {
             return GrowthLimit.NONE;
         }
-        if (percent >= 100) {
+        if (percent >= 100 && !StorageQuota.hasSpace(bytesMax, usedBytes, storedBytes(user))) {
             return GrowthLimit.FEATURE_FULL;
         }
         if (isFull(user)) {
             return GrowthLimit.USER_FULL;
         }
         return store.memoryBytes() > leases.capacityBytes() ? GrowthLimit.LEASES_FULL : GrowthLimit.NONE;
+    }
+
+    /// Returns what a user stores in all features. What root stores is not counted, and neither is
+    /// anything while authentication is off, so these callers may have stored everything.
+    private long storedBytes(String user) {
+        long account = user.isEmpty() || !store.auth().isEnabled()
+                ? 0
+                : store.auth().permissions(user).account();
+        return account == 0 ? Long.MAX_VALUE : store.account(account).storedBytes;
     }
 
     private boolean isFull(String user) {

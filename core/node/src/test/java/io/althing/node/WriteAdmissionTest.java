@@ -2,11 +2,16 @@ package io.althing.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.store.AuditLogReader;
 import io.althing.store.Store;
+import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
+import io.althing.store.cluster.AuditAction;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberAlarm;
+import io.althing.store.cluster.RequestOrigin;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.GrowthLimit;
@@ -21,6 +26,8 @@ import io.althing.store.module.StateMachineModules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -125,6 +132,69 @@ class WriteAdmissionTest {
                 new WriteAdmission(quota, leases, store, SELF).limited(command).unwrap();
         return ((Command.ModuleRequest) (limited instanceof Command.Batch(var all) ? all.getLast() : limited))
                 .growthLimit();
+    }
+
+    private void addUsers() {
+        apply(new AuthChange.AddRole("writers"));
+        var everything = new RangePermission(RangePermission.Access.READ_WRITE, new KeyRange(Bytes.EMPTY, null));
+        apply(new AuthChange.GrantPermission("writers", everything));
+        for (String user : List.of("root", "ann", "bob")) {
+            apply(new AuthChange.AddUser(user, "hash"));
+            apply(new AuthChange.GrantRole(user, user.equals("root") ? "root" : "writers"));
+        }
+        apply(new AuthChange.Enable(Bytes.utf8("key")));
+    }
+
+    @Test
+    void aFullFeatureRefusesTheUserWhoHasFilledIt() {
+        addUsers();
+        var admission = new WriteAdmission(new StorageQuota(0, Map.of("first", 100_000L)), leases, store, SELF);
+        var accepted = new TreeMap<String, Integer>();
+        for (String user : List.of("bob", "ann", "bob", "root")) {
+            int wanted = user.equals("bob") && accepted.isEmpty() ? 100 : 2_000;
+            for (int i = 0; i < wanted; i++) {
+                long before = store.revision();
+                apply(admission.limited(
+                        new Command.Authenticated(user, FIRST.request("put " + index + " " + "x".repeat(100)))));
+                accepted.merge(user, store.revision() > before ? 1 : 0, Integer::sum);
+            }
+            if (user.equals("ann")) {
+                assertThat(store.usage().of(FIRST.number()).liveBytes()).isBetween(100_000L, 100_200L);
+            }
+        }
+        assertThat(accepted.get("bob")).isGreaterThan(120);
+        assertThat(accepted.get("root")).isZero();
+        assertThat(store.usage().of(FIRST.number()).liveBytes()).isLessThan(105_000);
+    }
+
+    @Test
+    void aFullAuditLogRefusesTheUserWhoHasFilledItUntilRecordsExpire() {
+        apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        addUsers();
+        var quota = new StorageQuota(0, Map.of(StorageQuota.AUDIT, 10_000L));
+        var admission = new WriteAdmission(quota, leases, store, SELF);
+        var origin = new RequestOrigin(1, SELF, "");
+        Function<String, Command> release = user -> FIRST.request("put a 1")
+                .onBehalfOf(Caller.of(user).withOrigin(origin), new AuditAction("release", "a", ""));
+        for (int i = 0; i < 100 && !admission.isAuditLogFull(release.apply("ann")); i++) {
+            apply(release.apply("ann"));
+        }
+        assertThat(admission.isAuditLogFull(release.apply("ann"))).isTrue();
+        assertThat(admission.isAuditLogFull(release.apply("bob"))).isFalse();
+        assertThat(admission.isAuditLogFull(new Command.Authenticated("ann", put("a", 1))))
+                .isFalse();
+
+        for (int i = 0; i < 100; i++) {
+            Command repair = new AuthChange.AddRole("role" + i)
+                    .onBehalfOf(Caller.of("root").withOrigin(origin));
+            assertThat(admission.isAuditLogFull(repair)).isFalse();
+            apply(repair);
+        }
+        assertThat(admission.isAuditLogFull(release.apply("root"))).isTrue();
+
+        store.apply(1, ++index, AuditLogReader.KEEP_MILLIS + 1, List.of(put("time", 1)));
+        store.publish();
+        assertThat(admission.isAuditLogFull(release.apply("ann"))).isFalse();
     }
 
     @Test

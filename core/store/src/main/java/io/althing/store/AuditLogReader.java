@@ -11,9 +11,17 @@ import io.althing.store.engine.Engine;
 /// Reads the audit log, which records administrative changes (of users, roles and members, for
 /// example) with their user and time. Thread-safe.
 public final class AuditLogReader {
-    /// The maximum number of records that the audit log keeps.
-    @Limit(of = "records in the audit log", beyond = "the oldest one of the user who has most is deleted")
+    /// The maximum number of records at feature level 1, which does not keep records by time.
     public static final int RECORDS_MAX = 10_000;
+
+    @Limit(of = "age of a record in the audit log", unit = Limit.Unit.MILLISECONDS, beyond = "it is deleted")
+    public static final long KEEP_MILLIS = 90 * 86_400_000L;
+
+    /// The size of the audit log, as it counts against its quota.
+    ///
+    /// @param ownBytes the part that belongs to the user who was asked for
+    /// @param hasExpired whether the next record will delete old records
+    public record Usage(long bytes, long ownBytes, boolean hasExpired) {}
 
     /// To read the audit log, a caller needs read permission for this key range. The range need not
     /// contain any key.

@@ -10,59 +10,129 @@ import io.althing.store.engine.Engine;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.TreeMap;
 
 /// Writes the audit log as rows of the engine's meta column, numbered from 1. The records are not
 /// ordinary keys, because a change of users must not raise the revision that etcd clients see.
+///
+/// Only [#bytes] and [#usage] may be called by other threads than the apply thread.
 final class AuditLogWriter {
+    /// What a record counts in addition to its size. This keeps the heap for the entries below a
+    /// quarter of the quota.
+    private static final int OVERHEAD_BYTES = 128;
 
-    private static final Comparator<ArrayDeque<Long>> MOST_THEN_OLDEST =
-            Comparator.<ArrayDeque<Long>>comparingInt(places -> -places.size()).thenComparing(ArrayDeque::getFirst);
+    private static final int DELETIONS_MAX = 100;
+    private static final String SIGN_IN = "user.sign-in";
 
-    /// For each user, the sequence numbers of the user's records in ascending order. No list is
-    /// empty. A team counts as one user. Refused requests have lists of their own, so that they do
-    /// not push out the changes of the same user first.
-    private final TreeMap<String, ArrayDeque<Long>> byUser = new TreeMap<>();
+    private record Entry(long place, long storedMillis, int bytes) {}
+
+    /// The records of one user or team, the oldest first. There is at least one.
+    private static final class Share {
+        final ArrayDeque<Entry> entries = new ArrayDeque<>(2);
+        long bytes;
+    }
+
+    private static final Comparator<Share> OLDEST = Comparator.comparingLong(share -> share.entries.getFirst().place);
+
+    private static final Comparator<Share> MOST_THEN_OLDEST =
+            Comparator.<Share>comparingInt(share -> -share.entries.size()).thenComparing(OLDEST);
+
+    /// The shares, by the result of [#shareName].
+    private final TreeMap<String, Share> shares = new TreeMap<>();
 
     private int count;
+    private long bytes;
     private long next = 1;
+
+    /// The time of the first record that has one. The age of earlier records counts from then.
+    private long firstStoredMillis;
 
     private AuditLogWriter() {}
 
     static AuditLogWriter load(Engine engine) {
         var writer = new AuditLogWriter();
         AuditLogReader.read(engine, 0, (place, record) -> {
-            writer.remember(place, record);
+            writer.remember(place, record, record.encode().length);
             return true;
         });
         return writer;
     }
 
-    private void remember(long place, AuditRecord record) {
-        boolean isOfTeam = !record.team().isEmpty() && !record.user().equals(User.ROOT);
-        String owner = isOfTeam ? new Team(record.team()).ownRole() : record.user();
-        byUser.computeIfAbsent(
-                        record.action().isRefusal() ? AuditAction.REFUSED + " " + owner : owner,
-                        _ -> new ArrayDeque<>())
-                .addLast(place);
-        count++;
-        next = place + 1;
+    /// Refused requests have shares of their own, so that they do not count against the changes of
+    /// the same user. So have the sign-ins of each user, which members send in their own name.
+    private static String shareName(String owner, AuditAction action, boolean isKeptByTime) {
+        if (isKeptByTime && action.type().equals(SIGN_IN)) {
+            return SIGN_IN + " " + action.subject();
+        }
+        return action.isRefusal() ? AuditAction.REFUSED + " " + owner : owner;
     }
 
-    /// Writes a record. If the log is then too long, deletes the oldest record of the user who has
-    /// the most records. So a user can push out only the records of users who have at least as
-    /// many.
-    void add(AuditRecord record, RowWriter rows) {
-        rows.write(MetaRows.auditKey(next), record.encode());
-        remember(next, record);
-        if (count > AuditLogReader.RECORDS_MAX) {
-
-            rows.write(
-                    MetaRows.auditKey(
-                            Collections.min(byUser.values(), MOST_THEN_OLDEST).removeFirst()),
-                    null);
-            byUser.values().removeIf(ArrayDeque::isEmpty);
-            count--;
+    private void remember(long place, AuditRecord record, int encodedBytes) {
+        boolean isOfTeam = !record.team().isEmpty() && !record.user().equals(User.ROOT);
+        String owner = isOfTeam ? new Team(record.team()).ownRole() : record.user();
+        var entry = new Entry(place, record.storedMillis(), encodedBytes + OVERHEAD_BYTES);
+        var share =
+                shares.computeIfAbsent(shareName(owner, record.action(), entry.storedMillis != 0), _ -> new Share());
+        share.entries.addLast(entry);
+        share.bytes += entry.bytes;
+        bytes += entry.bytes;
+        count++;
+        next = place + 1;
+        if (firstStoredMillis == 0) {
+            firstStoredMillis = entry.storedMillis;
         }
+    }
+
+    /// Writes a record, and deletes some records that have expired.
+    ///
+    /// At feature level 1, a log that is too long loses the oldest record of the user who has the
+    /// most records instead.
+    synchronized void add(AuditRecord record, long nowMillis, RowWriter rows) {
+        byte[] encoded = record.encode();
+        rows.write(MetaRows.auditKey(next), encoded);
+        remember(next, record, encoded.length);
+        if (record.storedMillis() == 0 && count > AuditLogReader.RECORDS_MAX) {
+            deleteFirst(MOST_THEN_OLDEST, rows);
+        }
+        for (int i = 0; i < DELETIONS_MAX && hasExpired(nowMillis); i++) {
+            deleteFirst(OLDEST, rows);
+        }
+    }
+
+    private boolean hasExpired(long nowMillis) {
+        if (firstStoredMillis == 0) {
+            return false;
+        }
+        long storedMillis = Collections.min(shares.values(), OLDEST).entries.getFirst().storedMillis;
+        return nowMillis - (storedMillis == 0 ? firstStoredMillis : storedMillis) >= AuditLogReader.KEEP_MILLIS;
+    }
+
+    private void deleteFirst(Comparator<Share> order, RowWriter rows) {
+        Share share = Collections.min(shares.values(), order);
+        Entry entry = share.entries.removeFirst();
+        rows.write(MetaRows.auditKey(entry.place), null);
+        share.bytes -= entry.bytes;
+        bytes -= entry.bytes;
+        count--;
+        if (share.entries.isEmpty()) {
+            shares.values().remove(share);
+        }
+    }
+
+    synchronized long bytes() {
+        return bytes;
+    }
+
+    /// Returns the size of the log, and of the shares to which such an action can be added.
+    ///
+    /// @param owners a user, and its team
+    synchronized AuditLogReader.Usage usage(List<String> owners, AuditAction action, long nowMillis) {
+        long ownBytes = owners.stream()
+                .map(owner -> shareName(owner, action, true))
+                .distinct()
+                .mapToLong(name -> shares.get(name) instanceof Share share ? share.bytes : 0)
+                .sum();
+        return new AuditLogReader.Usage(bytes, ownBytes, hasExpired(nowMillis));
     }
 }

@@ -126,8 +126,14 @@ final class CommandApplier {
         Team team = command instanceof Command.Audited ? auditedTeam(command.unwrap()) : null;
         var commandResult = execute(command);
         if (command instanceof Command.Audited audited && isDone(commandResult)) {
+            boolean isKeptByTime = pendingState.membership().featureLevel() >= FeatureLevel.SECOND;
+            long storedMillis = isKeptByTime ? Math.max(1, pendingState.time().startMillis()) : 0;
             pendingState.recordAudit(new AuditRecord(
-                    userOf(audited), audited.origin(), audited.action(), team == null ? "" : team.name()));
+                    userOf(audited),
+                    audited.origin(),
+                    audited.action(),
+                    team == null ? "" : team.name(),
+                    storedMillis));
         }
         return answers.isExceeded() ? failed(Failure.APPLIED_WITHOUT_RESPONSE) : commandResult;
     }

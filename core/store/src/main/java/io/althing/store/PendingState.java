@@ -56,7 +56,7 @@ final class PendingState {
     private final PendingKeyspace clients;
     private final List<PendingKeyspace> modules;
     private final PendingSource source;
-    private final AuditLogWriter audit;
+    final AuditLogWriter audit;
     private final ByteWriter scratch = new ByteWriter(1024);
 
     /// The log whose entry is being applied: the cluster's own, or that of its primary.
@@ -415,7 +415,7 @@ final class PendingState {
     void recordAudit(AuditRecord record) {
         // The audit log of a standby is a copy of the primary's.
         if (log.site().role() != SiteRole.STANDBY) {
-            audit.add(record, this::writeMeta);
+            audit.add(record, time().millis(), this::writeMeta);
         }
     }
 

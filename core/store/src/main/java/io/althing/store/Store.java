@@ -436,7 +436,7 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
 
     @Override
     public StoreUsage usage() {
-        return new StoreUsage(publishedState, storeIndex.oldVersions(), modules);
+        return new StoreUsage(publishedState, storeIndex.oldVersions(), modules, pendingState.audit);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.althing.store;
 
 import io.althing.store.account.OldVersions;
+import io.althing.store.cluster.AuditAction;
 import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.keyspace.KeyspaceState;
@@ -14,11 +15,13 @@ public final class StoreUsage {
     private final PublishedState state;
     private final OldVersions oldVersions;
     private final StateMachineModules modules;
+    private final AuditLogWriter audit;
 
-    StoreUsage(PublishedState state, OldVersions oldVersions, StateMachineModules modules) {
+    StoreUsage(PublishedState state, OldVersions oldVersions, StateMachineModules modules, AuditLogWriter audit) {
         this.state = state;
         this.oldVersions = oldVersions;
         this.modules = modules;
+        this.audit = audit;
     }
 
     /// Returns the usage of the keys of clients.
@@ -59,6 +62,19 @@ public final class StoreUsage {
                 account,
                 keyspace -> !(modules.find(keyspace) instanceof StateMachineModule module)
                         || module.history().isChargedToUsers());
+    }
+
+    /// Returns the size of the audit log, as it counts against its quota.
+    public long auditBytes() {
+        return audit.bytes();
+    }
+
+    /// Returns the size of the audit log, and how much of it counts against this action of a user.
+    public AuditLogReader.Usage ofAudit(String user, AuditAction action) {
+        return audit.usage(
+                List.of(user, state.authState().payerOf(user)),
+                action,
+                state.time().millis());
     }
 
     private KeyspaceUsage of(KeyspaceState keyspace, String name) {

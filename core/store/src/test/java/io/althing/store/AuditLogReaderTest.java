@@ -7,6 +7,7 @@ import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
 import io.althing.store.cluster.AuditAction;
 import io.althing.store.cluster.AuditRecord;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.RequestOrigin;
 import io.althing.store.command.AuthChange;
@@ -54,6 +55,33 @@ class AuditLogReaderTest {
                 .map(each -> each.user() + " " + each.action().type() + " "
                         + each.action().subject() + " " + each.action().detail())
                 .toList();
+    }
+
+    private void recordAt(long timeMillis, int count) {
+        Command record = new Command.RecordAudit(new AuditAction("leader.move", "", "")).onBehalfOf(ROOT);
+        store.apply(1, ++index, timeMillis, Collections.nCopies(count, record));
+        store.publish();
+    }
+
+    /// The times in the origins of all records are much earlier, as after a wrong clock.
+    @Test
+    void recordsAreKeptForTheirTimeHoweverManyFollow() {
+        long upgradeMillis = 1_900_000_000_000L;
+        recordAt(upgradeMillis - 5_000, 2);
+        apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        recordAt(upgradeMillis, 1);
+        recordAt(upgradeMillis + AuditLogReader.KEEP_MILLIS - 1, AuditLogReader.RECORDS_MAX);
+        assertThat(records()).hasSize(AuditLogReader.RECORDS_MAX + 3);
+
+        var action = new AuditAction("leader.move", "", "");
+        var usage = store.usage().ofAudit("root", action);
+        store.flush();
+        store.close();
+        store = Store.open(home.open());
+        assertThat(store.usage().ofAudit("root", action)).isEqualTo(usage);
+        recordAt(upgradeMillis + AuditLogReader.KEEP_MILLIS, 1);
+        assertThat(records().firstKey()).isEqualTo(4);
+        assertThat(records()).hasSize(AuditLogReader.RECORDS_MAX + 1);
     }
 
     @Test

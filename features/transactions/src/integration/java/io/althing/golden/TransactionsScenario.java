@@ -34,6 +34,10 @@ record TransactionsScenario(Recording log) {
     private static final BranchCall CALL = new BranchCall("worker:shop", "reserve", BranchCall.TIMEOUT_MILLIS_MAX);
 
     void run() {
+        write(begin("only an outcome", TransactionKind.SAGA, null, true));
+        write(begin("with details", TransactionKind.SAGA, null, true));
+        write(new RunDue(Recording.LONG.toMillis(), 1));
+
         write(
                 begin("saga", TransactionKind.SAGA, null, true, branch("first"), branch("second", "first")),
                 report("saga", "first", CallOutcome.Kind.SUCCEEDED),

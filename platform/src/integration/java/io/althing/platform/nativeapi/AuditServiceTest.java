@@ -14,6 +14,9 @@ import io.althing.api.v1.ListAuditResponse;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
 import io.althing.protocol.etcd.EtcdOptions;
+import io.althing.store.cluster.AuditAction;
+import io.althing.store.cluster.RequestOrigin;
+import io.althing.store.command.Command;
 import io.etcd.jetcd.api.AuthEnableRequest;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthRoleAddRequest;
@@ -34,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -83,6 +87,24 @@ class AuditServiceTest {
             assertThat(each.toString()).doesNotContain("the-password").doesNotContain("$2");
         });
         assertThat(records).extracting(AuditRecord::getPlace).containsExactly(3L, 2L, 1L);
+    }
+
+    /// The records have several times the size that gRPC buffers for a client.
+    @Test
+    void anExportContinuesWhenItsClientHasCaughtUp() {
+        var origin = new RequestOrigin(1, 1, "");
+        var action = new AuditAction("test", "s".repeat(1_000), "d".repeat(1_000));
+        var written = new ArrayList<CompletableFuture<?>>();
+        for (int i = 0; i < 2_000; i++) {
+            var done = new CompletableFuture<Object>();
+            fixture.member()
+                    .write(new Command.Audited(origin, action, new Command.RecordAudit(action)), done::complete);
+            written.add(done);
+        }
+        written.forEach(CompletableFuture::join);
+        var places = new ArrayList<Long>();
+        audit().export(ExportAuditRequest.getDefaultInstance()).forEachRemaining(each -> places.add(each.getPlace()));
+        assertThat(places).isEqualTo(LongStream.rangeClosed(1, 2_000).boxed().toList());
     }
 
     @Test

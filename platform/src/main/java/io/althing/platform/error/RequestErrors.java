@@ -28,6 +28,10 @@ public final class RequestErrors {
     public static final String FEATURE_FULL = "this feature has reached its quota and accepts no more data: delete some"
             + " of its data, or raise --feature-quota-bytes. `ctl doctor` shows what uses the space";
 
+    private static final String AUDIT_LOG_FULL = "this request must be recorded in the audit log, which has reached its"
+            + " quota: raise the quota with --feature-quota-bytes audit=BYTES."
+            + " `ctl audit` shows who has filled the log";
+
     public static final String READ_ONLY = "this name is read-only here, because a migration copies it from another"
             + " system: write to that system until `ctl migrate switch`; `ctl migrate status` shows its address";
 
@@ -177,6 +181,8 @@ public final class RequestErrors {
             case NO_SPACE ->
                 new RequestException(ErrorKind.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded");
             case FEATURE_FULL -> withReason(ErrorKind.RESOURCE_EXHAUSTED, FEATURE_FULL, Failure.FEATURE_FULL.name());
+            case AUDIT_LOG_FULL ->
+                withReason(ErrorKind.RESOURCE_EXHAUSTED, AUDIT_LOG_FULL, Failure.FEATURE_FULL.name());
             case TOO_MANY_LEASES -> tooManyLeases();
             case STORED_BYTES_LIMIT ->
                 withReason(ErrorKind.RESOURCE_EXHAUSTED, STORED_BYTES_LIMIT, Failure.STORED_BYTES_LIMIT.name());

@@ -26,16 +26,17 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
-/// Implements `althing.v1.Audit`, which reads the audit log. The log is small, so a request may
-/// scan all of it.
+/// Implements `althing.v1.Audit`, which reads the audit log. Its quota keeps the log so small
+/// that a request may scan all of it.
 final class AuditService extends AuditGrpc.AuditImplBase {
     @Limit(
             of = "reads of the audit log that wait at one member",
@@ -54,13 +55,13 @@ final class AuditService extends AuditGrpc.AuditImplBase {
 
     @Override
     public void list(ListAuditRequest request, StreamObserver<ListAuditResponse> call) {
-        read(call, (store, isVisible) -> {
+        read(AuthenticationInterceptor.currentCaller(), call, (store, isVisible) -> {
             int limit = PageLimit.of(request.getLimit());
             long before = request.getBefore() <= 0 ? Long.MAX_VALUE : request.getBefore();
-            ArrayDeque<AuditRecord> last = new ArrayDeque<>();
+            ArrayDeque<Supplier<AuditRecord>> last = new ArrayDeque<>();
             store.readAuditLog(0, (place, record) -> {
                 if (place < before && isVisible.test(record.team()) && matches(request.getFilter(), record)) {
-                    last.addFirst(message(place, record));
+                    last.addFirst(() -> message(place, record));
                     if (last.size() > limit + 1) {
                         last.removeLast();
                     }
@@ -74,38 +75,66 @@ final class AuditService extends AuditGrpc.AuditImplBase {
             UnaryResponses.complete(
                     call,
                     ListAuditResponse.newBuilder()
-                            .addAllRecords(last)
+                            .addAllRecords(last.stream().map(Supplier::get).toList())
                             .setMore(hasMore)
                             .build());
         });
     }
 
-    /// Streams the matching records. There is no flow control, because the whole log has a few
-    /// megabytes at most.
     @Override
     public void export(ExportAuditRequest request, StreamObserver<AuditRecord> call) {
-        ServerCallStreamObserver<AuditRecord> out = (ServerCallStreamObserver<AuditRecord>) call;
-        read(call, (store, isVisible) -> {
-            List<AuditRecord> found = new ArrayList<>();
-            store.readAuditLog(request.getAfter() + 1, (place, record) -> {
-                if (isVisible.test(record.team()) && matches(request.getFilter(), record)) {
-                    found.add(message(place, record));
-                }
-                return true;
-            });
-            for (AuditRecord each : found) {
-                if (out.isCancelled()) {
+        var out = (ServerCallStreamObserver<AuditRecord>) call;
+        var export = new Export(request, out);
+        out.setOnReadyHandler(export::resume);
+        export.resume();
+    }
+
+    /// Streams the matching records, as fast as the client reads them.
+    private final class Export {
+        private final Caller caller = AuthenticationInterceptor.currentCaller();
+        private final AtomicBoolean isSending = new AtomicBoolean();
+        private final AuditFilter filter;
+        private final ServerCallStreamObserver<AuditRecord> out;
+
+        // Only the thread that has set isSending uses these.
+        private long next;
+        private boolean isPaused;
+
+        Export(ExportAuditRequest request, ServerCallStreamObserver<AuditRecord> out) {
+            this.filter = request.getFilter();
+            this.next = request.getAfter() + 1;
+            this.out = out;
+        }
+
+        void resume() {
+            if (isSending.compareAndSet(false, true)) {
+                read(caller, out, this::send);
+            }
+        }
+
+        private void send(StoreView store, Predicate<String> isVisible) {
+            do {
+                isPaused = false;
+                store.readAuditLog(next, (place, record) -> {
+                    isPaused = !out.isReady();
+                    if (!isPaused && isVisible.test(record.team()) && matches(filter, record)) {
+                        out.onNext(message(place, record));
+                    }
+                    next = isPaused ? place : place + 1;
+                    return !isPaused;
+                });
+                if (!isPaused) {
+                    out.onCompleted();
                     return;
                 }
-                out.onNext(each);
-            }
-            out.onCompleted();
-        });
+                isSending.set(false);
+                // The client may have become ready just before the flag was cleared.
+            } while (out.isReady() && isSending.compareAndSet(false, true));
+        }
     }
 
     /// @param reader gets the store, and a test whether the caller may read the records of a team
-    private void read(StreamObserver<?> call, BiConsumer<StoreView, Predicate<String>> reader) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
+    private void read(Caller caller, StreamObserver<?> call, BiConsumer<StoreView, Predicate<String>> reader) {
         UnaryResponses.whenLinearizable(member, call, store -> {
             Failure failure = store.authorizer().checkRead(caller, AuditLogReader.PERMISSION_RANGE);
             List<Team> own = store.auth().teams().ofUser(Objects.requireNonNullElse(caller.user(), ""));

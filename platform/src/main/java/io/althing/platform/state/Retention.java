@@ -5,7 +5,8 @@ package io.althing.platform.state;
 ///
 /// @param rule one or two sentences for operators. They are published in the documentation
 /// @param rowsMax the most rows that a [Kind#LIMITED] table can have; 0 for all other kinds
-public record Retention(Kind kind, String rule, int rowsMax) {
+/// @param harmless see [#harmlessBecause]; empty if no reason is given
+public record Retention(Kind kind, String rule, int rowsMax, String harmless) {
     public enum Kind {
         USERS,
         AUTOMATIC,
@@ -14,17 +15,31 @@ public record Retention(Kind kind, String rule, int rowsMax) {
 
     /// Declares that the rows are data of users, and stay until a user deletes them.
     public static Retention ownedByUsers(String rule) {
-        return new Retention(Kind.USERS, rule, 0);
+        return new Retention(Kind.USERS, rule, 0, "");
     }
 
     /// Declares that the cluster removes the rows, for example after a time, at the end of a lease,
     /// or together with a row of another table.
     public static Retention automatic(String rule) {
-        return new Retention(Kind.AUTOMATIC, rule, 0);
+        return new Retention(Kind.AUTOMATIC, rule, 0, "");
     }
 
-    /// Declares that the whole table never has more than `rowsMax` rows.
+    /// Declares that the whole table never has more than `rowsMax` rows. Add [#harmlessBecause].
     public static Retention limitedTo(int rowsMax, String rule) {
-        return new Retention(Kind.LIMITED, rule, rowsMax);
+        return new Retention(Kind.LIMITED, rule, rowsMax, "");
+    }
+
+    /// Declares that the table has only `rows` possible keys, such as the constants of an enum.
+    public static Retention fixedRows(int rows) {
+        return limitedTo(rows, "Each change replaces a row.").harmlessBecause("No row displaces another.");
+    }
+
+    /// Says why the number that bounds the table changes no result and removes no evidence. Every
+    /// such table needs a reason. If there is none, keep the rows for a time instead: see
+    /// [Receipts].
+    ///
+    /// @param reason one or two sentences, which are published with the rule
+    public Retention harmlessBecause(String reason) {
+        return new Retention(kind, rule, rowsMax, reason);
     }
 }

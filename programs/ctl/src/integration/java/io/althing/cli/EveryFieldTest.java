@@ -481,7 +481,8 @@ class EveryFieldTest {
                         1,
                         Call.Tried.UNKNOWN,
                         SHIP.input(),
-                        new TreeMap<>(Map.of("pay", Bytes.of("receipt")))));
+                        new TreeMap<>(Map.of("pay", Bytes.of("receipt"))),
+                        saga.summary().began().toEpochMilli()));
     }
 
     @Test

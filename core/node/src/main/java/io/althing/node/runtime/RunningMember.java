@@ -160,9 +160,13 @@ public final class RunningMember implements Member, AutoCloseable {
         }
         List<Command> all = new ArrayList<>(commands.size());
         for (Command command : commands) {
+            var failure = admission.isAuditLogFull(command) ? CommandResult.Failure.AUDIT_LOG_FULL : null;
             if (admission.userOverLimit(command) instanceof String user) {
                 metrics().refusedPutsByUser.merge(store().auth().payerOf(user), 1L, Long::sum);
-                var refused = new CommandResult.Failed(store().revision(), CommandResult.Failure.STORED_BYTES_LIMIT);
+                failure = CommandResult.Failure.STORED_BYTES_LIMIT;
+            }
+            if (failure != null) {
+                var refused = new CommandResult.Failed(store().revision(), failure);
                 replies.forEach(reply -> reply.accept(new Outcome.Answered<>(refused)));
                 return;
             }

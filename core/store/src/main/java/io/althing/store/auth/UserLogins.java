@@ -22,7 +22,10 @@ public record UserLogins(List<AccessToken> tokens, String subject, long signedIn
     @Limit(of = "tokens of a user")
     public static final int TOKENS_MAX = 32;
 
-    @Limit(of = "sessions of a user from sign-ins and ID tokens", beyond = "the oldest one ends")
+    @Limit(
+            of = "sessions of a user from sign-ins and ID tokens",
+            beyond = "the oldest one ends",
+            harmless = "its client must sign in again")
     public static final int SESSIONS_MAX = 32;
 
     @Limit(of = "users from single sign-on")

@@ -7,24 +7,33 @@ import io.althing.store.data.ByteWriter;
 ///
 /// @param user the user who sent the request; empty if authentication was off
 /// @param team the name of the team whose members may read the record; empty for none
-public record AuditRecord(String user, RequestOrigin origin, AuditAction action, String team) {
+/// @param storedMillis the steady time from which the record's age counts. The origin's time is
+///     not used, because it comes from wall clocks. It is 0 in records of feature level 1
+public record AuditRecord(String user, RequestOrigin origin, AuditAction action, String team, long storedMillis) {
 
     /// Creates a record that belongs to no team.
     public AuditRecord(String user, RequestOrigin origin, AuditAction action) {
-        this(user, origin, action, "");
+        this(user, origin, action, "", 0);
     }
 
     public byte[] encode() {
         ByteWriter out = new ByteWriter(128).writeText(user);
         write(out, origin);
         write(out, action);
+        if (storedMillis != 0) {
+            return out.writeText(team).writeVarint(storedMillis).toByteArray();
+        }
         return (team.isEmpty() ? out : out.writeText(team)).toByteArray();
     }
 
     public static AuditRecord decode(byte[] row) {
         var in = new ByteReader(row);
-        var record =
-                new AuditRecord(in.readText(), readOrigin(in), readAction(in), in.remaining() > 0 ? in.readText() : "");
+        var record = new AuditRecord(
+                in.readText(),
+                readOrigin(in),
+                readAction(in),
+                in.remaining() > 0 ? in.readText() : "",
+                in.remaining() > 0 ? in.readVarint() : 0);
         in.requireEnd();
         return record;
     }

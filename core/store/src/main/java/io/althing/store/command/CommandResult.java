@@ -94,6 +94,8 @@ public sealed interface CommandResult {
         NO_SPACE,
         /// The feature has reached its quota, and the request would have added data.
         FEATURE_FULL,
+        /// The request needs a record in the audit log, which its user has filled.
+        AUDIT_LOG_FULL,
         /// The request would have added a lease, and the heap for leases is full.
         TOO_MANY_LEASES,
         /// The user would store more than its limit.

@@ -24,6 +24,10 @@ public @interface Limit {
     /// Says what happens when a client exceeds the limit.
     String beyond() default "refused";
 
+    /// Says why it changes no result and removes no evidence that this limit displaces older items.
+    /// A limit on a number or a size needs this reason if it does not refuse, but deletes.
+    String harmless() default "";
+
     /// The command-line flag that changes the limit, if the constant is only the default value.
     String flag() default "";
 

@@ -14,7 +14,8 @@ public record HistoryPolicy(Duration retention, long bytesMax) {
     @Limit(
             of = "size of a feature's old versions, except those of etcd and Kubernetes",
             unit = Limit.Unit.BYTES,
-            beyond = "the oldest are compacted")
+            beyond = "the oldest are compacted",
+            harmless = "a reader of a compacted version is told so")
     private static final long DEFAULT_BYTES_MAX = 64 << 20;
 
     public static final HistoryPolicy DEFAULT = new HistoryPolicy(DEFAULT_RETENTION, DEFAULT_BYTES_MAX);

@@ -143,7 +143,7 @@ public final class ConfigFeature implements Feature {
                         "public owners",
                         "data keys",
                         "empty namespaces")
-                .transientRows("reports", "applied requests")
+                .transientRows("reports", "applied requests", "requests")
                 .shared("deleted namespaces");
     }
 

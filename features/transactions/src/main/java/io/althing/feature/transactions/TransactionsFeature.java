@@ -48,7 +48,10 @@ public final class TransactionsFeature implements Feature {
             "calls that the leader makes to one participant of transactions in a second; further ones wait");
 
     private static final ProtocolSetting<Duration> TRANSACTION_RETENTION = ProtocolSetting.duration(
-            "transaction-retention", "24h", Duration.ofMinutes(1), "time for which ended transactions can be read");
+            "transaction-retention",
+            "24h",
+            Duration.ofMinutes(1),
+            "time for which the id and the outcome of an ended transaction are kept");
 
     @Override
     public String name() {
@@ -102,7 +105,7 @@ public final class TransactionsFeature implements Feature {
     @Override
     public TeamRows teamRows(StateMachineModule machine) {
         return TeamRows.of()
-                .named("transaction/{application}/", "transactions")
+                .named("transaction/{application}/", "transactions", "outcomes")
                 .named(
                         (keys, row) -> permissionKey(keys, NameSource.text(TeamRows.expand("{transaction}", row))),
                         "branch numbers",

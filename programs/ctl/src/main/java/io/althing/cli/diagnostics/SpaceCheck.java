@@ -110,7 +110,9 @@ final class SpaceCheck {
         String problem =
                 use.share() >= 1 ? "is full" : use.share() >= QUOTA_WARNING ? "is nearly full" : "is filling up";
         String advice;
-        if (!isEtcd) {
+        if (use.feature.equals("audit")) {
+            advice = "raise its quota with --feature-quota-bytes audit=BYTES, because its records stay for 90 days";
+        } else if (!isEtcd) {
             advice = "delete some of its data, or raise its quota with --feature-quota-bytes " + use.feature + "=BYTES";
         } else if (old > used / 2) {
             advice = "old versions are the cause: " + COMPACT;

@@ -1,10 +1,12 @@
 package io.althing.server.config;
 
+import io.althing.node.StorageQuota;
 import io.althing.platform.feature.Features;
 import io.althing.store.module.StateMachineModule;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Parses the value of `--feature-quota-bytes`.
 final class FeatureQuotas {
@@ -15,8 +17,9 @@ final class FeatureQuotas {
         var quotas = new TreeMap<String, Long>();
         for (String entry : entries) {
             String[] parts = entry.split("=", 2);
-            List<String> names = Features.stateMachines().all().stream()
-                    .map(StateMachineModule::name)
+            List<String> names = Stream.concat(
+                            Stream.of(StorageQuota.AUDIT),
+                            Features.stateMachines().all().stream().map(StateMachineModule::name))
                     .sorted()
                     .toList();
             if (parts.length != 2 || !parts[1].matches("-?[1-9]\\d{0,17}")) {

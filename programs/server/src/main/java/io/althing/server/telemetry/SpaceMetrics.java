@@ -25,10 +25,17 @@ public record SpaceMetrics(Member member) implements MetricsSource {
         all.forEach(usage -> out.sample(usage.oldBytes(), FEATURE, usage.name()));
         out.gauge("althing_feature_rows", "Current keys or rows of each feature.");
         all.forEach(usage -> out.sample(usage.rows(), FEATURE, usage.name()));
+        long auditBytesMax = quota.auditBytesMax();
         out.gauge("althing_feature_quota_bytes", "Quota of each feature that has one.");
         limited.forEach(usage -> out.sample(quota.bytesMax(usage, member.store().usage()), FEATURE, usage.name()));
+        if (auditBytesMax > 0) {
+            out.sample(auditBytesMax, FEATURE, StorageQuota.AUDIT);
+        }
         out.gauge("althing_feature_quota_used_bytes", "Bytes that count against the quota of each feature.");
         limited.forEach(usage -> out.sample(StorageQuota.countedBytes(usage), FEATURE, usage.name()));
+        if (auditBytesMax > 0) {
+            out.sample(member.store().usage().auditBytes(), FEATURE, StorageQuota.AUDIT);
+        }
         out.gauge("althing_feature_until_full_seconds", "Time until a growing feature reaches its quota.");
         member.metrics().featureSecondsUntilFull.forEach((name, seconds) -> out.sample((long) seconds, FEATURE, name));
         out.gauge("althing_disk_until_full_seconds", "Time until only the reserve of a filling disk is free.");

@@ -17,6 +17,9 @@ import java.util.TreeMap;
 /// @param attempt the number of this attempt, starting at 1
 /// @param tried for a backward call, what the cluster knows about the outcome of the work to undo
 /// @param results the results of the saga's earlier steps, by step name
+/// @param beganMillis the time at which the transaction began, in milliseconds since 1970; 0 if the
+///     caller has not sent it. It tells apart the runs of an id that is used again after its
+///     retention. A backward call must not undo work that was done for another value
 public record Call(
         String transaction,
         String branch,
@@ -26,7 +29,8 @@ public record Call(
         int attempt,
         Tried tried,
         Bytes input,
-        SortedMap<String, Bytes> results) {
+        SortedMap<String, Bytes> results,
+        long beganMillis) {
     /// The purpose of a call.
     public enum Direction {
         /// Reserves the resources that [#FORWARD] will use. The application itself makes this call
@@ -51,6 +55,20 @@ public record Call(
         results = Collections.unmodifiableSortedMap(new TreeMap<>(results));
     }
 
+    /// Creates a call that does not say when its transaction began.
+    public Call(
+            String transaction,
+            String branch,
+            TransactionKind kind,
+            Direction direction,
+            String action,
+            int attempt,
+            Tried tried,
+            Bytes input,
+            SortedMap<String, Bytes> results) {
+        this(transaction, branch, kind, direction, action, attempt, tried, input, results, 0);
+    }
+
     /// Returns a call with only the fields that a barrier needs. The other fields have default
     /// values.
     public static Call of(String transaction, String branch, TransactionKind kind, Direction direction) {
@@ -58,7 +76,12 @@ public record Call(
     }
 
     public Call input(Bytes other) {
-        return new Call(transaction, branch, kind, direction, action, attempt, tried, other, results);
+        return new Call(transaction, branch, kind, direction, action, attempt, tried, other, results, beganMillis);
+    }
+
+    /// Returns this call with another value for [#beganMillis()].
+    public Call beganMillis(long other) {
+        return new Call(transaction, branch, kind, direction, action, attempt, tried, input, results, other);
     }
 
     /// Returns whether this call confirms a TCC or XA branch, and so uses what [Direction#TRY] has
@@ -83,6 +106,7 @@ public record Call(
         headers.put(HttpCalls.ACTION, HttpCalls.encoded(action));
         headers.put(HttpCalls.ATTEMPT, Integer.toString(attempt));
         headers.put(HttpCalls.TRIED, HttpCalls.word(tried));
+        headers.put(HttpCalls.BEGAN, beganMillis == 0 ? "" : Long.toString(beganMillis));
         headers.values().removeIf(String::isEmpty);
         return headers;
     }
@@ -103,7 +127,8 @@ public record Call(
                 wire.getAttempt(),
                 tried(wire.getTried()),
                 Bytes.of(wire.getInput()),
-                results);
+                results,
+                wire.getBeganMillis());
     }
 
     static Tried tried(TryState wire) {

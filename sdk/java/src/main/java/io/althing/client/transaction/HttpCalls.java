@@ -29,6 +29,7 @@ public final class HttpCalls {
     public static final String DIRECTION = "Althing-Direction";
     public static final String ATTEMPT = "Althing-Attempt";
     public static final String TRIED = "Althing-Try";
+    public static final String BEGAN = "Althing-Began";
 
     private static final int OK = 200;
     private static final int MULTIPLE_CHOICES = 300;
@@ -85,7 +86,8 @@ public final class HttpCalls {
                 Integer.parseInt(optional(header, ATTEMPT, "1")),
                 Call.Tried.valueOf(optional(header, TRIED, "unknown").toUpperCase(Locale.ROOT)),
                 Bytes.of(body),
-                new TreeMap<>());
+                new TreeMap<>(),
+                Long.parseLong(optional(header, BEGAN, "0")));
     }
 
     private static String required(Function<String, @Nullable String> header, String name) {

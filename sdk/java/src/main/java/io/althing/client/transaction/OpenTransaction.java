@@ -37,6 +37,7 @@ public final class OpenTransaction implements AutoCloseable {
 
     private final Transactions transactions;
     private final String id;
+    private final long beganMillis;
     private final TransactionKind kind;
     private final boolean isOwner;
     private final Set<Branch> branches = ConcurrentHashMap.newKeySet();
@@ -49,9 +50,15 @@ public final class OpenTransaction implements AutoCloseable {
     /// @param isOwner true if this application began the transaction and decides it; false if it
     ///     only joined
     OpenTransaction(
-            Transactions transactions, String id, TransactionKind kind, Collection<Branch> branches, boolean isOwner) {
+            Transactions transactions,
+            String id,
+            long beganMillis,
+            TransactionKind kind,
+            Collection<Branch> branches,
+            boolean isOwner) {
         this.transactions = transactions;
         this.id = id;
+        this.beganMillis = beganMillis;
         this.kind = kind;
         this.isOwner = isOwner;
         this.successes = new SuccessReports(transactions, id);
@@ -60,6 +67,11 @@ public final class OpenTransaction implements AutoCloseable {
 
     public String id() {
         return id;
+    }
+
+    /// Returns the value of [Call#beganMillis()] for the calls of this transaction.
+    public long beganMillis() {
+        return beganMillis;
     }
 
     /// Registers a branch, so that its participant is notified of the commit or rollback.
@@ -93,7 +105,9 @@ public final class OpenTransaction implements AutoCloseable {
     /// @throws RefusedException if `attempt` returns a [Reply] other than done
     public <R, X extends Exception> R attempt(Branch branch, Attempt<R, X> attempt) throws X {
         add(branch);
-        Call call = Call.of(id, branch.name(), kind, Call.Direction.TRY).input(branch.input());
+        Call call = Call.of(id, branch.name(), kind, Call.Direction.TRY)
+                .input(branch.input())
+                .beganMillis(beganMillis);
         BranchTries ofBranch = tries.computeIfAbsent(branch.name(), name -> new BranchTries(transactions, id, name));
         ofBranch.begin();
         try {

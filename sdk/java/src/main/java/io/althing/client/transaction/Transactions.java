@@ -87,9 +87,10 @@ public final class Transactions implements AutoCloseable {
     /// Starts a saga, and completes with its id once the cluster has stored it. From then on, the
     /// cluster runs the saga to its end.
     ///
-    /// Fails with [RefusedException] if a different saga has this id.
+    /// Starting the same saga again has no effect until its retention ends, by default 24 hours
+    /// after the saga has ended. Fails with [RefusedException] if a different saga has this id.
     public Answer<String> start(Saga saga) {
-        return begin(TransactionKind.SAGA, saga.id(), saga.toWire(), true);
+        return begin(TransactionKind.SAGA, saga.id(), saga.toWire(), true).map(TransactionChangeResponse::getId);
     }
 
     /// Sends a message. Completes with its id when the cluster has stored it: it will be delivered.
@@ -103,7 +104,7 @@ public final class Transactions implements AutoCloseable {
     public Answer<String> send(Message message) {
         BranchSpec branch = message.toBranch().toWire(List.of());
         CompletableFuture<String> sent = new CompletableFuture<>();
-        begin(TransactionKind.MESSAGE, message.id(), List.of(branch), true).directly((id, failure) -> {
+        begin(TransactionKind.MESSAGE, message.id(), List.of(branch), true).directly((response, failure) -> {
             if (failure == null) {
                 sent.complete(message.id());
             } else if (failure instanceof RefusedException refusal && EXISTS.equals(refusal.reason())) {
@@ -157,15 +158,19 @@ public final class Transactions implements AutoCloseable {
     /// [io.althing.client.transaction.jdbc.XaTransactions].
     public OpenTransaction open(TransactionKind kind, String id, Branch... branches) {
         List<Branch> all = List.of(branches);
-        begin(kind, id, all.stream().map(each -> each.toWire(List.of())).toList(), false)
+        TransactionChangeResponse begun = begin(
+                        kind,
+                        id,
+                        all.stream().map(each -> each.toWire(List.of())).toList(),
+                        false)
                 .await();
-        return new OpenTransaction(this, id, kind, all, true);
+        return new OpenTransaction(this, id, begun.getBeganMillis(), kind, all, true);
     }
 
     /// Joins a TCC transaction that another application began and will decide. Use this in a
     /// participant that has received a `try` call and must call further participants.
     public OpenTransaction join(Call call) {
-        return new OpenTransaction(this, call.transaction(), call.kind(), List.of(), false);
+        return new OpenTransaction(this, call.transaction(), call.beganMillis(), call.kind(), List.of(), false);
     }
 
     /// Stores a message that is delivered only if the returned transaction is committed. If there
@@ -181,17 +186,18 @@ public final class Transactions implements AutoCloseable {
                         List.of(message.toBranch().toWire(List.of())))
                 .setCheck(check.toWire())
                 .build();
-        begin(request).await();
-        return new OpenTransaction(this, message.id(), TransactionKind.MESSAGE, List.of(), true);
+        long beganMillis = begin(request).await().getBeganMillis();
+        return new OpenTransaction(this, message.id(), beganMillis, TransactionKind.MESSAGE, List.of(), true);
     }
 
-    private Answer<String> begin(TransactionKind kind, String id, List<BranchSpec> branches, boolean isSubmitted) {
+    private Answer<TransactionChangeResponse> begin(
+            TransactionKind kind, String id, List<BranchSpec> branches, boolean isSubmitted) {
         TransactionIds.check("id of a transaction", id);
         return begin(options.toWire(kind, id, branches).setSubmit(isSubmitted).build());
     }
 
-    private Answer<String> begin(BeginTransactionRequest request) {
-        return changes.send(TransactionChange.newBuilder().setBegin(request)).map(TransactionChangeResponse::getId);
+    private Answer<TransactionChangeResponse> begin(BeginTransactionRequest request) {
+        return changes.send(TransactionChange.newBuilder().setBegin(request));
     }
 
     Answer<Long> add(String id, Branch branch, List<String> triedBranches) {
@@ -236,7 +242,8 @@ public final class Transactions implements AutoCloseable {
     /// Reads the status of a transaction.
     ///
     /// Fails with [io.althing.client.error.NotFoundException] if the transaction does not exist. By
-    /// default, a transaction is deleted 24 hours after it has ended.
+    /// default, a transaction is deleted 24 hours after it has ended. In a busy cluster, the
+    /// description of a finished transaction loses its branches earlier.
     public Answer<TransactionDescription> describe(String id) {
         GetTransactionRequest request =
                 GetTransactionRequest.newBuilder().setId(id).build();

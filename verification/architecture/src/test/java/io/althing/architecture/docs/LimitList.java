@@ -20,11 +20,21 @@ import java.util.Locale;
 import java.util.TreeSet;
 
 /// Reads the limits from the constants that have a [Limit], and from the settings for a maximum.
-final class LimitList {
+public final class LimitList {
     private LimitList() {}
 
     static GeneratedList read() throws IllegalAccessException {
         var rows = new TreeSet<Row>(Comparator.comparing(row -> String.join(" | ", row.cells())));
+        for (Field field : constants()) {
+            rows.add(row(field));
+        }
+        rows.addAll(settings());
+        return new GeneratedList("| area | limit of | value | beyond it |\n|---|---|--:|---|", List.copyOf(rows), "");
+    }
+
+    /// Returns the constants that have a [Limit].
+    public static List<Field> constants() {
+        var constants = new ArrayList<Field>();
         var classes = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .withImportOption(LimitList::namesTheAnnotation)
@@ -32,12 +42,11 @@ final class LimitList {
         for (var type : classes) {
             for (var field : type.getFields()) {
                 if (field.isAnnotatedWith(Limit.class)) {
-                    rows.add(row(field.reflect()));
+                    constants.add(field.reflect());
                 }
             }
         }
-        rows.addAll(settings());
-        return new GeneratedList("| area | limit of | value | beyond it |\n|---|---|--:|---|", List.copyOf(rows), "");
+        return constants;
     }
 
     /// To search the bytes of all classes takes a fraction of the time to import them.
@@ -57,7 +66,8 @@ final class LimitList {
         String of = limit.flag().isEmpty()
                 ? limit.of()
                 : limit.of() + " (`--" + limit.flag().replaceFirst("^--", "") + "`)";
-        return row(area, of, value(field.get(null), limit.unit()), limit.beyond());
+        String beyond = limit.harmless().isEmpty() ? limit.beyond() : limit.beyond() + "; " + limit.harmless();
+        return row(area, of, value(field.get(null), limit.unit()), beyond);
     }
 
     private static Row row(String area, String of, String value, String beyond) {

@@ -27,8 +27,12 @@ final class RetentionList {
             ((TypedStateMachine<?>) module)
                     .retentions()
                     .forEach((table, retention) -> tables.merge(retention, table.toString(), (a, b) -> a + ", " + b));
-            tables.forEach((retention, names) ->
-                    rows.add(Row.of(module.name(), module.name(), names, kind(retention), retention.rule())));
+            tables.forEach((retention, names) -> rows.add(Row.of(
+                    module.name(),
+                    module.name(),
+                    names,
+                    kind(retention),
+                    (retention.rule() + " " + retention.harmless()).strip())));
         }
         rows.sort(Comparator.comparing(Row::name));
         return new GeneratedList("| area | tables | removed by | rule |\n|---|---|---|---|", rows, "");

@@ -39,6 +39,12 @@ class ModuleMutantsTest {
     }
 
     @Test
+    void applicationsThatRepeatSagasNoticeEachBug() throws ReflectiveOperationException {
+        assertThat(unnoticed("repetition-", 5, TransactionWorkloadTest.class, "repeatedSagasTakeEffectOnce"))
+                .isEmpty();
+    }
+
+    @Test
     void consumersOfMessagesNoticeEachBug() throws ReflectiveOperationException {
         assertThat(unnoticed("messaging-", 10, MessagingWorkloadTest.class, "eachMessageIsConsumedAsItWasSent"))
                 .isEmpty();
@@ -121,7 +127,7 @@ class ModuleMutantsTest {
                 .isEqualTo(MUTANTS)
                 .allMatch(mutant -> mutant.name()
                         .matches("(actor|reference|configuration|transaction|messaging"
-                                + "|consul|keys|kubernetes|redis|sides|stack|standby|step)-.*"));
+                                + "|consul|keys|kubernetes|redis|repetition|sides|stack|standby|step)-.*"));
     }
 
     private static List<String> unnoticed(String prefix, int mutantsMin, Class<?> test, String method)

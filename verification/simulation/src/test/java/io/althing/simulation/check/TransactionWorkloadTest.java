@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.feature.transactions.TransactionsFeature;
 import io.althing.feature.transactions.service.CoordinatorSettings;
 import io.althing.feature.transactions.service.ParticipantCaller;
+import io.althing.feature.transactions.simulation.RepeatedSagas;
 import io.althing.feature.transactions.simulation.TransactionMembers;
 import io.althing.feature.transactions.simulation.TransactionWorkload;
 import io.althing.feature.transactions.state.TransactionOperation;
@@ -22,6 +23,7 @@ import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.run.TraceListener;
 import io.althing.simulation.script.Randomness;
 import io.althing.store.Store;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.ModuleResponse;
@@ -58,7 +60,7 @@ class TransactionWorkloadTest implements TransactionMembers, SimProcess.ExitHand
 
     /// Starts the real controllers at one of two members, which take turns. Each leads for a second
     /// too long.
-    private void startMember(long id, TransactionWorkload workload) {
+    private void startMember(long id, ParticipantCaller caller) {
         InvocationHandler member = (_, method, arguments) -> switch (method.getName()) {
             case "store" -> store;
             case "clusterClock" -> (InstantSource) () -> Instant.ofEpochMilli(scheduler.nowMillis());
@@ -76,7 +78,6 @@ class TransactionWorkloadTest implements TransactionMembers, SimProcess.ExitHand
             default -> throw new UnsupportedOperationException(method.getName());
         };
         var process = new SimProcess(scheduler, random, 1, this);
-        ParticipantCaller caller = call -> workload.call(id, call);
         var environment = new ControllerEnvironment(
                 (Member) Proxy.newProxyInstance(Member.class.getClassLoader(), new Class<?>[] {Member.class}, member),
                 process.executor(20_000),
@@ -148,8 +149,8 @@ class TransactionWorkloadTest implements TransactionMembers, SimProcess.ExitHand
         scheduler = new SimScheduler(new Randomness(seed), TraceListener.NONE);
         random = scheduler.randomness().of("requests", 0);
         var workload = new TransactionWorkload(scheduler, this, SECOND / 5);
-        startMember(1, workload);
-        startMember(2, workload);
+        startMember(1, call -> workload.call(1, call));
+        startMember(2, call -> workload.call(2, call));
         workload.start(CLIENTS);
         scheduler.run(40 * SECOND, () -> {}, () -> false);
         workload.calm();
@@ -162,5 +163,23 @@ class TransactionWorkloadTest implements TransactionMembers, SimProcess.ExitHand
         workload.check(reader());
         assertThat(reader().totals().over()).isGreaterThan(100);
         assertThat(workload.checked()).isGreaterThan(500);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void repeatedSagasTakeEffectOnce(long seed) {
+        scheduler = new SimScheduler(new Randomness(seed), TraceListener.NONE);
+        random = scheduler.randomness().of("requests", 0);
+        apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        var workload = new RepeatedSagas(scheduler, this);
+        startMember(1, call -> workload.call(1, call));
+        startMember(2, call -> workload.call(2, call));
+        workload.start(CLIENTS);
+        scheduler.run(40 * SECOND, () -> {}, () -> false);
+        workload.calm();
+        lostShare = 1e-9;
+        scheduler.run(30 * SECOND, () -> {}, () -> false);
+        assertThat(workload.check()).isGreaterThan(20);
+        assertThat(workload.preventedUndos()).isPositive();
     }
 }

@@ -1,15 +1,19 @@
 package io.althing.feature.config.state;
 
 import static io.althing.feature.config.state.ConfigTables.APPLIED;
+import static io.althing.feature.config.state.ConfigTables.REQUESTS;
 
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A list of recently applied requests, which ensures that a retried request has no further effect.
-/// There are 256 such lists, and the last byte of a request's number selects its list. Each list
-/// keeps its 64 most recent requests. Later requests remove the entries that are older than a day.
+/// Remembers applied requests for a day, so that a retried request has no further effect.
+///
+/// Each request has a row in [ConfigTables#REQUESTS]. Feature level 1 has 256 instances of this
+/// record instead, and the last byte of a request's number selects one. Each keeps only its 64 most
+/// recent requests.
 ///
 /// @param requests the requests, the newest first
 record AppliedRequests(List<Applied> requests) {
@@ -21,11 +25,16 @@ record AppliedRequests(List<Applied> requests) {
 
     private static final long KEPT_MILLIS = 86_400_000;
 
+    private static final int DELETIONS_MAX = 16;
+
     record Applied(long number, long revision, long timeMillis) {}
 
     /// Returns the revision at which the request with this number was applied. Returns 0 if the
     /// request is not remembered, or if `number` is 0.
     static long revision(KeyspaceView keys, long number) {
+        if (number != 0 && hasRows(keys) && REQUESTS.table().get(keys, number) instanceof Applied applied) {
+            return applied.revision;
+        }
         return number == 0
                 ? 0
                 : stored(keys, number)
@@ -41,18 +50,29 @@ record AppliedRequests(List<Applied> requests) {
             return;
         }
         long oldMillis = keys.time().timestampAgo(KEPT_MILLIS);
-        var all = Stream.concat(
-                Stream.of(new Applied(number, keys.nextRevision(), keys.calendarMillis())),
-                stored(keys, number).filter(each -> each.timeMillis >= oldMillis));
-        APPLIED.put(
-                keys,
-                number & LAST_BYTE,
-                new AppliedRequests(all.limit(REMEMBERED).toList()));
-        for (var next : APPLIED.all().after(number & LAST_BYTE).rows(keys, 2)) {
+        var applied = new Applied(number, keys.nextRevision(), keys.calendarMillis());
+        var lists = APPLIED.all();
+        if (hasRows(keys)) {
+            REQUESTS.table().put(keys, number, applied);
+            REQUESTS.deleteExpired(keys, KEPT_MILLIS, DELETIONS_MAX);
+        } else {
+            var all = Stream.concat(
+                    Stream.of(applied), stored(keys, number).filter(each -> each.timeMillis >= oldMillis));
+            APPLIED.put(
+                    keys,
+                    number & LAST_BYTE,
+                    new AppliedRequests(all.limit(REMEMBERED).toList()));
+            lists = lists.after(number & LAST_BYTE);
+        }
+        for (var next : lists.rows(keys, 2)) {
             if (next.value().requests.getFirst().timeMillis < oldMillis) {
                 APPLIED.delete(keys, next.key());
             }
         }
+    }
+
+    private static boolean hasRows(KeyspaceView keys) {
+        return keys.featureLevel() >= FeatureLevel.SECOND;
     }
 
     private static Stream<Applied> stored(KeyspaceView keys, long number) {

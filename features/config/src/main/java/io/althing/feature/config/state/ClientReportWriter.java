@@ -9,6 +9,7 @@ import io.althing.feature.config.state.model.ClientReport;
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Row;
 import io.althing.platform.state.Slice;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 import java.util.Comparator;
@@ -16,7 +17,10 @@ import java.util.Comparator;
 /// Stores the reports of clients. A client that may read a namespace can report under any number of
 /// ids. So the number of reports is limited, and new reports replace the oldest ones.
 final class ClientReportWriter {
-    @Limit(of = "clients whose reports a namespace keeps", beyond = "older reports are replaced")
+    @Limit(
+            of = "clients whose reports a namespace keeps",
+            beyond = "older reports are replaced",
+            harmless = "reports of failures are replaced last")
     static final int CLIENTS_MAX = 10_000;
 
     /// The maximum number of reports from one IP address for a namespace. It prevents the clients
@@ -47,12 +51,16 @@ final class ClientReportWriter {
 
     private void deleteOldest(Slice<ReportAddress, Empty> addresses, int max) {
         if (addresses.count(keys) >= max) {
+            // A report of a failure keeps a canary from being promoted, so it is replaced last.
+            boolean keepsFailures = keys.featureLevel() >= FeatureLevel.SECOND;
+            Comparator<Row<ReportKey, ClientReport>> failuresLast = Comparator.comparing(
+                    row -> keepsFailures && row.value().status().isFailure());
             addresses
                     .scan(keys)
                     .flatMap(address -> REPORTS.where(
                                     address.key().namespace(), address.key().client())
                             .scan(keys))
-                    .sorted(Comparator.comparingLong(Row::modRevision))
+                    .sorted(failuresLast.thenComparingLong(Row::modRevision))
                     .limit(max / DELETED_SHARE)
                     .forEach(oldest -> REPORTS.delete(keys, oldest.key()));
         }

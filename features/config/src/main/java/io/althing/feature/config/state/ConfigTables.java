@@ -9,9 +9,11 @@ import io.althing.feature.config.state.model.NamespaceSettings;
 import io.althing.feature.config.state.model.Release;
 import io.althing.feature.config.state.model.ScheduledRelease;
 import io.althing.platform.state.Empty;
+import io.althing.platform.state.Receipts;
 import io.althing.platform.state.Retention;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
+import io.althing.store.cluster.FeatureLevel;
 import java.util.List;
 
 /// The tables of the configuration. The settings and data keys of a namespace apply to all its
@@ -84,9 +86,13 @@ final class ConfigTables {
 
     static final Table<ReleaseKey, Release> RELEASES = Table.of(3, "releases", ReleaseKey.class, Release.class)
             .retention(Retention.automatic(
-                    "A release for all clients deletes the oldest releases beyond the setting `releases_kept`,"
-                            + " by default 1,000."
-                            + " A removed namespace keeps its history for 7 days, so that it can be rolled back."));
+                            "A release for all clients deletes the oldest releases beyond the setting `releases_kept`,"
+                                    + " by default 1,000."
+                                    + " A removed namespace keeps its history for 7 days, so that it can be"
+                                    + " rolled back.")
+                    .harmlessBecause(
+                            "No time is promised. A rollback to a deleted release is refused, and the audit log"
+                                    + " keeps who made it."));
 
     static final Table<Due, Empty> DUE_DRAFTS = Table.ofKeys(4, "due drafts", Due.class);
 
@@ -121,17 +127,26 @@ final class ConfigTables {
                     REPORT_ADDRESSES,
                     (key, report) -> List.of(
                             new ReportAddress(key.namespace, report.client().ip(), key.client)))
-            .retention(Retention.automatic("The client's lease ends, or newer reports replace the report."));
+            .retention(Retention.automatic("The client's lease ends, or newer reports replace the report.")
+                    .harmlessBecause("Reports of failures, which halt a canary, are replaced last."));
 
     static final Table<DataKeyId, DataKey> DATA_KEYS = Table.of(10, "data keys", DataKeyId.class, DataKey.class)
             .retention(Retention.automatic("The namespace has had no file and no draft in any cluster for 7 days."));
 
-    /// The recently applied requests, keyed by the last byte of their numbers.
+    /// The requests that were applied in the last day, by their numbers.
+    static final Receipts<Long, AppliedRequests.Applied> REQUESTS = new Receipts<>(
+            Table.of(16, "requests", Long.class, AppliedRequests.Applied.class)
+                    .retention(Retention.automatic("The request was applied a day ago, and another one is applied.")),
+            17,
+            FeatureLevel.SECOND,
+            AppliedRequests.Applied::timeMillis);
+
+    /// What feature level 1 has instead of [#REQUESTS], keyed by the last byte of the numbers.
     static final Table<Long, AppliedRequests> APPLIED = Table.of(
                     11, "applied requests", Long.class, AppliedRequests.class)
             .retention(Retention.limitedTo(
-                    AppliedRequests.LISTS,
-                    "Newer requests replace the oldest requests, and remove those older than a day."));
+                            AppliedRequests.LISTS, "Later requests remove the rows that are older than a day.")
+                    .harmlessBecause("Only feature level 1 writes this table."));
 
     static final Table<EmptySince, Empty> EMPTY_ORDER = Table.ofKeys(13, "empty order", EmptySince.class);
 
@@ -141,11 +156,21 @@ final class ConfigTables {
             .retention(Retention.automatic("The namespace is used again, or 7 days have passed."));
 
     /// Its only key is 0.
-    static final Table<Integer, Deleted> DELETED = Table.of(15, "deleted namespaces", Integer.class, Deleted.class)
-            .retention(Retention.limitedTo(1, "Each change replaces the row."));
+    static final Table<Integer, Deleted> DELETED =
+            Table.of(15, "deleted namespaces", Integer.class, Deleted.class).retention(Retention.fixedRows(1));
 
-    static final List<Table<?, ?>> ALL =
-            List.of(CURRENT, RELEASES, DRAFTS, SETTINGS, PUBLIC_OWNERS, REPORTS, DATA_KEYS, APPLIED, EMPTY, DELETED);
+    static final List<Table<?, ?>> ALL = List.of(
+            CURRENT,
+            RELEASES,
+            DRAFTS,
+            SETTINGS,
+            PUBLIC_OWNERS,
+            REPORTS,
+            DATA_KEYS,
+            APPLIED,
+            EMPTY,
+            DELETED,
+            REQUESTS.table());
 
     private ConfigTables() {}
 }

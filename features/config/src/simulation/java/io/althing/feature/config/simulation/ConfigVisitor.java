@@ -46,14 +46,6 @@ final class ConfigVisitor implements Visitor {
         }
     }
 
-    /// Uses each list of applied requests once.
-    @Override
-    public void fillLimitedTables(Visit visit) {
-        for (int i = 0; i < 256; i++) {
-            write(visit, new ConfigOperation.RunDue());
-        }
-    }
-
     private @Nullable ModuleResponse write(Visit visit, ConfigOperation operation) {
         return visit.write(ConfigModule.MACHINE, new ConfigRequest("ann", "", ++lastNumber, List.of(operation)));
     }

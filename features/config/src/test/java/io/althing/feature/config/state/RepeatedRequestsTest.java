@@ -4,6 +4,8 @@ import static io.althing.feature.config.state.ConfigFixture.ORDERS;
 import static io.althing.feature.config.state.ConfigFixture.publish;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.Command;
 import org.junit.jupiter.api.Test;
 
 class RepeatedRequestsTest {
@@ -26,6 +28,24 @@ class RepeatedRequestsTest {
         config.done(ConfigFixture.save(ORDERS, "a=1", 0));
         assertThat(config.send(7, draft).isRefusal()).isFalse();
         assertThat(config.reader().draft(ORDERS)).isNull();
+    }
+
+    @Test
+    void requestsAreRememberedForADayHoweverManyFollow() {
+        var beforeUpgrade = config.send(1, publish(ORDERS, "a=old"));
+        config.apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        var first = config.send(0x100, publish(ORDERS, "a=0"));
+        config.nowMillis += 86_399_999;
+        for (int i = 1; i <= AppliedRequests.REMEMBERED; i++) {
+            config.send(0x100 + (i << 9), publish(ORDERS, "a=" + i));
+        }
+        assertThat(config.send(1, publish(ORDERS, "a=old"))).isEqualTo(beforeUpgrade);
+        assertThat(config.send(0x100, publish(ORDERS, "a=0"))).isEqualTo(first);
+        assertThat(config.text(ORDERS)).isEqualTo("a=64");
+        config.nowMillis += 2;
+        config.send(2, publish(ORDERS, "a=later"));
+        assertThat(config.reader().appliedRevision(1)).isZero();
+        assertThat(config.reader().appliedRevision(0x100)).isZero();
     }
 
     @Test

@@ -6,6 +6,7 @@ import static io.althing.feature.config.state.ConfigFixture.publish;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.feature.config.state.model.ReportStatus;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +57,16 @@ class ReportsTest {
                         ClientReportWriter.CLIENTS_AT_ADDRESS_MAX - 10, ClientReportWriter.CLIENTS_AT_ADDRESS_MAX + 1)
                 .contains("other", "client-999")
                 .doesNotContain("first");
+    }
+
+    @Test
+    void aReportOfAFailureIsNotReplacedByReportsOfSuccess() {
+        config.apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        var usual = (ConfigOperation.Report) report("failed", "10.0.0.1");
+        config.done(new ConfigOperation.Report(
+                usual.namespace(), usual.client(), usual.release(), ReportStatus.REFUSED, "", usual.lease()));
+        report("client-", ClientReportWriter.CLIENTS_AT_ADDRESS_MAX, _ -> "10.0.0.1");
+        assertThat(clients()).contains("failed").doesNotContain("client-0");
     }
 
     @Test

@@ -41,7 +41,10 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
     public static final int NUMBER = AclWriter.MODULE;
     public static final ConsulModule MACHINE = new ConsulModule();
 
-    @Limit(of = "events that are kept", beyond = "the oldest one is deleted")
+    @Limit(
+            of = "events that are kept",
+            beyond = "the oldest one is deleted",
+            harmless = "as in Consul, their delivery is not guaranteed")
     static final int EVENTS_MAX = 256;
 
     private ConsulModule() {

@@ -51,12 +51,13 @@ final class ConsulTables {
     /// deletion in that folder.
     static final Table<String, Empty> DELETIONS = Table.ofKeys(3, "deletions", String.class)
             .retention(Retention.limitedTo(
-                    KvWriter.DELETION_FOLDERS_MAX,
-                    "A deletion empties the table if it is full, or was started on an earlier day."));
+                            KvWriter.DELETION_FOLDERS_MAX,
+                            "A deletion empties the table if it is full, or was started on an earlier day.")
+                    .harmlessBecause("A blocking query then returns once without a change."));
 
     /// The time at which [#DELETIONS] was last empty. Its only key is 0.
-    static final Table<Integer, Long> DELETIONS_START = Table.of(30, "deletions_start", Integer.class, Long.class)
-            .retention(Retention.limitedTo(1, "Each change replaces the row."));
+    static final Table<Integer, Long> DELETIONS_START =
+            Table.of(30, "deletions_start", Integer.class, Long.class).retention(Retention.fixedRows(1));
 
     /// The sessions by id. Each row is attached to the lease of its session.
     static final Table<UUID, ConsulSession> SESSIONS = Table.of(4, "sessions", UUID.class, ConsulSession.class)
@@ -65,7 +66,8 @@ final class ConsulTables {
 
     /// The most recent user events, keyed by the revision at which they were fired.
     static final Table<Long, UserEvent> EVENTS = Table.of(5, "events", Long.class, UserEvent.class)
-            .retention(Retention.limitedTo(ConsulModule.EVENTS_MAX, "A new event replaces the oldest event."));
+            .retention(Retention.limitedTo(ConsulModule.EVENTS_MAX, "A new event replaces the oldest event.")
+                    .harmlessBecause("As in Consul, the delivery of events is not guaranteed."));
 
     static final Table<QueryName, Empty> QUERY_NAMES = Table.ofKeys(6, "query_names", QueryName.class);
 
@@ -80,8 +82,8 @@ final class ConsulTables {
 
     /// Has one row for each kind of [Change]. Every change of that kind writes the row again, so
     /// the row's revision is the revision of the latest change.
-    static final Table<Change, Empty> LAST_CHANGES = Table.ofKeys(8, "last_changes", Change.class)
-            .retention(Retention.limitedTo(Change.values().length, "Each change replaces a row."));
+    static final Table<Change, Empty> LAST_CHANGES =
+            Table.ofKeys(8, "last_changes", Change.class).retention(Retention.fixedRows(Change.values().length));
 
     private static final String UNTIL_CONFIRMED =
             "The follower of the migration confirms all keys, or the operator finishes the migration.";
@@ -89,15 +91,18 @@ final class ConsulTables {
     /// The prefixes of the migrations that have unconfirmed keys; see [Confirmations]. The rows of
     /// this table and of the next two are attached to the lease of their migration.
     static final Table<String, Empty> UNCONFIRMED = Table.ofKeys(31, "unconfirmed", String.class)
-            .retention(Retention.limitedTo(Confirmations.MIGRATIONS_MAX, UNTIL_CONFIRMED));
+            .retention(Retention.limitedTo(Confirmations.MIGRATIONS_MAX, UNTIL_CONFIRMED)
+                    .harmlessBecause("A further migration is refused."));
 
     /// The unconfirmed names for which clients wait.
     static final Table<KeyScope, Empty> REQUESTED = Table.ofKeys(32, "requested_names", KeyScope.class)
-            .retention(Retention.limitedTo(Confirmations.NAMES_MAX, UNTIL_CONFIRMED));
+            .retention(Retention.limitedTo(Confirmations.NAMES_MAX, UNTIL_CONFIRMED)
+                    .harmlessBecause("Requests for further names wait until all keys are confirmed."));
 
     /// The names that the follower has confirmed on request.
     static final Table<KeyScope, Empty> CONFIRMED = Table.ofKeys(33, "confirmed_names", KeyScope.class)
-            .retention(Retention.limitedTo(Confirmations.NAMES_MAX, UNTIL_CONFIRMED));
+            .retention(Retention.limitedTo(Confirmations.NAMES_MAX, UNTIL_CONFIRMED)
+                    .harmlessBecause("Requests for further names wait until all keys are confirmed."));
 
     static final List<Table<?, ?>> ALL = List.of(
             ENTRIES,

@@ -127,10 +127,12 @@ public final class KeysTables {
     /// Records deletions of ordinary keys, with one row for each hash bucket. The revision of a row
     /// is that of the last deletion by a transaction of any key in the bucket.
     static final Table<Integer, Empty> DELETIONS = Table.ofKeys(7, "deletions", Integer.class)
-            .retention(Retention.limitedTo(OrdinaryCommit.DELETION_ROWS, "Keys share the rows by their hash."));
+            .retention(Retention.limitedTo(OrdinaryCommit.DELETION_ROWS, "Keys share the rows by their hash.")
+                    .harmlessBecause("At worst, a transaction meets a needless conflict, and is retried."));
 
     public static final Table<KeyName, Tally> CONFLICTS = Table.of(8, "conflicts", KeyName.class, Tally.class)
-            .retention(Retention.limitedTo(ConflictTallies.KEYS_MAX, "Keys with more conflicts replace the others."));
+            .retention(Retention.limitedTo(ConflictTallies.KEYS_MAX, "Keys with more conflicts replace the others.")
+                    .harmlessBecause("The rows are only statistics."));
 
     static final Table<Garbage, Empty> GARBAGE = Table.ofKeys(11, "garbage", Garbage.class);
 
@@ -165,14 +167,14 @@ public final class KeysTables {
     /// The key of the only row in the tables that have a single row.
     public static final int ONLY = 0;
 
-    static final Table<Integer, Clock> CLOCK = Table.of(15, "clock", Integer.class, Clock.class)
-            .retention(Retention.limitedTo(1, "Each change replaces the row."));
+    static final Table<Integer, Clock> CLOCK =
+            Table.of(15, "clock", Integer.class, Clock.class).retention(Retention.fixedRows(1));
 
-    public static final Table<Integer, Part> PART = Table.of(16, "part", Integer.class, Part.class)
-            .retention(Retention.limitedTo(1, "Each change replaces the row."));
+    public static final Table<Integer, Part> PART =
+            Table.of(16, "part", Integer.class, Part.class).retention(Retention.fixedRows(1));
 
-    public static final Table<Integer, Home> HOME = Table.of(17, "home", Integer.class, Home.class)
-            .retention(Retention.limitedTo(1, "Each change replaces the row."));
+    public static final Table<Integer, Home> HOME =
+            Table.of(17, "home", Integer.class, Home.class).retention(Retention.fixedRows(1));
 
     static final List<Table<?, ?>> ALL = List.of(
             OPEN, HOLDERS, WAITS, OUTCOMES, DELETIONS, CONFLICTS, LATEST, PAST, PREWRITES, DECISIONS, CLOCK, PART,

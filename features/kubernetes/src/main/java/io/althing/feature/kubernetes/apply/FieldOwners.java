@@ -17,7 +17,10 @@ import java.util.function.Predicate;
 
 /// A mutable working copy of the `managedFields` of one object, used during one write.
 final class FieldOwners {
-    @Limit(of = "managers that update one Kubernetes object", beyond = "the oldest become `ancient-changes`")
+    @Limit(
+            of = "managers that update one Kubernetes object",
+            beyond = "the oldest become `ancient-changes`",
+            harmless = "as in Kubernetes, their fields stay")
     private static final int UPDATERS_MAX = 10;
 
     private static final int CONFLICTS_SHOWN_MAX = 1_000;

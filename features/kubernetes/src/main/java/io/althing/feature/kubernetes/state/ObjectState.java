@@ -39,14 +39,19 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
     @Limit(of = "age of old versions of objects", beyond = "they are compacted")
     private static final Duration HISTORY_RETENTION = Duration.ofDays(7);
 
-    @Limit(of = "size of old versions of objects", unit = Limit.Unit.BYTES, beyond = "the oldest are compacted")
+    @Limit(
+            of = "size of old versions of objects",
+            unit = Limit.Unit.BYTES,
+            beyond = "the oldest are compacted",
+            harmless = "a reader of a compacted version gets status 410")
     private static final long HISTORY_BYTES_MAX = 1 << 30;
 
     public static final ObjectState MACHINE = new ObjectState();
 
     @Limit(
             of = "deleted Kubernetes objects whose history is kept",
-            beyond = "the oldest is forgotten, and lists that began before its deletion expire")
+            beyond = "the oldest is forgotten, and lists that began before its deletion expire",
+            harmless = "their clients list again")
     static final int DELETIONS_MAX = 20_000;
 
     private static final int EXPIRIES_PER_OPERATION = 200;

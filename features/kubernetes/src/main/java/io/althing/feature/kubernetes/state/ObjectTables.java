@@ -80,10 +80,13 @@ public final class ObjectTables {
                     4, "deletions", StoredKey.class, ObjectDeletion.class)
             .indexedBy(DELETION_ORDER, (key, deletion) -> List.of(new DeletionOrder(deletion.revision(), key)))
             .retention(Retention.limitedTo(
-                    ObjectState.DELETIONS_MAX, "New deletions also remove the deletions that are older than 7 days."));
+                            ObjectState.DELETIONS_MAX,
+                            "New deletions also remove the deletions that are older than 7 days.")
+                    .harmlessBecause(
+                            "A list that would miss a forgotten deletion expires, and its client lists again."));
 
     static final Table<ObjectMark, Long> MARKS = Table.of(6, "marks", ObjectMark.class, Long.class)
-            .retention(Retention.limitedTo(ObjectMark.values().length, "Each change replaces a row."));
+            .retention(Retention.fixedRows(ObjectMark.values().length));
 
     private ObjectTables() {}
 

@@ -129,8 +129,8 @@ final class RegistryTables {
             .retention(Retention.automatic("The instance recovers or is removed."));
 
     /// Has a row for each [Subject]. The row's revision is that of the subject's latest change.
-    static final Table<Subject, Empty> CHANGES = Table.ofKeys(20, "changes", Subject.class)
-            .retention(Retention.limitedTo(Subject.values().length, "Each change replaces a row."));
+    static final Table<Subject, Empty> CHANGES =
+            Table.ofKeys(20, "changes", Subject.class).retention(Retention.fixedRows(Subject.values().length));
 
     static final List<Table<?, ?>> TABLES = List.of(
             NODES,

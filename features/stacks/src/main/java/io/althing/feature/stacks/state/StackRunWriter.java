@@ -28,13 +28,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Changes the runs, plans and drift reports of one stack, which show people what the engine does.
 final class StackRunWriter {
-    @Limit(of = "runs in the history of a stack", beyond = "the oldest is deleted")
+    @Limit(
+            of = "runs in the history of a stack",
+            beyond = "the oldest is deleted",
+            harmless = "runs are only for display")
     private static final int RUNS_MAX = 10;
 
     @Limit(of = "steps that are shown of a run")
     private static final int STEPS_MAX = 20_000;
 
-    @Limit(of = "submitted plans of a stack", beyond = "the oldest is deleted")
+    @Limit(
+            of = "submitted plans of a stack",
+            beyond = "the oldest is deleted",
+            harmless = "its review is refused, and the audit log keeps earlier reviews")
     private static final int PLANS_MAX = 20;
 
     private final Workspace keys;

@@ -224,6 +224,16 @@ public final class StackTables {
             String error,
             long plan) {}
 
+    private static final Retention LAST_VERSIONS = Retention.automatic(
+                    "A stack keeps its last 100 versions, within 256 MiB. An unfinished upload expires"
+                            + " after 10 minutes.")
+            .harmlessBecause(
+                    "No time is promised. The current version stays, and a restore of a deleted one is refused.");
+
+    private static final Retention LAST_RECORDS = Retention.automatic(
+                    "A stack keeps its last 10 runs, 20 plans and 200 events.")
+            .harmlessBecause("No time is promised. The audit log keeps approvals, forced unlocks and restores.");
+
     public static final Table<Deadline, Empty> DEADLINES = table(1, "deadlines", Deadline.class, Empty.class);
     public static final Table<Expiry, Empty> EXPIRIES = table(2, "expiries", Expiry.class, Empty.class);
     public static final Table<String, Policy> STACKS = table(3, "stacks", String.class, Policy.class)
@@ -237,19 +247,13 @@ public final class StackTables {
     public static final Table<Expiry, Empty> KEY_TIMERS =
             table(17, "key-timers", Expiry.class, Empty.class).retention(Retention.automatic("The timer fires."));
 
-    public static final Table<ChunkKey, Sealed> CHUNKS = table(5, "chunks", ChunkKey.class, Sealed.class)
-            .retention(Retention.automatic(
-                    "A stack keeps its last 100 versions, within 256 MiB. An unfinished upload expires after"
-                            + " 10 minutes."));
+    public static final Table<ChunkKey, Sealed> CHUNKS =
+            table(5, "chunks", ChunkKey.class, Sealed.class).retention(LAST_VERSIONS);
     public static final Table<Part, Upload> UPLOADS = table(6, "uploads", Part.class, Upload.class)
             .indexedBy(DEADLINES, (part, upload) -> List.of(new Deadline(upload.dueMillis, false, part)))
-            .retention(Retention.automatic(
-                    "A stack keeps its last 100 versions, within 256 MiB. An unfinished upload expires after"
-                            + " 10 minutes."));
-    public static final Table<Entry, Version> VERSIONS = table(7, "versions", Entry.class, Version.class)
-            .retention(Retention.automatic(
-                    "A stack keeps its last 100 versions, within 256 MiB. An unfinished upload expires after"
-                            + " 10 minutes."));
+            .retention(LAST_VERSIONS);
+    public static final Table<Entry, Version> VERSIONS =
+            table(7, "versions", Entry.class, Version.class).retention(LAST_VERSIONS);
     public static final Table<String, Holder> LOCKS = table(8, "locks", String.class, Holder.class)
             .indexedBy(
                     EXPIRIES,
@@ -259,20 +263,20 @@ public final class StackTables {
     public static final Table<Part, Waiter> WAITERS = table(9, "waiters", Part.class, Waiter.class)
             .indexedBy(DEADLINES, (part, waiter) -> List.of(new Deadline(waiter.dueMillis, true, part)))
             .retention(Retention.automatic("The client gets the lock, or stops asking for it."));
-    public static final Table<Entry, Event> EVENTS = table(10, "events", Entry.class, Event.class)
-            .retention(Retention.automatic("A stack keeps its last 10 runs, 20 plans and 200 events."));
+    public static final Table<Entry, Event> EVENTS =
+            table(10, "events", Entry.class, Event.class).retention(LAST_RECORDS);
     public static final Table<RecordKey, Sealed> JOURNAL = table(11, "journal", RecordKey.class, Sealed.class)
             .retention(Retention.ownedByUsers("The next apply writes the state, or a user discards the journal."));
-    public static final Table<Entry, Run> RUNS = table(12, "runs", Entry.class, Run.class)
-            .retention(Retention.automatic("A stack keeps its last 10 runs, 20 plans and 200 events."));
-    public static final Table<StepKey, Step> STEPS = table(13, "steps", StepKey.class, Step.class)
-            .retention(Retention.automatic("A stack keeps its last 10 runs, 20 plans and 200 events."));
-    public static final Table<Entry, Plan> PLANS = table(14, "plans", Entry.class, Plan.class)
-            .retention(Retention.automatic("A stack keeps its last 10 runs, 20 plans and 200 events."));
+    public static final Table<Entry, Run> RUNS =
+            table(12, "runs", Entry.class, Run.class).retention(LAST_RECORDS);
+    public static final Table<StepKey, Step> STEPS =
+            table(13, "steps", StepKey.class, Step.class).retention(LAST_RECORDS);
+    public static final Table<Entry, Plan> PLANS =
+            table(14, "plans", Entry.class, Plan.class).retention(LAST_RECORDS);
     public static final Table<String, Drift> DRIFTS = table(15, "drifts", String.class, Drift.class)
             .retention(Retention.ownedByUsers("A user deletes the stack."));
-    public static final Table<TextKey, Sealed> TEXTS = table(16, "texts", TextKey.class, Sealed.class)
-            .retention(Retention.automatic("A stack keeps its last 10 runs, 20 plans and 200 events."));
+    public static final Table<TextKey, Sealed> TEXTS =
+            table(16, "texts", TextKey.class, Sealed.class).retention(LAST_RECORDS);
 
     static final List<Table<?, ?>> ALL = List.of(
             STACKS,

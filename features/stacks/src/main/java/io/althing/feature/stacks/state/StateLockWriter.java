@@ -27,7 +27,10 @@ final class StateLockWriter {
     @Limit(of = "clients that wait for the lock of a stack", beyond = "further clients have no place in the queue")
     private static final int WAITERS_MAX = 100;
 
-    @Limit(of = "events in the history of a stack's lock", beyond = "the oldest is deleted")
+    @Limit(
+            of = "events in the history of a stack's lock",
+            beyond = "the oldest is deleted",
+            harmless = "the audit log keeps forced unlocks")
     private static final int EVENTS_MAX = 200;
 
     /// How often Terraform doubles the pause between attempts to lock. It waits 1, 2, 4 and 8

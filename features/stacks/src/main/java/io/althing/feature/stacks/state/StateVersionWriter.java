@@ -37,13 +37,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Changes the versions, the journal and the policy of one stack.
 final class StateVersionWriter {
-    @Limit(of = "versions in the history of a stack", beyond = "the oldest is deleted")
+    @Limit(
+            of = "versions in the history of a stack",
+            beyond = "the oldest is deleted",
+            harmless = "a restore of it is refused")
     private static final int VERSIONS_MAX = 100;
 
     @Limit(
             of = "compressed versions in the history of a stack",
             unit = Limit.Unit.BYTES,
-            beyond = "the oldest are deleted, except for the last two")
+            beyond = "the oldest are deleted, except for the last two",
+            harmless = "a restore of a deleted version is refused")
     private static final long HISTORY_BYTES_MAX = 256 << 20;
 
     @Limit(of = "records in the journal of a stack")

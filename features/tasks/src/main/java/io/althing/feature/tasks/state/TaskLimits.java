@@ -49,7 +49,10 @@ public final class TaskLimits {
     @Limit(of = "name of a node, an actor, a placement group or their namespace", unit = Limit.Unit.CHARACTERS)
     static final int NAME_CHARS_MAX = 256;
 
-    @Limit(of = "dead actors and removed placement groups that are listed", beyond = "the oldest is forgotten")
+    @Limit(
+            of = "dead actors and removed placement groups that are listed",
+            beyond = "the oldest is forgotten",
+            harmless = "a forgotten actor counts as dead")
     static final int ENDED_MAX = 200;
 
     /// Amounts of resources are stored as integers in parts of a unit, as in Ray. For example, half

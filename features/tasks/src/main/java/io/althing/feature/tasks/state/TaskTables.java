@@ -192,13 +192,13 @@ public final class TaskTables {
     /// The key of the single row in [#COMMON] and [#CHANGED].
     public static final long ONLY = 0;
 
-    public static final Table<Long, Common> COMMON = table(1, "common", Long.class, Common.class)
-            .retention(Retention.limitedTo(1, "Each change replaces the row."));
+    public static final Table<Long, Common> COMMON =
+            table(1, "common", Long.class, Common.class).retention(Retention.fixedRows(1));
 
     /// Has one row, which is written with every change that clients can see. The row's revision is
     /// therefore the revision of the control state.
-    public static final Table<Long, Empty> CHANGED = table(2, "changed", Long.class, Empty.class)
-            .retention(Retention.limitedTo(1, "Each change replaces the row."));
+    public static final Table<Long, Empty> CHANGED =
+            table(2, "changed", Long.class, Empty.class).retention(Retention.fixedRows(1));
 
     /// The sessions, keyed by the id of their lease. Each row is attached to that lease.
     public static final Table<Long, Session> SESSIONS =
@@ -218,7 +218,8 @@ public final class TaskTables {
                             actor.endedRevision))
             .indexedBy(ENDED, (id, actor) -> ended(false, id, actor.endedRevision))
             .retention(
-                    Retention.automatic("The actor or placement group has ended, and 200 others have ended after it."));
+                    Retention.automatic("The actor or placement group has ended, and 200 others have ended after it.")
+                            .harmlessBecause("The rows are only listed: a forgotten actor counts as dead."));
     public static final Table<String, Creation> CREATIONS =
             table(9, "creations", String.class, Creation.class).retention(Retention.automatic("The actor dies."));
     public static final Table<String, Group> GROUPS = table(10, "groups", String.class, Group.class)
@@ -228,7 +229,8 @@ public final class TaskTables {
                             Name.of(true, group.spec.pool, group.spec.namespace, group.spec.name), group.endedRevision))
             .indexedBy(ENDED, (id, group) -> ended(true, id, group.endedRevision))
             .retention(
-                    Retention.automatic("The actor or placement group has ended, and 200 others have ended after it."));
+                    Retention.automatic("The actor or placement group has ended, and 200 others have ended after it.")
+                            .harmlessBecause("The rows are only listed: a forgotten actor counts as dead."));
     public static final Table<Due, Empty> DUE =
             table(11, "due", Due.class, Empty.class).retention(Retention.automatic("The timer fires."));
     static final Table<String, Pool> POOLS = table(12, "pools", String.class, Pool.class)

@@ -10,6 +10,7 @@ import io.althing.client.transaction.TransactionKind;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -79,6 +80,40 @@ class JdbcBarrierTest {
         assertThat(add(saga(Direction.FORWARD), -10).outcome()).isEqualTo(Reply.Outcome.REFUSED);
         assertThat(add(saga(Direction.BACKWARD), 10)).isEqualTo(Reply.done());
         assertThat(database.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void aSecondRunOfAnIdUndoesOnlyItsOwnWork() throws SQLException {
+        for (Call work : List.of(saga(Direction.FORWARD), tcc(Direction.TRY))) {
+            Call undo = Call.of(work.transaction(), work.branch(), work.kind(), Direction.BACKWARD);
+            add(work.beganMillis(1_800_000_000_000L), -10);
+            for (long later : new long[] {1_800_086_400_000L, 1_800_172_800_000L}) {
+                assertThat(add(work.beganMillis(later), -10)).isEqualTo(Reply.done("added -10"));
+                assertThat(add(undo.beganMillis(later), 10)).isEqualTo(Reply.done());
+            }
+            assertThat(database.balance()).isEqualTo(90);
+            add(undo.beganMillis(1_800_000_000_000L), 10);
+            assertThat(database.balance()).isEqualTo(100);
+        }
+    }
+
+    /// Members and participants of version 1.0 neither send nor store the time.
+    @Test
+    void aSecondRunIsNotAssumedIfOneCallLacksTheTime() throws SQLException {
+        add(saga(Direction.FORWARD), -10);
+        add(saga(Direction.FORWARD).beganMillis(1), -10);
+        add(saga(Direction.BACKWARD).beganMillis(2), 10);
+        add(tcc(Direction.TRY).beganMillis(1), -20);
+        add(tcc(Direction.BACKWARD), 20);
+        assertThat(database.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void aSecondRunCannotCancelWhatWasConfirmed() throws SQLException {
+        add(tcc(Direction.TRY), -10);
+        add(tcc(Direction.FORWARD), -1);
+        assertThat(add(tcc(Direction.BACKWARD), 10)).isEqualTo(Reply.done());
+        assertThat(database.balance()).isEqualTo(89);
     }
 
     @Test

@@ -101,6 +101,23 @@ class RedisBarrierTest {
     }
 
     @Test
+    void aSecondRunOfAnIdUndoesOnlyItsOwnWork() throws Exception {
+        take(saga(Direction.FORWARD).beganMillis(1), 3);
+        assertThat(take(saga(Direction.FORWARD).beganMillis(2), 3)).isEqualTo(Reply.done("7"));
+        assertThat(take(saga(Direction.BACKWARD).beganMillis(2), -3)).isEqualTo(Reply.done());
+        assertThat(take(saga(Direction.FORWARD).beganMillis(3), 3)).isEqualTo(Reply.done("7"));
+        assertThat(take(saga(Direction.BACKWARD).beganMillis(1), -3)).isEqualTo(Reply.done("10"));
+    }
+
+    @Test
+    void aSecondRunCannotCancelWhatWasConfirmed() throws Exception {
+        take(tcc(Direction.TRY), 3);
+        take(tcc(Direction.FORWARD), 1);
+        assertThat(take(tcc(Direction.BACKWARD), -3)).isEqualTo(Reply.done());
+        assertThat(stock()).isEqualTo(6);
+    }
+
+    @Test
     void aRefusedStepStaysRefusedAndIsNotUndone() throws Exception {
         assertThat(take(saga(Direction.FORWARD), 11)).isEqualTo(Reply.refused("sold out"));
         assertThat(take(saga(Direction.FORWARD), 1)).isEqualTo(Reply.refused("sold out"));

@@ -44,9 +44,16 @@ public record TransactionAccess(StateAccess<TransactionRequest> state) {
     /// @param isByHand whether an operator makes the decision instead of the application. Such a
     ///     decision is recorded in the audit log
     public CompletableFuture<Long> write(Caller caller, boolean isByHand, TransactionOperation... operations) {
+        return send(caller, isByHand, operations).thenApply(TransactionRequest.Done::revision);
+    }
+
+    /// Works like [#write(Caller, boolean, TransactionOperation...)], but returns the whole
+    /// response.
+    public CompletableFuture<TransactionRequest.Done> send(
+            Caller caller, boolean isByHand, TransactionOperation... operations) {
         var request =
                 new TransactionRequest(Objects.requireNonNullElse(caller.user(), ""), isByHand, List.of(operations));
-        return state.write(caller, request, TransactionRequest.Done.class).thenApply(TransactionRequest.Done::revision);
+        return state.write(caller, request, TransactionRequest.Done.class);
     }
 
     /// Reads linearizably, and requires only that the caller is authenticated. The function itself

@@ -6,9 +6,11 @@ import static io.althing.feature.transactions.state.TransactionTables.DEADLINES;
 import static io.althing.feature.transactions.state.TransactionTables.ENDED;
 import static io.althing.feature.transactions.state.TransactionTables.LOCKS;
 import static io.althing.feature.transactions.state.TransactionTables.NUMBERS;
+import static io.althing.feature.transactions.state.TransactionTables.OUTCOMES;
 import static io.althing.feature.transactions.state.TransactionTables.RESULTS;
 import static io.althing.feature.transactions.state.TransactionTables.SPECS;
 import static io.althing.feature.transactions.state.TransactionTables.TIMERS;
+import static io.althing.feature.transactions.state.TransactionTables.TRANSACTIONS;
 
 import io.althing.feature.transactions.state.TransactionTables.BranchId;
 import io.althing.feature.transactions.state.TransactionTables.Timed;
@@ -32,6 +34,9 @@ final class DueTransactions {
     /// The row of a finished transaction, and its usual entries in indexes.
     private static final int ROWS_OF_TRANSACTION = 3;
 
+    /// How many outcomes one log entry deletes. That is more than it can add, so none pile up.
+    private static final int OUTCOMES_MAX = 500;
+
     private final Workspace keys;
     private final TransactionLog log;
     private final BranchScheduler scheduler;
@@ -43,12 +48,16 @@ final class DueTransactions {
         this.scheduler = scheduler;
     }
 
-    void run(long keepMillis) {
+    void run(long keepMillis, int overMax) {
         // Decided transactions go first, so that a flood of timeouts cannot keep them from ending.
         runTimers(TIMERS);
         runTimers(DEADLINES);
-        delete(ENDED.all(), Math.min(log.reader.surplus(), DELETIONS_MAX));
-        delete(ENDED.all().through(log.time().timestampAgo(keepMillis)), DELETIONS_MAX);
+        long expiredMillis = log.time().timestampAgo(keepMillis);
+        delete(ENDED.all(), Math.min(log.reader.surplus(overMax), DELETIONS_MAX), expiredMillis);
+        delete(ENDED.all().through(expiredMillis), DELETIONS_MAX, expiredMillis);
+        if (log.reader.keepsOutcomes()) {
+            OUTCOMES.deleteExpired(keys, keepMillis, OUTCOMES_MAX);
+        }
     }
 
     private void runTimers(Table<Timed, Empty> timers) {
@@ -77,13 +86,17 @@ final class DueTransactions {
         }
     }
 
-    /// Deletes up to `limit` finished transactions, oldest first.
-    private void delete(Slice<Timed, Empty> ended, int limit) {
+    /// Deletes up to `limit` finished transactions, oldest first. Keeps the outcomes of those that
+    /// ended after `expiredMillis`.
+    private void delete(Slice<Timed, Empty> ended, int limit, long expiredMillis) {
         for (Timed each : limit > 0 ? ended.keys(keys, limit) : List.<Timed>of()) {
             if (!mayDelete()) {
                 return;
             }
             var transaction = log.transaction(each.transaction());
+            if (each.dueMillis() > expiredMillis && log.reader.keepsOutcomes()) {
+                keepOutcome(transaction);
+            }
             if (hasParts(transaction) && !deleteParts(transaction.id())) {
                 // No branch may outlive its entries in the barrier, or a repeated call would count as the first.
                 transaction.firstBranches.clear();
@@ -94,6 +107,15 @@ final class DueTransactions {
             log.delete(transaction);
             deletions += ROWS_OF_TRANSACTION;
         }
+    }
+
+    /// Stores the outcome, and charges it to the user who is charged for the transaction.
+    private void keepOutcome(TransactionEntry transaction) {
+        var first = new FirstRequest(log.reader, transaction);
+        var outcome = StoredOutcome.of(transaction, first.revision(), first.fingerprint());
+        keys.runOnAccount(
+                keys.accountOf(TRANSACTIONS.bytesOf(transaction.id())),
+                () -> OUTCOMES.table().put(keys, transaction.id(), outcome));
     }
 
     /// Returns whether a transaction may have rows in other tables.

@@ -14,8 +14,12 @@ final class TransactionEntry {
     /// The transaction as it was when this copy was created.
     private final Transaction stored;
 
-    /// The row from which this copy was created; null if the transaction is not stored yet.
+    /// The row from which this copy was created; null if the transaction is not stored yet, or
+    /// if only its outcome is.
     final @Nullable Row<String, StoredTransaction> source;
+
+    /// The row from which this copy was created if the details are deleted; otherwise null.
+    final @Nullable StoredOutcome outcome;
 
     /// The branches that are part of the transaction's row.
     final List<StoredBranch> firstBranches;
@@ -52,15 +56,21 @@ final class TransactionEntry {
 
     /// Creates a transaction that is not stored yet.
     TransactionEntry(Transaction begun, int branches, boolean isSubmitted) {
-        this(new StoredTransaction(begun, 0, 0, 0, 0, 0, branches, isSubmitted, List.of()), null);
+        this(new StoredTransaction(begun, 0, 0, 0, 0, 0, branches, isSubmitted, List.of()), null, null);
     }
 
     TransactionEntry(Row<String, StoredTransaction> source) {
-        this(source.value(), source);
+        this(source.value(), source, null);
     }
 
-    private TransactionEntry(StoredTransaction row, @Nullable Row<String, StoredTransaction> source) {
+    TransactionEntry(String id, StoredOutcome outcome) {
+        this(new StoredTransaction(outcome.toTransaction(id), 0, 0, 0, 0, 0, 0, false, List.of()), null, outcome);
+    }
+
+    private TransactionEntry(
+            StoredTransaction row, @Nullable Row<String, StoredTransaction> source, @Nullable StoredOutcome outcome) {
         this.source = source;
+        this.outcome = outcome;
         this.firstBranches = new ArrayList<>(row.firstBranches());
         this.stored = row.transaction();
         this.begunBranches = row.begunBranches();
@@ -90,6 +100,11 @@ final class TransactionEntry {
 
     BranchId branchId(int number) {
         return new BranchId(id(), number);
+    }
+
+    /// Returns whether some of the branches of this finished transaction are already deleted.
+    boolean isPartlyDeleted() {
+        return firstBranches.isEmpty() && branches > 0;
     }
 
     boolean isSaga() {

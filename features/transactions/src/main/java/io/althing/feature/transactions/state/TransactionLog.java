@@ -1,6 +1,7 @@
 package io.althing.feature.transactions.state;
 
 import static io.althing.feature.transactions.state.TransactionTables.BRANCHES;
+import static io.althing.feature.transactions.state.TransactionTables.OUTCOMES;
 import static io.althing.feature.transactions.state.TransactionTables.SPECS;
 import static io.althing.feature.transactions.state.TransactionTables.TRANSACTIONS;
 
@@ -102,7 +103,9 @@ final class TransactionLog {
     void flush() {
         if (current != null && isChanged) {
             var row = current.row(timerMillis(current));
-            if (current.source == null) {
+            if (current.outcome instanceof StoredOutcome old) {
+                OUTCOMES.table().put(keys, current.id(), StoredOutcome.of(current, old.revision(), old.fingerprint()));
+            } else if (current.source == null) {
                 TRANSACTIONS.put(keys, current.id(), row);
             } else {
                 TRANSACTIONS.replace(keys, current.source, row);

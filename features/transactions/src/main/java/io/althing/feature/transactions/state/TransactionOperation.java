@@ -8,6 +8,7 @@ import io.althing.feature.transactions.state.model.Names;
 import io.althing.feature.transactions.state.model.RetryPolicy;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
+import io.althing.platform.encoding.Since;
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
@@ -26,7 +27,8 @@ public sealed interface TransactionOperation extends Validated {
     }
 
     /// Begins a transaction. See [io.althing.feature.transactions.state.model.Transaction] for the
-    /// other parameters.
+    /// other parameters. Until the transaction's retention ends, the same request of the same user
+    /// has no effect and gets the first response, and any other request with this id is refused.
     ///
     /// @param timeoutMillis the timeout; 0 for none, in which case the transaction stays open until
     ///     it is decided
@@ -52,6 +54,14 @@ public sealed interface TransactionOperation extends Validated {
 
         public Begin {
             branches = List.copyOf(branches);
+        }
+
+        List<BranchSpec> distinctBranches() {
+            return branches.stream().distinct().toList();
+        }
+
+        Begin with(List<BranchSpec> others) {
+            return new Begin(transaction, kind, application, timeoutMillis, retry, check, others, isSubmitted);
         }
 
         @Override
@@ -143,7 +153,14 @@ public sealed interface TransactionOperation extends Validated {
     /// transactions that have too many branches for one log entry, and deletes transactions that
     /// ended at least `keepMillis` ago. One operation does a bounded amount; see
     /// [TransactionReader#runDueMillis]. Only members may send it.
-    record RunDue(long keepMillis) implements TransactionOperation {
+    ///
+    /// @param overMax how many finished transactions keep their details; 0 for
+    ///     [TransactionsModule#OVER_MAX]
+    record RunDue(long keepMillis, @Since(2) int overMax) implements TransactionOperation {
+        public RunDue(long keepMillis) {
+            this(keepMillis, 0);
+        }
+
         @Override
         public void validate() {}
 

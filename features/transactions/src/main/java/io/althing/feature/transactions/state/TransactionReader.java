@@ -7,6 +7,7 @@ import static io.althing.feature.transactions.state.TransactionTables.DEADLINES;
 import static io.althing.feature.transactions.state.TransactionTables.ENDED;
 import static io.althing.feature.transactions.state.TransactionTables.LOCKS;
 import static io.althing.feature.transactions.state.TransactionTables.NUMBERS;
+import static io.althing.feature.transactions.state.TransactionTables.OUTCOMES;
 import static io.althing.feature.transactions.state.TransactionTables.RESULTS;
 import static io.althing.feature.transactions.state.TransactionTables.SPECS;
 import static io.althing.feature.transactions.state.TransactionTables.STUCK;
@@ -27,6 +28,7 @@ import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.platform.state.Row;
 import io.althing.platform.state.Slice;
 import io.althing.platform.state.Timer;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
@@ -48,6 +50,9 @@ public final class TransactionReader {
     /// How many finished transactions too many there must be before they are deleted. Deleting each
     /// one at once would take a request of its own.
     static final int SURPLUS_MIN = 64;
+
+    /// How long expired outcomes may stay, so that one request deletes many of them.
+    static final long OUTCOMES_DELAY_MILLIS = 1_000;
 
     /// How many pending calls one read of their index returns.
     private static final int CALLS_PER_READ = 128;
@@ -103,15 +108,35 @@ public final class TransactionReader {
         last = null;
     }
 
+    /// Returns a transaction, or null if it was not begun or its retention has ended. If its details
+    /// are deleted, it has no branches.
     public @Nullable Transaction find(String transaction) {
         var row = row(transaction);
-        return row == null ? null : row.value().transaction();
+        if (row != null) {
+            return row.value().transaction();
+        }
+        return storedOutcome(transaction) instanceof StoredOutcome outcome ? outcome.toTransaction(transaction) : null;
     }
 
     @Nullable
     TransactionEntry entry(String transaction) {
         var row = row(transaction);
-        return row == null ? null : new TransactionEntry(row);
+        if (row != null) {
+            return new TransactionEntry(row);
+        }
+        return storedOutcome(transaction) instanceof StoredOutcome outcome
+                ? new TransactionEntry(transaction, outcome)
+                : null;
+    }
+
+    @Nullable
+    StoredOutcome storedOutcome(String transaction) {
+        return keepsOutcomes() ? OUTCOMES.table().get(keys, transaction) : null;
+    }
+
+    /// Returns whether the feature level allows [TransactionTables#OUTCOMES].
+    boolean keepsOutcomes() {
+        return keys.featureLevel() >= FeatureLevel.SECOND;
     }
 
     boolean hasBranch(TransactionEntry transaction, int number) {
@@ -373,20 +398,23 @@ public final class TransactionReader {
     /// transaction to continue or to delete.
     public long runDueMillis(long keepMillis) {
         long timerMillis = Math.min(Timer.nextMillis(DEADLINES, keys), Timer.nextMillis(TIMERS, keys));
+        long dueMillis = Math.min(timerMillis, OUTCOMES.expiryMillis(keys, keepMillis + OUTCOMES_DELAY_MILLIS));
         long endedMillis = Timer.nextMillis(ENDED, keys);
         if (endedMillis == Long.MAX_VALUE) {
-            return timerMillis;
+            return dueMillis;
         }
-        return surplus() > 0 ? 0 : Math.min(timerMillis, keys.time().endOf(endedMillis, keepMillis));
+        return surplus(TransactionsModule.OVER_MAX) > 0
+                ? 0
+                : Math.min(dueMillis, keys.time().endOf(endedMillis, keepMillis));
     }
 
-    /// Returns how many finished transactions must be deleted before their retention ends.
+    /// Returns how many finished transactions must lose their details before their retention ends.
     /// See [TransactionsModule#OVER_MAX] and [TransactionsModule#LOCKS_MAX].
-    int surplus() {
+    int surplus(int overMax) {
         boolean hasTooManyLocks = LOCKS.all().count(keys) > TransactionsModule.LOCKS_MAX;
         int ended = ENDED.all().count(keys);
-        int surplus = ended - TransactionsModule.OVER_MAX;
-        return hasTooManyLocks ? ended : surplus < SURPLUS_MIN ? 0 : surplus;
+        int surplus = ended - overMax;
+        return hasTooManyLocks ? ended : surplus < Math.min(SURPLUS_MIN, overMax) ? 0 : surplus;
     }
 
     /// Returns the counts for metrics. This is cheap.
@@ -396,7 +424,7 @@ public final class TransactionReader {
                 active,
                 BY_STATE.where(TransactionState.ACTIVE).count(keys) - active,
                 BY_STATE.where(TransactionState.ROLLING_BACK).count(keys),
-                ENDED.all().count(keys),
+                ENDED.all().count(keys) + OUTCOMES.table().all().count(keys),
                 STUCK_CALLS.all().count(keys));
     }
 

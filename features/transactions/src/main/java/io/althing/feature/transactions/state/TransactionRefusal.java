@@ -7,7 +7,8 @@ import io.althing.platform.state.RefusalException;
 /// Why a [TransactionRequest] is refused. Clients see the names of the constants.
 public enum TransactionRefusal implements Refusal.Reason {
     NO_SUCH_TRANSACTION(Kind.NOT_FOUND, "there is no transaction NAME: it was not begun, or ended long ago"),
-    NO_SUCH_BRANCH(Kind.NOT_FOUND, "the transaction has no branch NAME"),
+    NO_SUCH_BRANCH(
+            Kind.NOT_FOUND, "the transaction has no branch NAME, or has ended and only its outcome is still stored"),
     EXISTS(Kind.ALREADY_EXISTS, "NAME exists with other content: choose another name, or send the same content again"),
     DECIDED("the transaction NAME was already decided, perhaps because it timed out:" + " read its state"),
     OVER("NAME is over: there is nothing left to do"),

@@ -24,7 +24,12 @@ public record TransactionRequest(
     public static final int OPERATIONS_MAX = 100;
 
     /// The response to a request whose operations have all taken effect, now or earlier.
-    public record Done(long revision) implements ModuleResponse {}
+    ///
+    /// @param revision the current revision. A request that only repeats the beginning of a
+    ///     transaction gets the revision of the first request
+    /// @param beganMillis the time at which the transaction of the request's last
+    ///     [TransactionOperation.Begin] began; 0 if the request has no such operation
+    public record Done(long revision, long beganMillis) implements ModuleResponse {}
 
     public TransactionRequest {
         operations = List.copyOf(operations);

@@ -4,9 +4,11 @@ import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.CallKey;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.platform.state.Empty;
+import io.althing.platform.state.Receipts;
 import io.althing.platform.state.Retention;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +31,11 @@ final class TransactionTables {
     record Call(String participant, long dueMillis, CallKey key) {}
 
     record BarrierEntry(BranchId branch, String action) {}
+
+    private static final Retention DETAILS = Retention.automatic(
+                    "The transaction ended 24 hours ago (`--transaction-retention`), or 20,000 others have"
+                            + " ended after it. An unfinished transaction stays.")
+            .harmlessBecause("The id and the outcome stay in the table `outcomes`.");
 
     /// The transactions that are not committed, each under the state that [#listedUnder] returns.
     static final Table<ByState, Empty> BY_STATE = Table.ofKeys(15, "by state", ByState.class);
@@ -73,22 +80,16 @@ final class TransactionTables {
             .indexedBy(CALLS, TransactionTables::calls)
             .indexedBy(STUCK_CALLS, TransactionTables::stuckCalls)
             .indexedBy(STUCK, (id, row) -> row.transaction().stuck() > 0 ? List.of(id) : List.of())
-            .retention(Retention.automatic(
-                    "The transaction ended 24 hours ago (`--transaction-retention`), or 20,000 others have"
-                            + " ended after it. An unfinished transaction stays."));
+            .retention(DETAILS);
 
     /// The numbers of the branches in [#BRANCHES], by name.
-    static final Table<CallKey, Integer> NUMBERS = Table.of(8, "branch numbers", CallKey.class, Integer.class)
-            .retention(Retention.automatic(
-                    "The transaction ended 24 hours ago (`--transaction-retention`), or 20,000 others have"
-                            + " ended after it. An unfinished transaction stays."));
+    static final Table<CallKey, Integer> NUMBERS =
+            Table.of(8, "branch numbers", CallKey.class, Integer.class).retention(DETAILS);
 
     /// The definitions of branches that are large or have row locks. They are stored apart from the
     /// rows that each call rewrites.
-    static final Table<BranchId, BranchSpec> SPECS = Table.of(9, "branch specs", BranchId.class, BranchSpec.class)
-            .retention(Retention.automatic(
-                    "The transaction ended 24 hours ago (`--transaction-retention`), or 20,000 others have"
-                            + " ended after it. An unfinished transaction stays."));
+    static final Table<BranchId, BranchSpec> SPECS =
+            Table.of(9, "branch specs", BranchId.class, BranchSpec.class).retention(DETAILS);
 
     /// The branches for which the row of their transaction has no space.
     static final Table<BranchId, StoredBranch> BRANCHES = Table.of(10, "branches", BranchId.class, StoredBranch.class)
@@ -96,29 +97,30 @@ final class TransactionTables {
             .indexedBy(
                     STUCK_CALLS,
                     (id, row) -> row.isStuck() ? List.of(new CallKey(id.transaction(), row.name())) : List.of())
-            .retention(Retention.automatic(
-                    "The transaction ended 24 hours ago (`--transaction-retention`), or 20,000 others have"
-                            + " ended after it. An unfinished transaction stays."));
+            .retention(DETAILS);
 
     /// The results of the steps of sagas, unless they are empty.
-    static final Table<BranchId, Bytes> RESULTS = Table.of(11, "results", BranchId.class, Bytes.class)
-            .retention(Retention.automatic(
-                    "The transaction ended 24 hours ago (`--transaction-retention`), or 20,000 others have"
-                            + " ended after it. An unfinished transaction stays."));
+    static final Table<BranchId, Bytes> RESULTS =
+            Table.of(11, "results", BranchId.class, Bytes.class).retention(DETAILS);
 
     /// The actions for which participants have entered the barrier.
-    static final Table<BarrierEntry, Empty> BARRIER = Table.ofKeys(12, "barrier", BarrierEntry.class)
-            .retention(Retention.automatic(
-                    "The transaction ended 24 hours ago (`--transaction-retention`), or 20,000 others have"
-                            + " ended after it. An unfinished transaction stays."));
+    static final Table<BarrierEntry, Empty> BARRIER =
+            Table.ofKeys(12, "barrier", BarrierEntry.class).retention(DETAILS);
 
     /// For each row lock, the id of the transaction that holds it or held it last.
-    static final Table<String, String> LOCKS = Table.of(13, "row locks", String.class, String.class)
-            .retention(Retention.automatic(
-                    "The transaction ended 24 hours ago (`--transaction-retention`), or 20,000 others have"
-                            + " ended after it. An unfinished transaction stays."));
+    static final Table<String, String> LOCKS =
+            Table.of(13, "row locks", String.class, String.class).retention(DETAILS);
 
-    static final List<Table<?, ?>> ALL = List.of(TRANSACTIONS, NUMBERS, SPECS, BRANCHES, RESULTS, BARRIER, LOCKS);
+    /// The finished transactions whose rows in the other tables are deleted, or being deleted.
+    static final Receipts<String, StoredOutcome> OUTCOMES = new Receipts<>(
+            Table.of(16, "outcomes", String.class, StoredOutcome.class)
+                    .retention(Retention.automatic("The transaction ended 24 hours ago (`--transaction-retention`).")),
+            17,
+            FeatureLevel.SECOND,
+            StoredOutcome::endedMillis);
+
+    static final List<Table<?, ?>> ALL =
+            List.of(TRANSACTIONS, NUMBERS, SPECS, BRANCHES, RESULTS, BARRIER, LOCKS, OUTCOMES.table());
 
     private TransactionTables() {}
 

@@ -17,7 +17,6 @@ import io.althing.store.data.Bytes;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /// Executes the operations of one request.
 final class TransactionWriter {
@@ -27,6 +26,10 @@ final class TransactionWriter {
     private final BranchScheduler scheduler;
     private final CallReports reports;
     private final SagaReports sagas;
+
+    /// The response for the last [TransactionOperation.Begin]. Its revision is 0 unless the
+    /// operation was a repetition.
+    private TransactionRequest.Done begun = new TransactionRequest.Done(0, 0);
 
     TransactionWriter(Workspace keys, String user) {
         this.keys = keys;
@@ -39,7 +42,7 @@ final class TransactionWriter {
 
     /// Executes the operations in order. Those that follow each other and change the same
     /// transaction share one write of its row.
-    void execute(List<TransactionOperation> operations) {
+    TransactionRequest.Done execute(List<TransactionOperation> operations) {
         for (int from = 0, to = 0; from < operations.size(); from = to) {
             var first = operations.get(from);
             while (to < operations.size() && operations.get(to).transaction().equals(first.transaction())) {
@@ -52,6 +55,8 @@ final class TransactionWriter {
                 executeAndFlush(group);
             }
         }
+        boolean isRepetition = operations.size() == 1 && begun.revision() != 0;
+        return isRepetition ? begun : new TransactionRequest.Done(keys.revision(), begun.beganMillis());
     }
 
     private void executeAndFlush(List<TransactionOperation> operations) {
@@ -79,8 +84,9 @@ final class TransactionWriter {
             case TransactionOperation.ReportSaga(var id, var state, var reason) ->
                 sagas.report(log.transaction(id), state, reason);
             case TransactionOperation.ReportCall report -> reports.report(report);
-            case TransactionOperation.RunDue(var keepMillis) ->
-                new DueTransactions(keys, log, scheduler).run(keepMillis);
+            case TransactionOperation.RunDue(var keepMillis, var overMax) ->
+                new DueTransactions(keys, log, scheduler)
+                        .run(keepMillis, overMax == 0 ? TransactionsModule.OVER_MAX : overMax);
             case TransactionOperation.RetryNow(var id, var branch) -> reports.retryNow(log.transaction(id), branch);
             case TransactionOperation.Resolve(var id, var branch, var reason) -> {
                 var transaction = log.transaction(id);
@@ -107,9 +113,12 @@ final class TransactionWriter {
     private void begin(TransactionOperation.Begin begin) {
         var existing = log.find(begin.transaction());
         if (existing != null) {
-            if (!isSame(existing, begin)) {
+            var first = new FirstRequest(log.reader, existing);
+            if (!first.isRepeatedBy(user, begin)) {
                 throw TransactionRefusal.EXISTS.of(begin.transaction());
             }
+            begun = new TransactionRequest.Done(
+                    first.revision(), existing.stored().beganMillis());
             return;
         }
         long deadline = begin.timeoutMillis() == 0 ? 0 : log.time().dates().after(begin.timeoutMillis());
@@ -129,8 +138,9 @@ final class TransactionWriter {
                         0,
                         0,
                         ""),
-                branchesOf(begin).size(),
+                begin.distinctBranches().size(),
                 begin.isSubmitted());
+        begun = new TransactionRequest.Done(0, transaction.stored().beganMillis());
         for (BranchSpec spec : begin.branches()) {
             addBranch(transaction, spec, false);
         }
@@ -140,28 +150,6 @@ final class TransactionWriter {
             transaction.checkMillis = begin.check() == null || deadline == 0 ? 0 : log.timeAfter(begin.timeoutMillis());
             log.save(transaction);
         }
-    }
-
-    /// Returns whether an existing transaction matches this operation, so that the operation is a
-    /// repetition.
-    private boolean isSame(TransactionEntry existing, TransactionOperation.Begin begin) {
-        var stored = existing.stored();
-        long timeoutMillis = stored.deadlineMillis() == 0 ? 0 : stored.deadlineMillis() - stored.beganMillis();
-        if (stored.kind() != begin.kind()
-                || !stored.application().equals(begin.application())
-                || !stored.user().equals(user)
-                || timeoutMillis != begin.timeoutMillis()
-                || !stored.retry().equals(begin.retry())
-                || !Objects.equals(stored.check(), begin.check())
-                || existing.isBegunSubmitted != begin.isSubmitted()) {
-            return false;
-        }
-        return log.reader.specs(existing).limit(existing.begunBranches).toList().equals(branchesOf(begin));
-    }
-
-    /// Returns the branches of the request without duplicates.
-    private static List<BranchSpec> branchesOf(TransactionOperation.Begin begin) {
-        return begin.branches().stream().distinct().toList();
     }
 
     /// Adds a branch. Returns false if the transaction already has an identical branch.
@@ -236,6 +224,9 @@ final class TransactionWriter {
 
     private void reportTry(TransactionOperation.ReportTry report) {
         var transaction = log.transaction(report.transaction());
+        if (transaction.outcome != null) {
+            return;
+        }
         var branch = log.branch(transaction, report.branch());
         if (transaction.state == TransactionState.ACTIVE) {
             branch.stage = Stage.IDLE;

@@ -31,14 +31,20 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
     @Limit(of = "branches of a transaction of the kind AT, as all of Seata are")
     public static final int AT_BRANCHES_MAX = 10_000;
 
-    /// The maximum number of finished transactions that are kept. Beyond it, the oldest are deleted
-    /// early, in groups of [TransactionReader#SURPLUS_MIN] or more.
-    @Limit(of = "finished transactions that are kept", beyond = "the oldest ones are deleted")
+    /// The maximum number of finished transactions whose details are kept. Beyond it, the oldest are
+    /// reduced to a [StoredOutcome], in groups of [TransactionReader#SURPLUS_MIN] or more.
+    @Limit(
+            of = "finished transactions whose branches are kept",
+            beyond = "the oldest lose their branches",
+            harmless = "their ids and outcomes stay for the whole retention")
     public static final int OVER_MAX = 20_000;
 
-    /// The number of row locks above which finished transactions are deleted early, oldest first. A
-    /// lock's row stays until its transaction is deleted.
-    @Limit(of = "row locks of all transactions", beyond = "finished transactions are deleted early")
+    /// The number of row locks above which finished transactions lose their details early, oldest
+    /// first. A lock's row stays as long as the details of its transaction.
+    @Limit(
+            of = "row locks of all transactions",
+            beyond = "the oldest finished transactions lose their branches",
+            harmless = "their ids and outcomes stay for the whole retention")
     public static final int LOCKS_MAX = 200_000;
 
     public static final TransactionsModule MACHINE = new TransactionsModule();
@@ -57,11 +63,11 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
         if (Math.max(operations.size(), branches) > TransactionRequest.OPERATIONS_MAX) {
             throw TransactionRefusal.TOO_MANY.of("");
         }
-        new TransactionWriter(keys, request.user()).execute(operations);
+        var done = new TransactionWriter(keys, request.user()).execute(operations);
         if (request.isNew()) {
             operations.forEach(each -> requireCreated(each.transaction(), keys));
         }
-        return new TransactionRequest.Done(keys.revision());
+        return done;
     }
 
     private static void requireCreated(String id, Workspace keys) {

@@ -29,7 +29,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a [TransactionWorkload] on a simulated cluster.
+/// Runs a [TransactionWorkload] or [RepeatedSagas] on a simulated cluster. They cannot share a run,
+/// because the second deletes the transactions that the first checks at the end.
 public final class ClusterTransactions implements TransactionMembers, Workload {
     private static final long SECOND = 1_000_000_000L;
     private static final CoordinatorSettings SETTINGS = new CoordinatorSettings(
@@ -42,6 +43,8 @@ public final class ClusterTransactions implements TransactionMembers, Workload {
     private final RequestRecorder recorder;
     private final RandomGenerator random;
     final TransactionWorkload workload;
+    private final RepeatedSagas repeated;
+    private final boolean isRepeating;
     private final LateCallCheck lateCalls;
     private final StateMachineModules modules = Features.stateMachines();
     private final int clients;
@@ -60,6 +63,9 @@ public final class ClusterTransactions implements TransactionMembers, Workload {
         this.recorder = requestRecorder;
         this.random = simScheduler.randomness().of("transactions", 0);
         this.workload = new TransactionWorkload(simScheduler, this, 2 * SECOND);
+        this.repeated = new RepeatedSagas(simScheduler, this);
+        this.isRepeating =
+                clients > 0 && simScheduler.randomness().of("repeats ids", 0).nextInt(3) == 0;
         this.lateCalls = new LateCallCheck(simScheduler, cluster);
     }
 
@@ -68,6 +74,9 @@ public final class ClusterTransactions implements TransactionMembers, Workload {
         var caller = new ParticipantCaller() {
             @Override
             public CompletableFuture<CallOutcome> call(DueCall call) {
+                if (isRepeating) {
+                    return repeated.call(member.id.value(), call);
+                }
                 lateCalls.check(member, call);
                 return workload.call(member.id.value(), call);
             }
@@ -86,7 +95,11 @@ public final class ClusterTransactions implements TransactionMembers, Workload {
 
     @Override
     public void start() {
-        workload.start(clients);
+        if (isRepeating) {
+            repeated.start(clients);
+        } else {
+            workload.start(clients);
+        }
     }
 
     /// Stops beginning transactions and injecting faults, so that all transactions can finish.
@@ -94,6 +107,7 @@ public final class ClusterTransactions implements TransactionMembers, Workload {
     public void calm() {
         calmNanos = scheduler.nowNanos();
         workload.calm();
+        repeated.calm();
     }
 
     @Override
@@ -117,7 +131,7 @@ public final class ClusterTransactions implements TransactionMembers, Workload {
     @Override
     public long check() {
         cluster.leader().ifPresent(leader -> workload.check(reader(leader)));
-        return workload.checked();
+        return workload.checked() + repeated.check();
     }
 
     static TransactionReader reader(SimMember member) {

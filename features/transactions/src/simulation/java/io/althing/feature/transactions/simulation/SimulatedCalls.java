@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /// The network between coordinators and participants. Requests and answers are lost, delayed and
@@ -18,14 +19,14 @@ final class SimulatedCalls {
     private static final long SECOND = 1_000_000_000L;
 
     private final SimScheduler scheduler;
-    private final SimParticipants participants;
+    private final Function<DueCall, CallOutcome.Kind> participants;
     private final RandomGenerator random;
     private final Map<String, Long> downUntilNanos = new TreeMap<>();
 
     /// The probability of each kind of fault for a call.
     double faults;
 
-    SimulatedCalls(SimScheduler scheduler, SimParticipants participants) {
+    SimulatedCalls(SimScheduler scheduler, Function<DueCall, CallOutcome.Kind> participants) {
         this.scheduler = scheduler;
         this.participants = participants;
         this.random = scheduler.randomness().of("calls", 0);
@@ -62,7 +63,7 @@ final class SimulatedCalls {
     }
 
     private CallOutcome.Kind execute(long member, DueCall call) {
-        var kind = participants.execute(call);
+        var kind = participants.apply(call);
         if (scheduler.isTraced()) {
             scheduler.traceDetail(TraceKind.CLIENT, "m" + member, "calls " + describe(call) + ": " + kind);
         }

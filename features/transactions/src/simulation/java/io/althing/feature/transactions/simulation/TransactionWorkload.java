@@ -27,7 +27,7 @@ public final class TransactionWorkload {
     public TransactionWorkload(SimScheduler simScheduler, TransactionMembers members, long pauseNanosMax) {
         this.participants = new SimParticipants(simScheduler.randomness().of("participants", 0));
         this.applications = new Applications(simScheduler, members, participants, pauseNanosMax);
-        this.calls = new SimulatedCalls(simScheduler, participants);
+        this.calls = new SimulatedCalls(simScheduler, participants::execute);
     }
 
     /// Starts the given number of applications, and turns on refusals and faults.

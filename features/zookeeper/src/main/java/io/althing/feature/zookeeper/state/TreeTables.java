@@ -57,13 +57,13 @@ final class TreeTables {
                     "A user deletes the node, its session ends, or it is an unused container or TTL node."));
 
     /// Has one row with the events of the latest change of the tree. Each change replaces the row.
-    static final Table<Empty, TreeEvents> LAST_EVENTS = Table.of(6, "last events", Empty.class, TreeEvents.class)
-            .retention(Retention.limitedTo(1, "Each change replaces the row."));
+    static final Table<Empty, TreeEvents> LAST_EVENTS =
+            Table.of(6, "last events", Empty.class, TreeEvents.class).retention(Retention.fixedRows(1));
 
     /// Has one row with the number that is added to a revision to get its zxid. The row exists only
     /// after a tree has been imported.
-    static final Table<Empty, Long> ZXID_OFFSET = Table.of(7, "zxid offset", Empty.class, Long.class)
-            .retention(Retention.limitedTo(1, "Each change replaces the row."));
+    static final Table<Empty, Long> ZXID_OFFSET =
+            Table.of(7, "zxid offset", Empty.class, Long.class).retention(Retention.fixedRows(1));
 
     static final List<Table<?, ?>> ALL =
             List.of(NODES, LARGE_DATA, CHILD_COUNTS, SESSIONS, DUE_NODES, LAST_EVENTS, ZXID_OFFSET);

@@ -21,7 +21,11 @@ import java.util.TreeSet;
 /// named `RUN-PART.log`, and only the last two parts are kept. Each line has the form `TIME F
 /// TEXT`, with `P` instead of `F` if the text did not end with a newline.
 public final class ContainerLog {
-    @Limit(of = "log of one run of a container", unit = Limit.Unit.BYTES, beyond = "its older half is deleted")
+    @Limit(
+            of = "log of one run of a container",
+            unit = Limit.Unit.BYTES,
+            beyond = "its older half is deleted",
+            harmless = "as in Kubernetes, collect the logs that you must keep")
     public static final int BYTES_MAX = 10 << 20;
 
     static final int TIME_LENGTH = 30;

@@ -38,7 +38,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Use this class only on the connection's event loop.
 final class KeyTracking {
-    @Limit(of = "keys that CLIENT TRACKING follows for a connection", beyond = "the oldest key is invalidated")
+    @Limit(
+            of = "keys that CLIENT TRACKING follows for a connection",
+            beyond = "the oldest key is invalidated",
+            harmless = "the client reads it again")
     private static final int KEYS_MAX = 10_000;
 
     /// The estimated memory of one watch, without the name of its key.

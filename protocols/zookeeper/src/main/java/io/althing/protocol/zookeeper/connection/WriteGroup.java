@@ -96,7 +96,7 @@ final class WriteGroup {
     private static ZooKeeperError errorOf(CommandResult.Failure failure) {
         return switch (failure) {
             case INTERNAL_ERROR -> ZooKeeperError.SYSTEM_ERROR;
-            case NO_SPACE, FEATURE_FULL, TOO_MANY_LEASES, STORED_BYTES_LIMIT, LEASE_FULL ->
+            case NO_SPACE, FEATURE_FULL, AUDIT_LOG_FULL, TOO_MANY_LEASES, STORED_BYTES_LIMIT, LEASE_FULL ->
                 ZooKeeperError.QUOTA_EXCEEDED;
             case STEP_LIMIT, READ_LIMIT, WRITE_LIMIT -> ZooKeeperError.BAD_ARGUMENTS;
             case READ_ONLY -> ZooKeeperError.NOT_READ_ONLY;

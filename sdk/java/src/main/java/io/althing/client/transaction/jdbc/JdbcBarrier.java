@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /// Protects a participant against calls that are duplicated, arrive late, or undo work that was
 /// never done. It records each call in the table `althing_barriers`, in the same database
@@ -35,6 +36,7 @@ import javax.sql.DataSource;
 /// | a duplicate call | The earlier reply is returned. |
 /// | an undo of completed work | The undo runs. |
 /// | an undo of work that was not done | Nothing runs, and the work is refused if it arrives later. |
+/// | an undo of work that an earlier run with this id did | Nothing runs, and the work stays. |
 /// | a call whose work was undone | The call is refused. |
 /// | `confirm` without a successful `try` | The call is refused, and the branch gets stuck. |
 public final class JdbcBarrier {
@@ -48,6 +50,19 @@ public final class JdbcBarrier {
     private static final String NOT_TRIED = "this branch has no successful try in the barrier, so there is nothing"
             + " to confirm: do its work by hand, then use `ctl tx resolve`";
     private static final String DELETE = "DELETE FROM althing_barriers WHERE created < ?";
+
+    /// The direction of an additional row, whose outcome tells for which run of the id the work was
+    /// done. It is a row instead of a column, so that existing tables need no migration, and
+    /// barriers of version 1.0 can share them.
+    private static final String BEGAN = "BEGAN";
+
+    private static final String UPDATE_OUTCOME =
+            "UPDATE althing_barriers SET outcome = ? WHERE transaction_id = ? AND branch = ? AND direction = ?";
+    private static final String DELETE_UNDO = "DELETE FROM althing_barriers WHERE transaction_id = ? AND branch = ?"
+            + " AND (direction = 'BACKWARD' OR outcome = 'CLOSED')";
+
+    /// The length of the column `outcome`.
+    private static final int OUTCOME_LENGTH = 8;
 
     /// The outcome that a barrier row records for one direction of a branch.
     private enum Outcome {
@@ -112,9 +127,11 @@ public final class JdbcBarrier {
         }
         Dialect dialect = Dialect.of(connection);
         if (call.direction() != Call.Direction.BACKWARD) {
-            return insert(dialect, connection, call, call.direction(), Outcome.DONE)
-                    ? Optional.empty()
-                    : Optional.of(earlier(dialect, connection, call));
+            if (!insert(dialect, connection, call, call.direction(), Outcome.DONE)) {
+                return Optional.of(earlier(dialect, connection, call));
+            }
+            storeRun(dialect, connection, call);
+            return Optional.empty();
         }
         if (!insert(dialect, connection, call, Call.Direction.BACKWARD, Outcome.DONE)) {
             return Optional.of(Reply.done());
@@ -122,7 +139,57 @@ public final class JdbcBarrier {
         // Write rows that block the work which this call undoes, in case that work arrives later.
         boolean isTried = !close(dialect, connection, call, Call.Direction.TRY);
         boolean isDone = !close(dialect, connection, call, Call.Direction.FORWARD);
-        return isTried || isDone ? Optional.empty() : Optional.of(Reply.done());
+        if (!isTried && !isDone) {
+            return Optional.of(Reply.done());
+        }
+        // One run never both confirms and cancels.
+        boolean isConfirmed = isDone && (call.kind() == TransactionKind.TCC || call.kind() == TransactionKind.XA);
+        if (isConfirmed || isOfOtherRun(dialect, connection, call)) {
+            // The work stays, so it must not count as undone.
+            update(connection, DELETE_UNDO, call.transaction(), call.branch());
+            return Optional.of(Reply.done());
+        }
+        return Optional.empty();
+    }
+
+    /// Returns [Call#beganMillis()] in a form that fits into the column `outcome`.
+    private static String runOf(Call call) {
+        String digits = Long.toString(call.beganMillis(), Character.MAX_RADIX);
+        return digits.substring(Math.max(0, digits.length() - OUTCOME_LENGTH));
+    }
+
+    private static void storeRun(Dialect dialect, Connection connection, Call call) throws SQLException {
+        // The row may be left over from work whose other rows were deleted.
+        if (call.beganMillis() != 0
+                && isFirstPhase(call)
+                && !dialect.insert(connection, INSERT, call.transaction(), call.branch(), BEGAN, runOf(call))) {
+            update(connection, UPDATE_OUTCOME, runOf(call), call.transaction(), call.branch(), BEGAN);
+        }
+    }
+
+    /// Returns whether the work is known to have been done for another run of the call's id.
+    private static boolean isOfOtherRun(Dialect dialect, Connection connection, Call call) throws SQLException {
+        if (call.beganMillis() == 0) {
+            return false;
+        }
+        String run = outcome(connection, dialect.latest(SELECT), call, BEGAN);
+        return run != null && !run.equals(runOf(call));
+    }
+
+    /// Returns whether a call is a `try` or the step of a saga. Only these can be undone, or be
+    /// refused for good. The cluster retries all other calls until they succeed.
+    private static boolean isFirstPhase(Call call) {
+        return call.direction() == Call.Direction.TRY
+                || call.direction() == Call.Direction.FORWARD && call.kind() == TransactionKind.SAGA;
+    }
+
+    private static void update(Connection connection, String sql, String... values) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < values.length; i++) {
+                statement.setString(i + 1, values[i]);
+            }
+            statement.executeUpdate();
+        }
     }
 
     /// Stores the reply to a call, so that a duplicate call gets the same reply. Call this in the
@@ -150,11 +217,7 @@ public final class JdbcBarrier {
     /// @return the reply to send, which differs from `reply` if a duplicate of the call has
     ///     succeeded meanwhile
     public Reply refuse(Call call, Reply reply) throws SQLException {
-        // Record the refusal only for calls that may be refused for good. The cluster retries all other calls until
-        // they succeed.
-        boolean isFinal = call.direction() == Call.Direction.TRY
-                || call.direction() == Call.Direction.FORWARD && call.kind() == TransactionKind.SAGA;
-        if (reply.outcome() != Reply.Outcome.REFUSED || !isFinal) {
+        if (reply.outcome() != Reply.Outcome.REFUSED || !isFirstPhase(call)) {
             return reply;
         }
         try (LocalTransaction local = LocalTransaction.begin(dataSource)) {
@@ -238,12 +301,17 @@ public final class JdbcBarrier {
     }
 
     private static boolean isDone(Connection connection, Call call, Call.Direction direction) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(SELECT)) {
+        return Outcome.DONE.name().equals(outcome(connection, SELECT, call, direction.name()));
+    }
+
+    private static @Nullable String outcome(Connection connection, String query, Call call, String direction)
+            throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(query)) {
             statement.setString(1, call.transaction());
             statement.setString(2, call.branch());
-            statement.setString(3, direction.name());
+            statement.setString(3, direction);
             try (ResultSet rows = statement.executeQuery()) {
-                return rows.next() && Outcome.valueOf(rows.getString(1)) == Outcome.DONE;
+                return rows.next() ? rows.getString(1) : null;
             }
         }
     }

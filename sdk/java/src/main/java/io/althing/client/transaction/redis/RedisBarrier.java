@@ -53,12 +53,16 @@ public final class RedisBarrier {
         %s
         end
         local entry, direction, final, retention, confirm = KEYS[1], ARGV[1], ARGV[2], ARGV[3], ARGV[4]
+        local began = ARGV[5]
         local function outcome(of) return redis.call('HGET', entry, of) end
         local late = {'REFUSED', 'the call is late: this branch was undone before'}
         local isWork = true
         if direction == 'BACKWARD' then
             if outcome('BACKWARD') then return {'DONE', ''} end
             isWork = outcome('TRY') == 'DONE' or outcome('FORWARD') == 'DONE'
+            local isConfirmed = outcome('TRY') == 'DONE' and outcome('FORWARD') == 'DONE'
+            local isOfOtherRun = began ~= '0' and (outcome('BEGAN') or began) ~= began
+            if isConfirmed or isOfOtherRun then return {'DONE', ''} end
         else
             local earlier = outcome(direction)
             if outcome('BACKWARD') then return late end
@@ -70,7 +74,7 @@ public final class RedisBarrier {
         end
         local result = ''
         if isWork then
-            result = work({unpack(KEYS, 2)}, {unpack(ARGV, 5)})
+            result = work({unpack(KEYS, 2)}, {unpack(ARGV, 6)})
         end
         local reply = 'DONE'
         if type(result) == 'table' and result.refused then
@@ -80,6 +84,7 @@ public final class RedisBarrier {
             result = type(result) == 'number' and tostring(result) or ''
         end
         redis.call('HSET', entry, direction, reply, direction .. '-result', result)
+        if reply == 'DONE' and final == 'true' and began ~= '0' then redis.call('HSET', entry, 'BEGAN', began) end
         redis.call('PEXPIRE', entry, retention)
         return {reply, result}
         """;
@@ -134,7 +139,8 @@ public final class RedisBarrier {
                 call.direction().name(),
                 Boolean.toString(isFinal),
                 Long.toString(retention.toMillis()),
-                Boolean.toString(call.isConfirm())));
+                Boolean.toString(call.isConfirm()),
+                Long.toString(call.beganMillis())));
         allArguments.addAll(arguments);
         Object response = scripts.eval(SCRIPT.formatted(work), allKeys, allArguments);
         if (!(response instanceof List<?> reply) || reply.size() != 2) {

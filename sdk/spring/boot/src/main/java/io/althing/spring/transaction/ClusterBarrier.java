@@ -9,6 +9,10 @@ import io.althing.client.transaction.Transactions;
 /// the work again, because the first may have been interrupted, so the work must be idempotent. A
 /// `cancel` can follow a `try` that was refused or failed, so it must check whether anything is
 /// reserved.
+///
+/// The cluster deletes this barrier with the transaction. So if an id is used again after its
+/// retention, this barrier cannot protect the first run's work. Store [Call#beganMillis()] with the
+/// work, and undo the work only for the same value.
 public record ClusterBarrier(Transactions transactions) implements Barrier {
     @Override
     public Reply run(Call call, Work work) throws Exception {

@@ -45,6 +45,7 @@ public final class CurrentTransaction {
         return current == null
                 ? Map.of()
                 : Call.of(current.id(), "", TransactionKind.TCC, Call.Direction.TRY)
+                        .beganMillis(current.beganMillis())
                         .headers();
     }
 

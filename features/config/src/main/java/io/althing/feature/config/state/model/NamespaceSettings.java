@@ -21,7 +21,10 @@ public record NamespaceSettings(
         int releasesKept,
         String schema)
         implements Validated {
-    @Limit(of = "releases of a namespace, unless its settings say otherwise", beyond = "the oldest is deleted")
+    @Limit(
+            of = "releases of a namespace, unless its settings say otherwise",
+            beyond = "the oldest is deleted",
+            harmless = "the audit log keeps who made it")
     private static final int RELEASES_KEPT_DEFAULT = 1_000;
 
     /// The settings of a namespace that has no stored settings.

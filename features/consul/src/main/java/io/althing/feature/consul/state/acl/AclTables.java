@@ -53,8 +53,8 @@ public final class AclTables {
                     18, "acl_permissions", String.class, RolePermissions.class)
             .retention(Retention.automatic("The last token with these policies and roles is deleted."));
 
-    static final Table<Mark, Empty> MARKS = Table.ofKeys(17, "acl_marks", Mark.class)
-            .retention(Retention.limitedTo(Mark.values().length, "Each change replaces a row."));
+    static final Table<Mark, Empty> MARKS =
+            Table.ofKeys(17, "acl_marks", Mark.class).retention(Retention.fixedRows(Mark.values().length));
 
     public static final List<Table<?, ?>> ALL = List.of(POLICIES, ROLES, TOKENS, GRANTS, PERMISSIONS, MARKS);
 

@@ -44,8 +44,9 @@ public final class MigrationModule extends TypedStateMachine<MigrationOperation>
     private static final long HEADROOM_MAX = 4_000;
 
     private static final Duration LEASE_TTL = Duration.ofDays(36_500);
-    private static final Retention UNTIL_FINISHED =
-            Retention.limitedTo(MIGRATIONS_MAX, "The operator finishes the migration.");
+    private static final Retention UNTIL_FINISHED = Retention.limitedTo(
+                    MIGRATIONS_MAX, "The operator finishes the migration.")
+            .harmlessBecause("A further migration is refused.");
 
     public static final Table<String, MigrationRecord> MIGRATIONS =
             Table.of(1, "migrations", String.class, MigrationRecord.class).retention(UNTIL_FINISHED);

@@ -158,8 +158,11 @@ public final class MessagingTables {
                             + " their idle or deleted group."));
     public static final Table<BatchKey, Batch> BATCHES = Table.of(4, "batches", BatchKey.class, Batch.class)
             .retention(Retention.automatic(
-                    "The topic's retention deletes old messages and dead letters: by default after 3 days, or"
-                            + " beyond 1 GiB."));
+                            "The topic's retention deletes old messages and dead letters: by default after 3 days, or"
+                                    + " beyond 1 GiB.")
+                    .harmlessBecause(
+                            "Unless you choose another size, the size deletes no dead letter, and no message that"
+                                    + " a group has yet to receive."));
 
     public static final Table<TopicOfGroup, Empty> TOPICS_OF_GROUPS =
             Table.ofKeys(5, "topics of groups", TopicOfGroup.class);

@@ -29,7 +29,10 @@ import java.util.stream.IntStream;
 /// Implements `EVAL`, `EVALSHA` and `SCRIPT`. Scripts are replicated, so a client needs to load a
 /// script only once.
 final class EvalCommands {
-    @Limit(of = "stored Lua scripts", beyond = "the oldest is forgotten, and its clients load it again")
+    @Limit(
+            of = "stored Lua scripts",
+            beyond = "the oldest is forgotten, and its clients load it again",
+            harmless = "they get `NOSCRIPT`, as from Redis")
     private static final int SCRIPTS_MAX = 1_000;
 
     @Limit(of = "commands that one run of a Lua script calls")

@@ -87,7 +87,10 @@ public final class RedisTables {
     /// its revision, `EXEC` learns whether a watched key that does not exist may have been created
     /// and deleted meanwhile.
     public static final Table<Integer, Empty> REMOVALS = Table.ofKeys(7, "removals", Integer.class)
-            .retention(Retention.limitedTo(RedisDatabase.REMOVAL_GROUPS, "Keys share the rows by their hash."));
+            .retention(Retention.limitedTo(RedisDatabase.REMOVAL_GROUPS, "Keys share the rows by their hash.")
+                    .harmlessBecause(
+                            "At worst, a transaction that watches a missing key is aborted, and its client tries"
+                                    + " again."));
 
     /// The messages of the latest operation that has published any, numbered within that operation.
     /// Members watch this table, so they see a message together with the other changes of its
@@ -100,7 +103,8 @@ public final class RedisTables {
     /// The stored scripts, by the SHA-1 of their source.
     public static final Table<String, Script> SCRIPTS = Table.of(9, "scripts", String.class, Script.class)
             .indexedBy(SCRIPT_AGES, (sha, script) -> List.of(new ScriptAge(script.revision, sha)))
-            .retention(Retention.automatic("A new script replaces the oldest of 1,000 scripts."));
+            .retention(Retention.automatic("A new script replaces the oldest of 1,000 scripts.")
+                    .harmlessBecause("A client gets `NOSCRIPT`, and loads its script again."));
 
     public static final List<Table<?, ?>> ALL =
             List.of(KEYS, FIELDS, ITEMS, SCORES, REMOVALS, MESSAGES, SCRIPTS, MEMBERS);

@@ -18,10 +18,16 @@ import java.util.function.ToLongFunction;
 /// recent calls and objects. The reports are only a sample, and are kept only in memory.
 /// Thread-safe: this object's lock guards all fields.
 public final class ProcessReports {
-    @Limit(of = "calls of tasks and actors that a member lists", beyond = "the oldest is forgotten")
+    @Limit(
+            of = "calls of tasks and actors that a member lists",
+            beyond = "the oldest is forgotten",
+            harmless = "the list is only for display")
     private static final int CALLS_MAX = 1_000;
 
-    @Limit(of = "drivers and workers whose objects a member lists", beyond = "the longest silent one is forgotten")
+    @Limit(
+            of = "drivers and workers whose objects a member lists",
+            beyond = "the longest silent one is forgotten",
+            harmless = "the list is only for display")
     private static final int PROCESSES_MAX = 500;
 
     private static final int CALL_BYTES_MAX = 4 << 10;

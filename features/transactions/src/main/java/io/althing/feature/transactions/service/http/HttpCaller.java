@@ -56,6 +56,7 @@ public final class HttpCaller implements ParticipantCaller {
                 .set(HttpHeaderNames.USER_AGENT, "Althing")
                 .set(HttpHeaderNames.CONTENT_LENGTH, input.length())
                 .set("Althing-Transaction", encoded(dueCall.transaction()))
+                .set("Althing-Began", dueCall.beganMillis())
                 .set("Althing-Kind", word(dueCall.kind()))
                 .set("Althing-Direction", word(dueCall.direction()))
                 .set("Althing-Attempt", dueCall.attempt())

@@ -12,6 +12,7 @@ import io.althing.api.v1.TransactionChangeResult;
 import io.althing.feature.transactions.service.ParticipantAddresses;
 import io.althing.feature.transactions.service.TransactionAccess;
 import io.althing.feature.transactions.state.TransactionOperation;
+import io.althing.feature.transactions.state.TransactionRequest.Done;
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.Names;
@@ -36,10 +37,11 @@ record TransactionChanges(TransactionAccess access, ParticipantAddresses address
     @Limit(of = "changes in one Batch, and transactions in one AwaitAny")
     static final int BATCH_MAX = 100;
 
-    static CompletableFuture<TransactionChangeResponse> response(String id, CompletableFuture<Long> revision) {
-        return revision.thenApply(value -> TransactionChangeResponse.newBuilder()
+    static CompletableFuture<TransactionChangeResponse> response(String id, CompletableFuture<Done> written) {
+        return written.thenApply(done -> TransactionChangeResponse.newBuilder()
                 .setId(id)
-                .setRevision(value)
+                .setRevision(done.revision())
+                .setBeganMillis(done.beganMillis())
                 .build());
     }
 
@@ -63,7 +65,7 @@ record TransactionChanges(TransactionAccess access, ParticipantAddresses address
                 request.getId(), request.getCommit(), Names.remark(request.getReason()));
         return response(
                 request.getId(),
-                access.write(caller, request.getByHand(), afterReports(request.getTriedBranchesList(), decide)));
+                access.send(caller, request.getByHand(), afterReports(request.getTriedBranchesList(), decide)));
     }
 
     /// Returns a report of success for each of the branches, followed by the operation.
@@ -77,9 +79,9 @@ record TransactionChanges(TransactionAccess access, ParticipantAddresses address
     }
 
     /// Checks the targets of new calls, and then writes the operations.
-    private CompletableFuture<Long> write(
+    private CompletableFuture<Done> write(
             Caller caller, List<BranchSpec> branches, @Nullable BranchCall check, TransactionOperation... operations) {
-        return checkTargets(caller, branches, check).thenCompose(_ -> access.write(caller, operations));
+        return checkTargets(caller, branches, check).thenCompose(_ -> access.send(caller, false, operations));
     }
 
     /// Returns a future that fails if this cluster cannot call one of the targets.

@@ -242,6 +242,7 @@ final class TransactionMessages {
         var message = ParticipantCall.newBuilder()
                 .setCall(call)
                 .setTransaction(due.transaction())
+                .setBeganMillis(due.beganMillis())
                 .setBranch(due.branch())
                 .setKind(message(due.kind()))
                 .setDirection(

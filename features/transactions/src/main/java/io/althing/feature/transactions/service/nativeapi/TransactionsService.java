@@ -108,7 +108,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
     private void change(StreamObserver<TransactionChangeResponse> call, Supplier<TransactionOperation> operation) {
         respond(call, caller -> {
             var change = operation.get();
-            return TransactionChanges.response(change.transaction(), access.write(caller, change));
+            return TransactionChanges.response(change.transaction(), access.send(caller, false, change));
         });
     }
 

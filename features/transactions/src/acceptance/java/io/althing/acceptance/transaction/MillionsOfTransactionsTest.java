@@ -1,0 +1,88 @@
+package io.althing.acceptance.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.feature.transactions.state.model.Transaction;
+import io.althing.feature.transactions.state.model.TransactionState;
+import io.althing.testkit.process.ChildProgram;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// After five million finished transactions on a heap of 512 MiB, the first id is still known, and
+/// sagas run at nine tenths or more of their rate in a new store.
+///
+/// `-Dalthing.transactions=N` sets another number.
+@Tag("thorough")
+class MillionsOfTransactionsTest {
+    private static final int MEASURED = 100_000;
+    private static final int PROGRESS_EVERY = 200_000;
+
+    @Test
+    @Timeout(3_600)
+    void theFirstIdIsStillKnownAndTheRateHolds(@TempDir Path folder) throws IOException {
+        String count = System.getProperty("althing.transactions", "5000000");
+        System.out.println(ChildProgram.java(MillionsOfTransactionsTest.class, folder.toString(), count)
+                .jvmOptions("-Xmx512m")
+                .limit(Duration.ofHours(1))
+                .run()
+                .orThrow());
+    }
+
+    private static long processorMicros() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos() / 1_000;
+    }
+
+    /// Runs sagas, and returns the microseconds of processor time for each. That time includes
+    /// RocksDB's threads, and depends on the load of the machine much less than the rate does.
+    private static double transfer(String phase, FinishedTransactions store, int count) {
+        long startMicros = processorMicros();
+        long startNanos = System.nanoTime();
+        for (int i = 0; i < count; i += FinishedTransactions.GROUP) {
+            store.transfer();
+        }
+        double micros = (double) (processorMicros() - startMicros) / count;
+        double rate = count * 1e9 / (System.nanoTime() - startNanos);
+        System.out.printf(Locale.ROOT, "%s: %.1f microseconds for each saga, %.0f a second%n", phase, micros, rate);
+        return micros;
+    }
+
+    /// Measures after a warm-up, from which on each saga makes an older one lose its details, as in
+    /// any busy cluster.
+    private static double measure(String name, FinishedTransactions store) {
+        transfer(name + ", warm-up", store, TransactionsModule.OVER_MAX);
+        return transfer(name, store, MEASURED);
+    }
+
+    /// Opens one store at a time, so that neither is charged for the background work of the other.
+    public static void main(String[] arguments) {
+        double fullMicros;
+        try (var full = new FinishedTransactions(Path.of(arguments[0], "full"))) {
+            var firstResponse = full.beginFirst();
+            full.transfer();
+            while (full.count < Long.parseLong(arguments[1])) {
+                full.fill();
+                if (full.count % PROGRESS_EVERY == 0) {
+                    System.out.println(full.count + " transactions of " + full.liveBytes() / full.count
+                            + " bytes each, after " + processorMicros() / 1_000_000 + " s of processor time");
+                }
+            }
+            transfer("compiling", full, TransactionsModule.OVER_MAX);
+            fullMicros = measure("full store", full);
+            assertThat(full.beginFirst()).isEqualTo(firstResponse);
+            assertThat(full.reader().find(FinishedTransactions.id(0)))
+                    .extracting(Transaction::state)
+                    .isEqualTo(TransactionState.COMMITTED);
+            assertThat((long) full.reader().totals().over()).isEqualTo(full.count);
+        }
+        try (var fresh = new FinishedTransactions(Path.of(arguments[0], "new"))) {
+            assertThat(measure("new store", fresh) / fullMicros).isGreaterThanOrEqualTo(0.9);
+        }
+    }
+}
