@@ -268,6 +268,12 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: the cluster's time is ahead of the members' clocks"
           runbook: "The clocks were set back: check NTP. Delays and time-outs keep their length; see docs/operate/troubleshooting.md."
+      - alert: AlthingDatacenterStopped
+        expr: max by (job, datacenter) (althing_datacenter_stopped{job=~"althing.*"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }}: the copy of the data centre {{ $labels.datacenter }} has stopped, because its source has another history"
+          runbook: "`ctl datacenters` shows the cause and your choices. See docs/use/datacenters.md."
       - alert: AlthingDatacenterOutdated
         expr: althing_datacenter_age_seconds{job=~"althing.*"} > 120
         for: 1m
@@ -323,8 +329,8 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: the {{ $labels.side }} certificate expires in {{ $value | humanizeDuration }}"
-          runbook: "Replace the files; members read them without a restart."
+          summary: "{{ $labels.instance }}: a certificate or an authority for {{ $labels.side }} connections expires in {{ $value | humanizeDuration }}"
+          runbook: "`ctl doctor` names the certificate. Replace the files; members read those for clients and peers without a restart."
       - alert: AlthingMasterKeyUnusable
         expr: althing_master_key_unusable{job=~"althing.*"} == 1
         for: 5m

@@ -25,7 +25,9 @@ import io.althing.platform.grpc.GrpcMethodPolicy;
 import io.althing.platform.grpc.LeaderLossMonitor;
 import io.althing.platform.grpc.LeaderRequiredInterceptor;
 import io.althing.platform.grpc.LearnerInterceptor;
+import io.althing.platform.grpc.RetirementInterceptor;
 import io.althing.platform.grpc.WriteSourceInterceptor;
+import io.althing.platform.metrics.CertificateMetrics;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.read.CacheFirstReads;
 import io.althing.platform.read.ReadQueue;
@@ -268,6 +270,11 @@ public final class ProtocolContext implements AutoCloseable {
         return blockingExecutor;
     }
 
+    /// Returns the list to which every part adds the certificates that it uses or trusts.
+    public CertificateMetrics certificates() {
+        return shared(CertificateMetrics.class, _ -> new CertificateMetrics());
+    }
+
     /// Returns the threads for outbound connections to targets that clients specify.
     public OutboundThreads outboundThreads() {
         return shared(OutboundThreads.class, _ -> new OutboundThreads());
@@ -368,7 +375,8 @@ public final class ProtocolContext implements AutoCloseable {
     /// 3. refuse the calls that a learner may not serve;
     /// 4. authenticate the caller;
     /// 5. record slow requests and hot keys;
-    /// 6. check the access that the method declares.
+    /// 6. check the access that the method declares;
+    /// 7. end streams and waiting calls if the cluster has retired as the primary.
     ///
     /// @param protocol the protocol's name, as for [#authentication]
     public List<ServerServiceDefinition> intercept(
@@ -386,6 +394,7 @@ public final class ProtocolContext implements AutoCloseable {
                         service,
                         new ErrorInterceptor(),
                         new WriteSourceInterceptor(),
+                        new RetirementInterceptor(policy, member, revocations()::onChange),
                         access,
                         activity,
                         authentication,

@@ -301,6 +301,12 @@ public final class RequestErrors {
         return unavailable.explanation().isEmpty() ? of(unavailable.reason()) : of(unavailable);
     }
 
+    /// Returns the error for a call that was running when its cluster retired as the primary.
+    public static RequestException retired(String text) {
+        return new RequestException(
+                ErrorKind.UNAVAILABLE, "althing: " + text, Outcome.Reason.NOT_PRIMARY.name(), false, null);
+    }
+
     private static RequestException notPrimary(String text) {
         return new RequestException(
                 ErrorKind.UNAVAILABLE, "althing: " + text, Outcome.Reason.NOT_PRIMARY.name(), true, null);

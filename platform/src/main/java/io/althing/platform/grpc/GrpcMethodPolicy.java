@@ -93,6 +93,11 @@ public interface GrpcMethodPolicy {
         return false;
     }
 
+    /// Returns whether the method streams a result that ends by itself, and waits for no changes.
+    default boolean isFiniteStream(String method) {
+        return false;
+    }
+
     /// Returns the key of a request, for the lists of hot keys and slow requests. Returns null if
     /// the request has no key.
     default @Nullable RequestKey keyOf(Object request) {

@@ -12,9 +12,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Notifies long-lived streams, waiting calls and sessions when users or permissions change, so
-/// that they can check their access again. The notification comes within about one second. A
-/// [Subscription] does this check itself. Thread-safe.
+/// Notifies long-lived streams, waiting calls and sessions when users or permissions change, or
+/// when the cluster retires as the primary, so that they can check their access again. The
+/// notification comes within about one second. A [Subscription] does this check itself.
+/// Thread-safe.
 public final class Revocations {
     private static final System.Logger LOG = System.getLogger(Revocations.class.getName());
 
@@ -22,6 +23,8 @@ public final class Revocations {
     private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
     /// The users and roles at the last check. Only the timer thread uses this field.
     private AuthState known;
+
+    private boolean wasRetired;
 
     /// @param executor runs the callbacks, which must not block
     public Revocations(Member member, Executor executor, ScheduledExecutorService timers) {
@@ -32,7 +35,9 @@ public final class Revocations {
 
     private void check(Executor executor) {
         AuthState current = member.store().auth();
-        if (!current.equals(known)) {
+        boolean isRetired = member.store().sites().isRetired();
+        if (!current.equals(known) || isRetired != wasRetired) {
+            wasRetired = isRetired;
             known = current;
             executor.execute(() -> listeners.forEach(Revocations::notifyListener));
         }

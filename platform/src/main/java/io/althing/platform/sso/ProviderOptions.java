@@ -40,7 +40,7 @@ record ProviderOptions(
             "oidc-client-id", "", "id of this cluster at the provider, and the audience of ID tokens");
     private static final ProtocolSetting<String> CLIENT_SECRET_FILE =
             ProtocolSetting.file("oidc-client-secret-file", "file with the client's secret; empty for a public client");
-    private static final ProtocolSetting<String> CA_FILE =
+    static final ProtocolSetting<String> CA_FILE =
             ProtocolSetting.file("oidc-ca-file", "certificate authorities of the provider (default: those of the JDK)");
     private static final ProtocolSetting<String> SCOPES =
             ProtocolSetting.text("oidc-scopes", "profile,email", "scopes to request besides openid");

@@ -19,6 +19,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -50,6 +51,8 @@ public final class SingleSignOn {
         if (options == null) {
             return new SingleSignOn(null);
         }
+        String authorities = settings.get(ProviderOptions.CA_FILE);
+        context.certificates().addFile("oidc-provider", authorities.isEmpty() ? null : Path.of(authorities));
         var signIns = new SignIns(context, options);
         context.provide(IdTokens.class, signIns);
         return new SingleSignOn(signIns);

@@ -163,7 +163,7 @@ public final class AlthingServer implements AutoCloseable {
             }
             MemberVolumes volumes = runtime.volumes();
             ClientListener clients = ClientListener.open(
-                    config, ready.tls(), member, runtime.network(), runtime.certificates(), protocols, volumes);
+                    config, ready.tls(), member, runtime.network(), runtime::certificates, protocols, volumes);
             AutoCompaction.start(
                     member,
                     runtime.environment().background(),

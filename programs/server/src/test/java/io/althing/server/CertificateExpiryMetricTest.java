@@ -20,8 +20,13 @@ class CertificateExpiryMetricTest {
 
     @Test
     void theExpiryOfTheCertificateIsAMetric() throws Exception {
+        TestAuthority authority = TestAuthority.in(directory, "ours");
+        TestAuthority other = TestAuthority.in(directory.resolve("other"), "only-trusted");
         try (TlsTestServer member = TlsTestServer.start(
-                        directory, TestAuthority.in(directory, "ours"), "--listen-metrics-urls=http://127.0.0.1:0");
+                        directory,
+                        authority,
+                        "--trusted-ca-file=" + other.certificate(),
+                        "--listen-metrics-urls=http://127.0.0.1:0");
                 HttpClient http = HttpClient.newHttpClient()) {
             URI page = URI.create("http://127.0.0.1:" + member.metricsPort() + "/metrics");
             String text = http.send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString())
@@ -29,7 +34,10 @@ class CertificateExpiryMetricTest {
             Matcher end = Pattern.compile("althing_certificate_end_timestamp_seconds\\{side=\"client\"} (\\d+)\n")
                     .matcher(text);
             assertThat(end.find()).isTrue();
-            assertThat(Instant.ofEpochSecond(Long.parseLong(end.group(1)))).isAfter(Instant.now());
+            assertThat(Instant.ofEpochSecond(Long.parseLong(end.group(1))))
+                    .isAfter(Instant.now())
+                    .isBeforeOrEqualTo(other.x509().getNotAfter().toInstant());
+            assertThat(text).contains("chain_end_timestamp_seconds{side=\"client\",subject=\"CN=only-trusted\"");
         }
     }
 }

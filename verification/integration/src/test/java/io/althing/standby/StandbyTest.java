@@ -3,6 +3,7 @@ package io.althing.standby;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.Empty;
 import io.althing.access.AnonymousRequests;
 import io.althing.cli.local.MasterKeyFile;
 import io.althing.client.Althing;
@@ -27,12 +28,24 @@ import io.althing.store.engine.RocksDbDirectory;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.redis.RespClient;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.Status;
+import io.grpc.protobuf.ProtoUtils;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +54,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -434,6 +448,76 @@ class StandbyTest {
             awaitWrite(primary, standby, "after the rejoin");
             assertThat(recovered(second.directory(0).resolve("store"))).isEqualTo("the only copy");
         }
+    }
+
+    @Test
+    void nothingWaitsAtARetiredPrimaryAndOnlyThePrimaryPassesTheCheckForBalancers() throws Exception {
+        try (TestCluster first = TestCluster.inJvm(1).withProtocols(PROTOCOLS).startAll();
+                TestCluster second =
+                        TestCluster.inJvm(1, "--standby-of=" + first.url(0)).startAll();
+                Althing primary = first.connect();
+                Althing standby = second.connect()) {
+            awaitWrite(primary, standby, "first");
+            assertThat(http(first.clientPort(0), "GET", "/readyz/primary", "")).startsWith("200");
+            assertThat(http(second.clientPort(0), "GET", "/readyz/primary", "")).startsWith("503");
+            ManagedChannel channel = Grpc.newChannelBuilderForAddress(
+                            "127.0.0.1", first.clientPort(0), InsecureChannelCredentials.create())
+                    .build();
+            try (var redis = new Socket("127.0.0.1", first.protocolPort(0, "redis"))) {
+                redis.setSoTimeout((int) LIMIT.toMillis());
+                redis.getOutputStream().write("SUBSCRIBE news\r\n".getBytes(StandardCharsets.UTF_8));
+                CompletableFuture<Status> watch = call(channel, "etcdserverpb.Watch/Watch", MethodType.BIDI_STREAMING);
+                ZooKeeper zooKeeper = zooKeeper(first);
+                var disconnected = new CompletableFuture<Boolean>();
+                zooKeeper.exists("/never", event -> disconnected.complete(true));
+
+                standby.standbys().switchOver().await();
+
+                assertThat(watch.join().getDescription()).contains("no longer the primary", second.url(0));
+                assertThat(call(channel, "althing.v1.Services/Subscribe", MethodType.BIDI_STREAMING)
+                                .join()
+                                .getCode())
+                        .isEqualTo(Status.Code.UNAVAILABLE);
+                assertThat(redis.getInputStream().readAllBytes()).asString().contains("news");
+                disconnected.join();
+                zooKeeper.close();
+                assertThatThrownBy(() -> http(
+                                port(first, "consul"),
+                                "GET",
+                                "/v1/kv/never?stale&wait=10m&index="
+                                        + first.member(0).store().revision(),
+                                ""))
+                        .isInstanceOf(IOException.class)
+                        .isNotInstanceOf(HttpTimeoutException.class);
+            } finally {
+                channel.shutdownNow();
+            }
+            assertThat(stale(primary, "marker")).isEqualTo("first");
+            assertThat(http(first.clientPort(0), "GET", "/readyz/primary", "")).startsWith("503");
+            assertThat(http(first.protocolPort(0, "kubernetes"), "GET", "/readyz/primary", ""))
+                    .startsWith("503");
+            Polling.await(
+                    "the new primary is ready",
+                    LIMIT,
+                    () -> second.page(0, "/readyz/primary").equals("ok\n"));
+        }
+    }
+
+    /// Opens a call that sends nothing, and returns the status with which it ends.
+    private static CompletableFuture<Status> call(ManagedChannel channel, String name, MethodType type) {
+        var marshaller = ProtoUtils.marshaller(Empty.getDefaultInstance());
+        var method = MethodDescriptor.newBuilder(marshaller, marshaller)
+                .setFullMethodName(name)
+                .setType(type);
+        var end = new CompletableFuture<Status>();
+        var listener = new ClientCall.Listener<Empty>() {
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+                end.complete(status);
+            }
+        };
+        channel.newCall(method.build(), CallOptions.DEFAULT).start(listener, new Metadata());
+        return end.orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static void copy(Path from, Path to) throws IOException {

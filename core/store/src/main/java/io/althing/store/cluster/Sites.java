@@ -15,6 +15,10 @@ public record Sites(SiteState own, StandbyState standby) {
         return own.role() == SiteRole.STANDBY;
     }
 
+    public boolean isRetired() {
+        return own.role() == SiteRole.RETIRED;
+    }
+
     /// Returns the last promotion with loss in the history of the data that this cluster holds.
     public LostWrites lostWrites() {
         return (standby.primary() instanceof LogState primary ? primary.site() : own).lostWrites();

@@ -88,7 +88,7 @@ public final class RegistryFeature implements Feature {
 
     @Override
     public List<ProtocolSetting<?>> settings() {
-        return List.of(HEALTH_CHECK_NETWORKS, RemoteClusters.NAME, RemoteClusters.FOLLOWED);
+        return List.of(HEALTH_CHECK_NETWORKS, RemoteClusters.NAME, RemoteClusters.FOLLOWED, RemoteClusters.REPLACED);
     }
 
     @Override

@@ -26,6 +26,7 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
     private static final String PLAINTEXT_LISTENER = "althing_plaintext_listener";
     private static final String CURRENT_KEY = "althing_master_key_current";
     private static final String CERTIFICATE_END = "althing_certificate_end_timestamp_seconds";
+    private static final String CHAIN_END = "althing_certificate_chain_end_timestamp_seconds";
     private static final String RESTORABLE = "althing_backup_last_success_timestamp_seconds";
     private static final String BACKUP_FAILING = "althing_backup_failing";
     private static final String RECENT_SYNCS = "althing_journal_recent_syncs";
@@ -297,8 +298,12 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
             Duration left = Duration.between(now, Instant.ofEpochSecond(seconds.longValue()));
             String text = "the certificate for " + side
                     + (left.isNegative() ? "s has expired" : "s expires in " + left.toDays() + " days");
-            String advice =
-                    "renew the certificate and replace its files; the member reloads them without" + " a restart";
+            String first = memberReport.metrics().with(CHAIN_END, labels).entrySet().stream()
+                    .filter(each -> each.getValue() - now.getEpochSecond() < CERTIFICATE_WARNING.toSeconds())
+                    .map(each -> MetricsSample.valueOf(each.getKey(), "subject"))
+                    .collect(Collectors.joining("; "));
+            String advice = "renew these certificates of its chain and its authorities, or remove an authority that is"
+                    + " not needed: " + first + ". The member reloads those for clients and peers without a restart";
             if (left.compareTo(CERTIFICATE_FAILED) < 0) {
                 all.add(Finding.failed("certificate", memberReport.name(), text, advice));
             } else if (left.compareTo(CERTIFICATE_WARNING) < 0) {

@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Reports the role of the cluster, and whether a standby could take over now.
+/// Reports the role of the cluster, whether a standby could take over now, and whether a copy of
+/// another data centre has stopped.
 final class StandbyCheck {
 
     private static final String CHECK = "standby";
@@ -33,6 +34,20 @@ final class StandbyCheck {
                         member -> member.status().filter(MemberStatus::isLeader).isPresent()))
                 .map(MemberReport::metrics)
                 .orElse(MetricsSample.NONE);
+        List<Finding> all = new ArrayList<>(ofRole(metrics, members));
+        metrics.with("althing_datacenter_stopped", "").forEach((labels, stopped) -> {
+            if (stopped > 0) {
+                all.add(Finding.failed(
+                        "datacenters",
+                        MetricsSample.valueOf(labels, "datacenter"),
+                        "the copy of this data centre has stopped, because its source has another history",
+                        "`ctl datacenters` shows the cause and your choices"));
+            }
+        });
+        return all;
+    }
+
+    private static List<Finding> ofRole(MetricsSample metrics, List<MemberReport> members) {
         return switch (metrics.label("althing_site_role", "role")) {
             case "standby" -> ofStandby(metrics, members);
             case "retired" ->

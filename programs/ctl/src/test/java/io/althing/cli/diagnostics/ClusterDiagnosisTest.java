@@ -340,13 +340,16 @@ class ClusterDiagnosisTest {
     void expiringCertificatesAreReportedEarly() {
         for (long days : new long[] {10, 1, 300}) {
             long end = NOW.plus(Duration.ofDays(days)).getEpochSecond();
-            String metrics = HEALTHY + "althing_certificate_end_timestamp_seconds{side=\"peer\"} " + end + "\n";
+            String metrics = HEALTHY + "althing_certificate_end_timestamp_seconds{side=\"peer\"} " + end + "\n"
+                    + "althing_certificate_chain_end_timestamp_seconds{side=\"peer\",subject=\"CN=ca\",serial=\"1\"} "
+                    + end + "\n";
             List<Finding> findings = findings(report(1), report(2), report(healthy(3), metrics, 0));
             if (days == 300) {
                 assertThat(findings).allMatch(each -> each.grade() == Finding.Grade.OK);
             } else {
                 Finding.Grade grade = days == 10 ? Finding.Grade.WARNING : Finding.Grade.FAILED;
                 assertOnly(grade, "certificate", "for peers expires in " + days + " days", findings);
+                assertThat(findings).anyMatch(each -> each.advice().contains("CN=ca"));
             }
         }
     }
@@ -457,6 +460,15 @@ class ClusterDiagnosisTest {
         MemberReport leader = report(healthy(1), HEALTHY + "althing_backup_failing 1\n", 0);
 
         assertOnly(Finding.Grade.WARNING, "backup", "backups are failing", findings(leader, report(2), report(3)));
+    }
+
+    @Test
+    void aStoppedBackupAndPrivateFoldersAreErrors() {
+        MemberReport leader = report(healthy(1), HEALTHY + "althing_backup_stopped 1\n", 0);
+        MemberReport follower = report(healthy(3), HEALTHY + "althing_backup_unseen 1\n", 0);
+
+        assertOnly(Finding.Grade.FAILED, "backup", "backups have stopped", findings(leader, report(2), report(3)));
+        assertOnly(Finding.Grade.FAILED, "backup", "do not see them: m3", findings(report(1), report(2), follower));
     }
 
     @Test

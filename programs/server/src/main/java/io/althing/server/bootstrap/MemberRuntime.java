@@ -18,13 +18,11 @@ import io.althing.server.tls.NettyPeerTls;
 import io.althing.store.engine.RocksDbDirectory;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.time.Instant;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
@@ -134,10 +132,9 @@ public final class MemberRuntime implements AutoCloseable {
         return network;
     }
 
-    /// Returns a supplier of the time when the peer certificates expire, under the key `peer`. The
-    /// map is empty without peer TLS.
-    public Map<String, Supplier<Instant>> certificates() {
-        return tls == null ? Map.of() : Map.of("peer", tls::certificatesEnd);
+    /// Returns the certificates that are used or trusted for peers now; none without peer TLS.
+    public List<X509Certificate> certificates() {
+        return tls == null ? List.of() : tls.allCertificates();
     }
 
     public Environment environment() {

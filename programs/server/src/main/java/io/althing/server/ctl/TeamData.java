@@ -112,7 +112,7 @@ final class TeamData {
     private String export(Path plain) throws IOException {
         FileCipher cipher = KeyFlags.cipher(flags);
         if (flags.flags().containsKey("from")) {
-            exportBackup(plain);
+            exportBackup(plain, false);
         } else {
             if (althing.teams().get(team).await().isFrozen()) {
                 throw CommandFailure.failed("the team " + team
@@ -135,6 +135,12 @@ final class TeamData {
             }
         });
         Path file = Path.of(flags.value("file", "")).toAbsolutePath();
+        save(plain, file, cipher);
+        return "Exported " + rows + " row(s) of the team " + team + " at revision " + header.revision() + " to " + file
+                + (cipher.hasKeys() ? ", encrypted" : ", not encrypted, because --secret-keys was not given");
+    }
+
+    private static void save(Path plain, Path file, FileCipher cipher) throws IOException {
         // Only its owner can read a temporary file.
         Path unfinished = Files.createTempFile(file.getParent(), "althing-team", ".part");
         try {
@@ -149,15 +155,16 @@ final class TeamData {
         } finally {
             Files.deleteIfExists(unfinished);
         }
-        return "Exported " + rows + " row(s) of the team " + team + " at revision " + header.revision() + " to " + file
-                + (cipher.hasKeys() ? ", encrypted" : ", not encrypted, because --secret-keys was not given");
     }
 
-    private void exportBackup(Path plain) throws IOException {
+    private void exportBackup(Path plain, boolean isRestore) throws IOException {
         Team checked = Team.checked(team);
         RestorePoint point = PointInTimeSnapshot.point(flags);
         try (BackupStorage storage = BackupSource.open(flags)) {
             Backup backup = BackupSource.only(storage, flags);
+            if (isRestore && !flags.flags().containsKey("cluster")) {
+                checkOwn(backup);
+            }
             RestorePlan plan = RestorePlan.to(point, backup.catalog());
             var directory = new RocksDbDirectory(plain.resolveSibling("store"));
             try (RestoredStore restored = RestoredStore.of(backup, plan, directory, Features.stateMachines())) {
@@ -174,6 +181,15 @@ final class TeamData {
                         new TeamExportFile.Header(team, store.revision()),
                         sink -> readStore(store, checked, sink));
             }
+        }
+    }
+
+    /// Another cluster may have a team of the same name.
+    private void checkOwn(Backup backup) {
+        String own = althing.standbys().status().await().cluster();
+        if (Long.parseUnsignedLong(own, 16) != backup.clusterId()) {
+            throw CommandFailure.failed("the backup is of cluster " + backup.cluster() + ", and this is cluster " + own
+                    + ": check --from and --endpoints, or confirm that backup with --cluster " + backup.cluster());
         }
     }
 
@@ -216,7 +232,7 @@ final class TeamData {
         // Fail for a missing permission before the long read of the backup.
         revision();
         if (flags.flags().containsKey("from")) {
-            exportBackup(plain);
+            exportBackup(plain, true);
         } else {
             decrypt(flags.value("file", ""), plain);
         }
@@ -230,8 +246,25 @@ final class TeamData {
             throw CommandFailure.failed("the data is from revision " + header.revision()
                     + ", which this cluster has not reached: restore it to the cluster that it is from");
         }
+        if (!althing.teams().get(team).await().isFrozen()) {
+            keepCurrentData(plain.resolveSibling("replaced"));
+        }
         rewrite(sink -> TeamExportFile.read(plain, sink));
         return "Restored the team " + team + " to revision " + header.revision() + ": " + rows + " change(s)";
+    }
+
+    /// Makes the data recoverable that a restore is about to replace.
+    private void keepCurrentData(Path plain) throws IOException {
+        long revision = revision();
+        if (flags.flags().containsKey("from")) {
+            output.printNote(
+                    "to undo this restore while the backup reaches back that far, restore with --revision " + revision);
+            return;
+        }
+        Path file = Path.of(flags.value("file", "") + ".replaced-" + revision).toAbsolutePath();
+        TeamExportFile.write(plain, new TeamExportFile.Header(team, revision), this::readCluster);
+        save(plain, file, KeyFlags.cipher(flags));
+        output.printNote("to undo this restore, restore with --file " + file);
     }
 
     private void decrypt(String file, Path plain) throws IOException {

@@ -9,12 +9,16 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
 
 /// Limits the number of client connections, so that they cannot exhaust file descriptors or memory.
 /// One IP address may have at most half of the connections. A connection that exceeds a limit is
@@ -30,6 +34,8 @@ public final class ConnectionLimits {
     /// monitoring systems.
     @Limit(of = "connections to the metrics ports", beyond = "the connection is closed")
     private static final int MONITORS_MAX = 512;
+
+    private static final AttributeKey<Integer> ROUNDS = AttributeKey.valueOf(ConnectionLimits.class, "rounds");
 
     private final ConnectionMemory memory;
     private final int max;
@@ -101,6 +107,22 @@ public final class ConnectionLimits {
             }
         }
         closing.newCloseFuture().awaitUninterruptibly(millisMax);
+    }
+
+    /// Counts a round for each connection, and closes those that have lived for more than `roundsMax`.
+    ///
+    /// @param isSpared selects the local addresses whose gRPC connections stay open
+    public void closeAfterRounds(int roundsMax, Predicate<SocketAddress> isSpared) {
+        for (Channel channel : admitted) {
+            int rounds = Objects.requireNonNullElse(channel.attr(ROUNDS).get(), 0) + 1;
+            channel.attr(ROUNDS).set(rounds);
+            if (rounds > roundsMax && !(grpc.contains(channel) && isSpared.test(channel.localAddress()))) {
+                // Closing at the socket skips the handlers that would wait for their calls to end.
+                if (channel.pipeline().firstContext() instanceof ChannelHandlerContext first) {
+                    Channels.close(first);
+                }
+            }
+        }
     }
 
     public void addGrpc(Channel channel) {

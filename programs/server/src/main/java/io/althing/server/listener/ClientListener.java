@@ -6,15 +6,18 @@ import io.althing.node.maintenance.DiskSpaceMonitor;
 import io.althing.node.metrics.EventLoopGuard;
 import io.althing.node.transport.NettyChannels;
 import io.althing.node.transport.NettyPeerNetwork;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.GrpcEndpoint;
 import io.althing.platform.endpoint.OwnPorts;
 import io.althing.platform.gateway.JsonGateway;
+import io.althing.platform.metrics.CertificateMetrics;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.permission.DeclaredRoute;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.protocol.etcd.EtcdOptions;
 import io.althing.server.config.PlaintextListener;
 import io.althing.server.config.ServerConfig;
+import io.althing.server.config.StandbyOptions;
 import io.althing.server.console.ClusterOverview;
 import io.althing.server.console.ConsoleHandler;
 import io.althing.server.limit.ConnectionLimits;
@@ -39,7 +42,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +60,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClientListener implements AutoCloseable {
     private static final int SCRAPES_WAITING_MAX = 1_024;
 
+    private static final int RETIRED_SECONDS = 3;
     private static final long DRAIN_MILLIS = 500;
     private static final long STOP_MILLIS = 2_000;
 
@@ -101,13 +104,13 @@ public final class ClientListener implements AutoCloseable {
     /// Opens all ports.
     ///
     /// @param tls the result of [#tls]; the listener closes it together with the ports
-    /// @param peerCertificates supplies the time when the peer certificates expire, for the metrics
+    /// @param peerCertificates supplies the certificates for connections to peers, for the metrics
     public static ClientListener open(
             ServerConfig config,
             @Nullable ClientTls tls,
             Member member,
             NettyPeerNetwork network,
-            Map<String, Supplier<Instant>> peerCertificates,
+            Supplier<List<X509Certificate>> peerCertificates,
             RunningProtocols protocols,
             DiskSpaceMonitor.Volumes volumes)
             throws IOException {
@@ -121,10 +124,8 @@ public final class ClientListener implements AutoCloseable {
         GrpcMetrics calls = new GrpcMetrics(
                 protocols.allServices(), protocols.traffic(), config.clients().isExtensive());
         EtcdMetrics etcdMetrics = new EtcdMetrics(member, network, version, config.storageQuota());
-        Map<String, Supplier<Instant>> certificates = new TreeMap<>(peerCertificates);
-        if (tls != null) {
-            certificates.put("client", tls::certificatesEnd);
-        }
+        CertificateMetrics certificates = certificates(config, tls, protocols);
+        certificates.add("peer", peerCertificates);
         List<MetricsSource> sources = new ArrayList<>(List.of(
                 etcdMetrics,
                 new AlthingMetrics(
@@ -132,9 +133,9 @@ public final class ClientListener implements AutoCloseable {
                         network,
                         listener.connectionLimits,
                         volumes,
-                        certificates,
                         PlaintextListener.of(config),
                         config.featureLevelMax()),
+                certificates,
                 new SpaceMetrics(member),
                 new BackupMetrics(
                         member.metrics().backup, () -> !member.store().sites().isStandby()),
@@ -168,6 +169,19 @@ public final class ClientListener implements AutoCloseable {
             throw e;
         }
         return listener;
+    }
+
+    private static CertificateMetrics certificates(
+            ServerConfig config, @Nullable ClientTls tls, RunningProtocols protocols) {
+        CertificateMetrics certificates = protocols.context().certificates();
+        if (tls != null) {
+            certificates.add("client", tls::allCertificates);
+        }
+        if (config.standby() instanceof StandbyOptions.OfCluster source) {
+            certificates.addFile("standby", source.authorities());
+            certificates.addFile("standby", source.certificate());
+        }
+        return certificates;
     }
 
     private void listen(
@@ -210,6 +224,24 @@ public final class ClientListener implements AutoCloseable {
             protocolListener.open(protocol, protocols);
             protocolServers.put(protocol.name(), openGrpc(ports, protocols, protocol));
         }
+        closeConnectionsWhileRetired(member);
+    }
+
+    /// The data of a retired primary never changes, so a watch, a subscription or a long poll would be
+    /// silent for ever. Every protocol's clients understand a closed connection, so none stays open
+    /// for more than a few seconds. The gRPC calls of the client port end one by one instead, because
+    /// the operator's calls must go on.
+    private void closeConnectionsWhileRetired(Member member) {
+        List<Integer> clientPorts =
+                addresses().stream().map(InetSocketAddress::getPort).toList();
+        Runnable round = () -> {
+            if (member.store().sites().isRetired()) {
+                connectionLimits.closeAfterRounds(
+                        RETIRED_SECONDS,
+                        local -> !(local instanceof InetSocketAddress tcp) || clientPorts.contains(tcp.getPort()));
+            }
+        };
+        Background.scheduleWithFixedDelay(loops, round, 1, 1, TimeUnit.SECONDS);
     }
 
     private List<Server> openGrpc(

@@ -42,6 +42,9 @@ final class HttpPages {
     /// A check of `/readyz` that etcd lacks. It is listed only while it fails.
     private static final String WARM_CHECK = "warm";
 
+    /// `/readyz/primary` adds this check to all others, for load balancers in front of two sites.
+    private static final String PRIMARY_CHECK = "primary";
+
     private static final RangeQuery PROBE = RangeQuery.of(KeyRange.single(Bytes.utf8("health")));
     static final String JSON = "application/json";
     static final String TEXT = "text/plain; charset=utf-8";
@@ -211,7 +214,11 @@ final class HttpPages {
 
     private void probe(QueryStringDecoder request, String root, List<String> all, Consumer<Page> reply) {
         List<String> names = new ArrayList<>(all);
-        if (request.path().length() > root.length()) {
+        boolean wantsPrimary = request.path().equals("/readyz/" + PRIMARY_CHECK);
+        if (wantsPrimary) {
+            names.add(PRIMARY_CHECK);
+        }
+        if (!wantsPrimary && request.path().length() > root.length()) {
             String only = request.path().substring(root.length() + 1);
             if (!all.contains(only)) {
                 reply.accept(notFound());
@@ -269,6 +276,7 @@ final class HttpPages {
                                         "alarm CORRUPT of member " + Long.toHexString(memberAlarm.memberId()))
                                 .orElse("");
                     case "non_learner" -> member.status().isLearner() ? "this member is a learner" : "";
+                    case PRIMARY_CHECK -> member.isPrimary() ? "" : "this cluster is not the primary";
                     case WARM_CHECK -> member.metrics().warmth.whyAvoided();
                     default -> "";
                 });

@@ -25,12 +25,9 @@ import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
 import io.althing.store.module.WorkClass;
 import io.althing.store.watch.WatchHub;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 
 /// Writes the metrics that etcd has no equivalent for, such as queue lengths and the latency of
 /// each stage of a write. docs/operate/metrics.md explains each metric and how to react to it.
@@ -39,20 +36,14 @@ public final class AlthingMetrics implements MetricsSource {
     private final NettyPeerNetwork network;
     private final ConnectionLimits connectionLimits;
     private final DiskSpaceMonitor.Volumes volumes;
-    private final Map<String, Supplier<Instant>> certificates;
     private final List<PlaintextListener> plaintext;
     private final int featureLevelMax;
 
-    /// Creates the metrics of a member.
-    ///
-    /// @param certificates supplies the time when the current certificates expire, under the keys
-    ///     `client` and `peer`
     public AlthingMetrics(
             Member member,
             NettyPeerNetwork network,
             ConnectionLimits connectionLimits,
             DiskSpaceMonitor.Volumes volumes,
-            Map<String, Supplier<Instant>> certificates,
             List<PlaintextListener> plaintext,
             int featureLevelMax) {
         this.featureLevelMax = featureLevelMax;
@@ -60,7 +51,6 @@ public final class AlthingMetrics implements MetricsSource {
         this.network = network;
         this.connectionLimits = connectionLimits;
         this.volumes = volumes;
-        this.certificates = certificates;
         this.plaintext = plaintext;
     }
 
@@ -325,9 +315,6 @@ public final class AlthingMetrics implements MetricsSource {
                         "althing_client_connections_evicted_total",
                         "Connections closed because they held too much memory or did not read.")
                 .sample(connectionLimits.memory().closed());
-        out.gauge(
-                "althing_certificate_end_timestamp_seconds", "When a certificate of this member expires, since 1970.");
-        certificates.forEach((side, end) -> out.sample(end.get().getEpochSecond(), "side", side));
         out.gauge("althing_plaintext_listener", "Addresses off loopback that are listened on without TLS.");
         plaintext.forEach(each -> out.sample(1, "side", each.side(), "url", each.url()));
         out.gauge("althing_disk_free_bytes", "Free space on the disk of a directory: data or journal.");

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
@@ -56,9 +55,9 @@ public final class ClientTls implements AutoCloseable {
         return resources.reloader().latest().chain();
     }
 
-    /// Returns the time when the first of the current certificates expires.
-    public Instant certificatesEnd() {
-        return resources.reloader().latest().end();
+    /// Returns all certificates that are used or trusted now.
+    public List<X509Certificate> allCertificates() {
+        return resources.reloader().latest().all();
     }
 
     @Override

@@ -8,8 +8,9 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLException;
 
@@ -57,9 +58,9 @@ public final class NettyPeerTls implements PeerTls, AutoCloseable {
         return new OutboundHandler(tls, endpoint.toString());
     }
 
-    /// Returns the time when the first of the current certificates expires.
-    public Instant certificatesEnd() {
-        return resources.reloader().latest().end();
+    /// Returns all certificates that are used or trusted now.
+    public List<X509Certificate> allCertificates() {
+        return resources.reloader().latest().all();
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -37,7 +37,7 @@ final class TlsContexts {
     }
 
     private final List<X509Certificate> chain;
-    private final Instant end;
+    private final List<X509Certificate> all;
     private final SSLContext accepting;
     private final SSLContext dialling;
     private final TlsOptions options;
@@ -46,13 +46,13 @@ final class TlsContexts {
 
     private TlsContexts(
             List<X509Certificate> chain,
-            Instant end,
+            List<X509Certificate> all,
             SSLContext accepting,
             SSLContext dialling,
             TlsOptions options,
             ConnectionKind connectionKind) {
         this.chain = chain;
-        this.end = end;
+        this.all = all;
         this.accepting = accepting;
         this.dialling = dialling;
         this.options = options;
@@ -71,18 +71,27 @@ final class TlsContexts {
                 options.trust() == null ? null : CertificateTrustManager.read(options.trust());
         SSLContext accept = context(own, certificateTrustManager);
         accept.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);
-        Instant end = own.end().isBefore(dialling.end()) ? own.end() : dialling.end();
+        List<X509Certificate> all = new ArrayList<>(own.chain());
+        all.addAll(dialling.chain());
+        if (certificateTrustManager != null) {
+            all.addAll(List.of(certificateTrustManager.getAcceptedIssuers()));
+        }
         return new TlsContexts(
-                own.chain(), end, accept, context(dialling, certificateTrustManager), options, connectionKind);
+                own.chain(),
+                List.copyOf(all),
+                accept,
+                context(dialling, certificateTrustManager),
+                options,
+                connectionKind);
     }
 
     List<X509Certificate> chain() {
         return chain;
     }
 
-    /// Returns the time when the first of this member's certificates expires.
-    Instant end() {
-        return end;
+    /// Returns this member's chains, and the authorities that it trusts.
+    List<X509Certificate> all() {
+        return all;
     }
 
     private static SSLContext context(

@@ -30,12 +30,4 @@ record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
         }
         return tlsIdentity;
     }
-
-    /// Returns the earliest time at which a certificate in the chain expires.
-    Instant end() {
-        return chain.stream()
-                .map(each -> each.getNotAfter().toInstant())
-                .min(Instant::compareTo)
-                .orElseThrow();
-    }
 }

@@ -160,6 +160,11 @@ final class EtcdMethodPolicy implements GrpcMethodPolicy {
     }
 
     @Override
+    public boolean isFiniteStream(String method) {
+        return method.equals("etcdserverpb.KV/RangeStream");
+    }
+
+    @Override
     public boolean isBlocking(String method) {
         return BLOCKING.contains(method);
     }

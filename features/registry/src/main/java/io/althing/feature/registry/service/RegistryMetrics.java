@@ -40,6 +40,8 @@ public record RegistryMetrics(Member member) implements MetricsSource {
                 "althing_datacenter_age_seconds",
                 "Time since the copy of another data centre's services was last known to equal its source.");
         datacenters.forEach(each -> out.sample(each.ageMillis(now) / MILLIS_PER_SECOND, "datacenter", each.name()));
+        out.gauge("althing_datacenter_stopped", "Whether a copy has stopped, because its source has another history.");
+        datacenters.forEach(each -> out.sample(each.isStopped() ? 1 : 0, "datacenter", each.name()));
         out.gauge("althing_datacenter_round_trip_seconds", "Time that a request to another data centre takes.");
         datacenters.forEach(each -> out.sample(each.roundTripMicros() / MICROS_PER_SECOND, "datacenter", each.name()));
         out.gauge("althing_datacenter_instances", "Service instances in the copy of another data centre.");

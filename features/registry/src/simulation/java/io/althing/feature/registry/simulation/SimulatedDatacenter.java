@@ -99,6 +99,11 @@ final class SimulatedDatacenter implements RemoteRegistries {
     }
 
     @Override
+    public boolean mayReplace(String copy) {
+        return true;
+    }
+
+    @Override
     public CompletionStage<ReadRegistryResponse> read(String datacenter, ReadRegistryRequest request) {
         var result = new CompletableFuture<ReadRegistryResponse>();
         Runnable respond = () -> {

@@ -78,6 +78,9 @@ public final class DiscoveryRoutes {
 
     private void readiness(KubernetesCall call) {
         String whyAvoided = member.metrics().warmth.whyAvoided();
+        if (call.path().equals("/readyz/primary") && !member.isPrimary()) {
+            whyAvoided = "this cluster is not the primary";
+        }
         if (whyAvoided.isEmpty()) {
             health(call, isReady());
         } else {

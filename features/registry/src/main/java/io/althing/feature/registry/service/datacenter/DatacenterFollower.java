@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the copy of one other data centre's registry equal to its source, while this member is the
@@ -40,7 +41,10 @@ final class DatacenterFollower {
     /// The pause after a change, so that changes in quick succession share one log entry.
     private static final long CHANGES_PAUSE_MILLIS = 100;
 
+    private static final String WENT_BACK = Datacenter.STOPPED + "its source has gone back in time";
+
     private static final long RETRY_MILLIS = 1_000;
+    private static final long STOPPED_MILLIS = 10_000;
     private static final long PROBLEM_MILLIS = 60_000;
     private static final int PROBLEM_LENGTH_MAX = 500;
 
@@ -48,6 +52,7 @@ final class DatacenterFollower {
     private final ControllerContext context;
     private final Source source;
     private final CopyWriter writer;
+    private final Predicate<String> mayReplace;
 
     /// The progress of reading the complete list; null while only changes are read.
     private @Nullable PartialList list;
@@ -81,7 +86,9 @@ final class DatacenterFollower {
             CopyComparison comparison) {}
 
     /// @param name the name of the other data centre
-    DatacenterFollower(String name, ControllerContext context, Source source) {
+    /// @param mayReplace see [RemoteRegistries#mayReplace]
+    DatacenterFollower(String name, ControllerContext context, Source source, Predicate<String> mayReplace) {
+        this.mayReplace = mayReplace;
         this.name = name;
         this.context = context;
         this.source = source;
@@ -108,6 +115,15 @@ final class DatacenterFollower {
     private CompletionStage<Long> follow(Registered<Datacenter> known, Reading reading) {
         Datacenter before = known.value();
         ReadRegistryResponse response = reading.response();
+        String copy = name + "@" + before.revision();
+        if (whyStopped(before, response) instanceof String why && !mayReplace.test(copy)) {
+            return report(
+                    known,
+                    "datacenter_copy_stopped",
+                    why + ", and may lack services that exist only here. Bring"
+                            + " back the true source, or give up the copy: restart the members with"
+                            + " --replace-datacenter-copies=" + copy);
+        }
         List<RegistryOperation> entries = reading.entries();
         long tookMicros = TimeUnit.NANOSECONDS.toMicros(reading.tookNanos());
         long roundTripMicros = Math.max(1, tookMicros - TimeUnit.MILLISECONDS.toMicros(response.getWaitedMillis()));
@@ -123,12 +139,22 @@ final class DatacenterFollower {
         return response.getIsList() ? addPage(known, reached, entries, response) : apply(known, reached, entries);
     }
 
+    /// Returns null if the source continues the copy. A source that was seen at a lower revision stays
+    /// refused, because it writes other changes at the same revisions.
+    private static @Nullable String whyStopped(Datacenter before, ReadRegistryResponse response) {
+        boolean isSame = response.getCluster() == before.cluster();
+        if (before.problem().startsWith(WENT_BACK) || (isSame && response.getRevision() < before.revision())) {
+            return WENT_BACK;
+        }
+        return isSame || !before.hasCopy() ? null : Datacenter.STOPPED + "its source is another cluster now";
+    }
+
     private ReadRegistryRequest request(Datacenter before) {
         PartialList partial = list;
         return partial == null
                 ? ReadRegistryRequest.newBuilder()
                         .setKnownCluster(before.cluster())
-                        .setKnownRevision(before.revision())
+                        .setKnownRevision(before.isStopped() ? 0 : before.revision())
                         .setKnownPermissions(permissions)
                         .setWaitMillis(WAIT.toMillis())
                         .build()
@@ -173,8 +199,11 @@ final class DatacenterFollower {
     private CompletionStage<Long> report(Registered<Datacenter> known, String event, String problem) {
         Datacenter before = known.value();
         long now = context.nowMillis();
-        if (!before.problem().isEmpty() && now - problemMillis <= PROBLEM_MILLIS) {
-            return Controller.next(RETRY_MILLIS);
+        boolean isStop = problem.startsWith(Datacenter.STOPPED);
+        boolean isRecent = !before.problem().isEmpty() && now - problemMillis <= PROBLEM_MILLIS;
+        // A stop is stored at once, and no lesser problem replaces it.
+        if (isStop ? problem.equals(before.problem()) : isRecent || before.isStopped()) {
+            return Controller.next(before.isStopped() ? STOPPED_MILLIS : RETRY_MILLIS);
         }
         problemMillis = now;
         LOG.log(System.Logger.Level.WARNING, "event={0} datacenter={1} problem=\"{2}\"", event, name, problem);

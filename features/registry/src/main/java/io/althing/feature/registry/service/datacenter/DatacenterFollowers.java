@@ -38,8 +38,9 @@ public final class DatacenterFollowers implements Controller {
 
     @Override
     public CompletionStage<Long> reconcile(long nowMillis) {
-        unfollowed.forEach(name ->
-                follow(name, new DatacenterFollower(name, context, request -> sources.read(name, request))));
+        unfollowed.forEach(name -> follow(
+                name,
+                new DatacenterFollower(name, context, request -> sources.read(name, request), sources::mayReplace)));
         unfollowed.clear();
         return Controller.next(IDLE);
     }

@@ -36,6 +36,9 @@ public final class RemoteClusters implements RemoteRegistries, AutoCloseable {
             "other clusters whose services are copied, as name=url,name=url, or a YAML file with users and TLS",
             DatacenterOptions::parseFollowed);
 
+    public static final ProtocolSetting<String> REPLACED = ProtocolSetting.text(
+            "replace-datacenter-copies", "", "stopped copies of other data centres to give up, as NAME@REVISION,...");
+
     private static final Duration TIMEOUT = DatacenterFollower.WAIT.plusSeconds(5);
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
     private static final int RESPONSE_BYTES_MAX = 64 << 20;
@@ -44,7 +47,11 @@ public final class RemoteClusters implements RemoteRegistries, AutoCloseable {
     /// startup.
     private final Map<String, Rpc> connections = new TreeMap<>();
 
-    private RemoteClusters() {}
+    private final List<String> replaced;
+
+    private RemoteClusters(List<String> replaced) {
+        this.replaced = replaced;
+    }
 
     /// Reads the settings, and provides the connections to the controllers and the data centres'
     /// names to all protocols. Each connection is opened by its first request, and is closed with
@@ -55,10 +62,12 @@ public final class RemoteClusters implements RemoteRegistries, AutoCloseable {
         var options = new DatacenterOptions(settings.get(NAME), settings.get(FOLLOWED));
         options.check(context.options().isPlaintextAllowed());
         context.provide(Datacenters.class, options.forProtocols());
-        var clusters = new RemoteClusters();
+        var clusters = new RemoteClusters(List.of(settings.get(REPLACED).split(",", -1)));
         context.provide(RemoteRegistries.class, clusters);
         for (FollowedDatacenter each : options.followed()) {
             clusters.connections.put(each.name(), open(each));
+            context.certificates().addFile("datacenter", each.authorities());
+            context.certificates().addFile("datacenter", each.certificate());
         }
     }
 
@@ -95,6 +104,11 @@ public final class RemoteClusters implements RemoteRegistries, AutoCloseable {
     @Override
     public List<String> names() {
         return List.copyOf(connections.keySet());
+    }
+
+    @Override
+    public boolean mayReplace(String copy) {
+        return replaced.contains(copy);
     }
 
     @Override

@@ -12,6 +12,9 @@ package io.althing.feature.registry.state.datacenter;
 /// @param problem why that cluster cannot be followed now; empty if it can
 public record Datacenter(
         String name, long cluster, long revision, long currentMillis, long roundTripMicros, String problem) {
+    /// Begins the `problem` of a copy whose source does not continue its history.
+    public static final String STOPPED = "the copy has stopped: ";
+
     /// Returns the state of a data centre that has not responded yet.
     public static Datacenter unknown(String name) {
         return new Datacenter(name, 0, 0, 0, 0, "");
@@ -19,6 +22,10 @@ public record Datacenter(
 
     public boolean hasCopy() {
         return revision > 0;
+    }
+
+    public boolean isStopped() {
+        return problem.startsWith(STOPPED);
     }
 
     /// Returns how long ago the copy was last known to equal its source.

@@ -25,8 +25,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -54,6 +56,8 @@ class DatacenterFollowerTest {
         member.close();
     }
 
+    private final Set<String> givenUp = ConcurrentHashMap.newKeySet();
+
     /// Steps that the test waits for.
     private interface Steps {
         long step();
@@ -70,7 +74,8 @@ class DatacenterFollowerTest {
         var follower = new DatacenterFollower(
                 name,
                 context.join(),
-                request -> CompletableFuture.supplyAsync(() -> source.apply(request), protocols.blockingExecutor()));
+                request -> CompletableFuture.supplyAsync(() -> source.apply(request), protocols.blockingExecutor()),
+                givenUp::contains);
         return () -> onScheduler(follower::step);
     }
 
@@ -121,6 +126,39 @@ class DatacenterFollowerTest {
         follower.step();
         assertThat(nodes("paged")).containsExactly("kept", "new");
         assertThat(find("paged").revision()).isEqualTo(9);
+    }
+
+    @Test
+    void aSourceThatComesBackOlderOrAsAnotherClusterReplacesTheCopyOnlyIfAnOperatorAgrees() {
+        for (String name : List.of("older", "stranger")) {
+            int cluster = name.equals("older") ? 5 : 6;
+            follower(name, _ -> response(name, "only").setIsList(true).build()).step();
+            // Each response meets a new follower, as after a restart. The source outgrows the copy.
+            for (int revision : new int[] {2, 20}) {
+                var list = response(name, "new")
+                        .setIsList(true)
+                        .setCluster(cluster)
+                        .setRevision(revision);
+                follower(name, _ -> list.build()).step();
+                follower(name, _ -> {
+                            throw new IllegalStateException("unreachable");
+                        })
+                        .step();
+                assertThat(nodes(name)).containsExactly("only");
+                assertThat(find(name).problem()).contains("--replace-datacenter-copies=" + name + "@9");
+            }
+            givenUp.add(name + "@9");
+            follower(
+                            name,
+                            request -> response(name, "new")
+                                    .setIsList(request.getKnownRevision() == 0)
+                                    .setCluster(cluster)
+                                    .setRevision(20)
+                                    .build())
+                    .step();
+            assertThat(nodes(name)).containsExactly("new");
+            assertThat(find(name).problem()).isEmpty();
+        }
     }
 
     @Test
