@@ -1,4 +1,4 @@
-package io.althing.chaos.message;
+package io.althing.acceptance.failure;
 
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;

@@ -1,4 +1,4 @@
-package io.althing.chaos.message;
+package io.althing.acceptance.failure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
