@@ -23,7 +23,7 @@ final class SegmentPreallocator {
     /// long.
     private static final int PIECE_BYTES = 1 << 20;
 
-    /// No file is prepared unless the disk has room for this many segments.
+    /// No file is prepared unless the disk has space for this many segments.
     private static final int FREE_SEGMENTS_MIN = 8;
 
     /// A file for the next segment.

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 /// | the store, and so the default quotas | half of the rest | 1.94 | 48.9 |
 /// | a copy of the store: a snapshot, or replaced data | the other half | 1.94 | 48.9 |
 ///
-/// Half of the reserve is the room in which the store merges its files. The other half is held by
+/// Half of the reserve is the space in which the store merges its files. The other half is held by
 /// a file, so that no other program can take it. New data is refused when less than the reserve is
 /// free. That file counts as free space in all methods that do not say otherwise.
 ///
@@ -34,8 +34,8 @@ public record DiskBudget(long totalBytes) {
         return new DiskBudget(disk.space(directory).totalBytes());
     }
 
-    /// Returns the size of the smallest disk that has room for these quotas, the journal and the
-    /// reserve. It has no room for a copy of a store that fills the quotas.
+    /// Returns the size of the smallest disk that has space for these quotas, the journal and the
+    /// reserve. It has no space for a copy of a store that fills the quotas.
     public static long neededBytes(long quotaBytes, int requestMaxBytes) {
         // The journal and the reserve take 9/40 of a small disk, and 9/4 of the largest reserve on a large one.
         double withQuotas = Math.min(quotaBytes * (40.0 / 31), quotaBytes + RESERVE_BYTES_MAX * 2.25);
@@ -43,10 +43,10 @@ public record DiskBudget(long totalBytes) {
     }
 
     /// Returns why a copy of the store must not be written to a directory now, or an empty string
-    /// if it fits. A copy may use the room for merging files, but not the reserve file.
-    public static String whyNoRoomForCopy(Disk disk, Path directory, long copyBytes) {
+    /// if it fits. A copy may use the space for merging files, but not the reserve file.
+    public static String whyNoSpaceForCopy(Disk disk, Path directory, long copyBytes) {
         Disk.Space space = disk.space(directory);
-        long neededBytes = copyBytes + new DiskBudget(space.totalBytes()).flushRoomBytes();
+        long neededBytes = copyBytes + new DiskBudget(space.totalBytes()).flushSpaceBytes();
         return space.freeBytes() >= neededBytes
                 ? ""
                 : "it needs " + Math.ceilDiv(neededBytes, MIB) + " MiB on the disk of " + directory + ", but only "
@@ -57,7 +57,7 @@ public record DiskBudget(long totalBytes) {
         return Math.min(RESERVE_BYTES_MAX, totalBytes / 10);
     }
 
-    /// Returns the size that the reserve file should have. Little data needs little room to be
+    /// Returns the size that the reserve file should have. Little data needs little space to be
     /// deleted, so a new member writes only a small file.
     ///
     /// @param dataBytes the size of the store and the journal
@@ -72,7 +72,7 @@ public record DiskBudget(long totalBytes) {
     }
 
     /// Returns the free space that all optional work leaves for the next flushes of the store.
-    public long flushRoomBytes() {
+    public long flushSpaceBytes() {
         return 2 * fileBytes();
     }
 

@@ -22,7 +22,7 @@ class DiskBudgetTest {
     }
 
     @Test
-    void theNeededSizeIsTheSmallestThatHasRoomForTheQuotas() {
+    void theNeededSizeIsTheSmallestThatHasSpaceForTheQuotas() {
         for (long quotaBytes = 100 * MIB; quotaBytes < 1L << 45; quotaBytes += quotaBytes / 3) {
             var budget = new DiskBudget(DiskBudget.neededBytes(quotaBytes, REQUEST_BYTES));
             assertThat(budget.totalBytes() - budget.journalBytes() - budget.reserveBytes())

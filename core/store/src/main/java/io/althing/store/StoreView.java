@@ -176,6 +176,6 @@ public interface StoreView {
     /// Returns unused disk space to the operating system. This takes as long as rewriting all data,
     /// so never call it on a thread that others wait for.
     ///
-    /// @return false if the disk had too little room to return all unused space
+    /// @return false if the disk was too full to finish
     boolean defragment();
 }

@@ -11,14 +11,14 @@ import java.util.concurrent.ConcurrentHashMap;
 /// end of the process would. The owners of the files cannot do that after a failed write, because
 /// an orderly close writes to the files.
 ///
-/// A write that fails for lack of space is repeated after a [Reserve] has made room. Unlike a sync,
-/// a write to a given position can be repeated safely. Thread-safe.
+/// A write that fails on a full disk is repeated after a [Reserve] has released space. Unlike a
+/// sync, a write to a given position can be repeated safely. Thread-safe.
 public final class TrackedDisk implements Disk {
     /// Space that is kept for the time when the disk is full.
     public interface Reserve {
         /// Releases space if less than `bytes` is free on the disk of `path`, and returns whether
         /// any space was released.
-        boolean makeRoom(Path path, long bytes);
+        boolean freeUp(Path path, long bytes);
     }
 
     private interface Writing<T> {
@@ -34,12 +34,12 @@ public final class TrackedDisk implements Disk {
         this.reserve = reserve;
     }
 
-    private <T> T withRoom(Path file, long bytes, Writing<T> writing) throws IOException {
+    private <T> T withSpace(Path file, long bytes, Writing<T> writing) throws IOException {
         while (true) {
             try {
                 return writing.run();
             } catch (IOException e) {
-                if (!reserve.makeRoom(file, bytes)) {
+                if (!reserve.freeUp(file, bytes)) {
                     throw e;
                 }
             }
@@ -65,7 +65,7 @@ public final class TrackedDisk implements Disk {
 
     @Override
     public DiskFile open(Path file, Open how) throws IOException {
-        DiskFile opened = how == Open.CREATE ? withRoom(file, 0, () -> disk.open(file, how)) : disk.open(file, how);
+        DiskFile opened = how == Open.CREATE ? withSpace(file, 0, () -> disk.open(file, how)) : disk.open(file, how);
         open.add(opened);
         return new TrackedFile(opened, file, this);
     }
@@ -82,7 +82,7 @@ public final class TrackedDisk implements Disk {
 
     @Override
     public ByteBuffer map(Path file, int bytes) throws IOException {
-        return withRoom(file, bytes, () -> disk.map(file, bytes));
+        return withSpace(file, bytes, () -> disk.map(file, bytes));
     }
 
     @Override
@@ -134,7 +134,7 @@ public final class TrackedDisk implements Disk {
         @Override
         public void write(ByteBuffer from, long position) throws IOException {
             int start = from.position();
-            owner.withRoom(path, from.remaining(), () -> {
+            owner.withSpace(path, from.remaining(), () -> {
                 file.write(from.position(start), position);
                 return true;
             });
@@ -142,7 +142,7 @@ public final class TrackedDisk implements Disk {
 
         @Override
         public void zero(long position, int length) throws IOException {
-            owner.withRoom(path, length, () -> {
+            owner.withSpace(path, length, () -> {
                 file.zero(position, length);
                 return true;
             });

@@ -31,7 +31,7 @@ public final class DiskSpaceMonitor {
     /// all disks fill up at once, the other members have raised their alarms by then.
     private static final int EXHAUSTED_CHECKS_MIN = 3;
 
-    /// A defragmentation that had too little room is repeated after this many checks.
+    /// A defragmentation that had too little space is repeated after this many checks.
     private static final int RETRY_CHECKS = 30;
 
     /// The two possible values of [DiskSpace#directory].

@@ -16,7 +16,7 @@ import java.util.function.LongPredicate;
 /// The reserve is released only in the amounts that a write needs right now, because the program
 /// that has filled the disk may take whatever else becomes free. Thread-safe.
 public final class MemberVolumes implements DiskSpaceMonitor.Volumes, TrackedDisk.Reserve, EngineSpace {
-    /// The room that a file system needs for its own records, in addition to the written bytes.
+    /// The space that a file system needs for its own records, in addition to the written bytes.
     private static final long SLACK_BYTES = 128 << 10;
 
     /// How many pieces are added to a reserve file at a time, so that other writes hardly wait.
@@ -57,7 +57,7 @@ public final class MemberVolumes implements DiskSpaceMonitor.Volumes, TrackedDis
             DiskBudget budget = DiskBudget.of(disk, volume.directory);
             for (int piece = 0; piece < PIECES_MAX && borrowers.get() == 0; piece++) {
                 long missingBytes = budget.reserveFileBytes(dataBytes) - volume.reserve.sizeBytes();
-                if (!volume.reserve.grow(Math.min(missingBytes, unusedBytes(volume) - budget.flushRoomBytes()))) {
+                if (!volume.reserve.grow(Math.min(missingBytes, unusedBytes(volume) - budget.flushSpaceBytes()))) {
                     break;
                 }
             }
@@ -70,14 +70,14 @@ public final class MemberVolumes implements DiskSpaceMonitor.Volumes, TrackedDis
     }
 
     @Override
-    public boolean makeRoom(Path path, long bytes) {
+    public boolean freeUp(Path path, long bytes) {
         Volume volume = path.startsWith(all.getLast().directory) ? all.getLast() : data;
         return volume.reserve.release(bytes + SLACK_BYTES - unusedBytes(volume));
     }
 
     @Override
-    public void makeRoom(long bytes) {
-        makeRoom(data.directory, bytes);
+    public void freeUp(long bytes) {
+        freeUp(data.directory, bytes);
     }
 
     @Override
@@ -86,11 +86,11 @@ public final class MemberVolumes implements DiskSpaceMonitor.Volumes, TrackedDis
     }
 
     @Override
-    public long mergeRoomBytes() {
+    public long mergeSpaceBytes() {
         DiskSpace space = space(data);
         return space.isLow()
                 ? 0
-                : Math.max(0, unusedBytes(data) - space.budget().flushRoomBytes());
+                : Math.max(0, unusedBytes(data) - space.budget().flushSpaceBytes());
     }
 
     @Override

@@ -16,7 +16,7 @@ public final class DiskHealth {
     /// Checks the free space. It is run on the background thread before each regular flush.
     public volatile Runnable beforeFlush = () -> {};
 
-    /// Returns why the data directory has no room for a copy of this many bytes, or an empty string
-    /// if the copy fits.
-    public volatile LongFunction<String> whyNoRoomForCopy = _ -> "";
+    /// Returns why the data directory has no space for a copy of this many bytes, or an empty
+    /// string if the copy fits.
+    public volatile LongFunction<String> whyNoSpaceForCopy = _ -> "";
 }

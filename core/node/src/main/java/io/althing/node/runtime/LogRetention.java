@@ -53,17 +53,17 @@ final class LogRetention {
 
     /// Returns the highest index up to which the journal may be compacted.
     ///
-    /// @param hasRoom whether the journal is within its part of the disk. Otherwise no entries are
+    /// @param hasSpace whether the journal is within its part of the disk. Otherwise no entries are
     ///     kept for a backup or a standby, which then starts again with a full copy. It is called
     ///     only if there is a backup or a standby
-    synchronized long compactionMax(long nowNanos, BooleanSupplier hasRoom) {
+    synchronized long compactionMax(long nowNanos, BooleanSupplier hasSpace) {
         holds.values().removeIf(hold -> hold.untilNanos != Long.MAX_VALUE && hold.untilNanos - nowNanos <= 0);
         long max = Long.MAX_VALUE;
         for (Hold hold : holds.values()) {
             max = Math.min(max, hold.index);
         }
         long neededAfter = Math.min(archivedIndex, standbyIndex);
-        boolean isHeldForArchive = neededAfter != Long.MAX_VALUE && hasRoom.getAsBoolean();
+        boolean isHeldForArchive = neededAfter != Long.MAX_VALUE && hasSpace.getAsBoolean();
         return isHeldForArchive ? Math.min(max, neededAfter - 1) : max;
     }
 }

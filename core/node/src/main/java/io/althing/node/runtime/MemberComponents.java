@@ -1,7 +1,6 @@
 package io.althing.node.runtime;
 
 import io.althing.journal.Journal;
-import io.althing.node.DiskBudget;
 import io.althing.node.LeaderInfo;
 import io.althing.node.Member;
 import io.althing.node.MemberOptions;
@@ -117,14 +116,7 @@ final class MemberComponents {
                 options.electionTimeout().toNanos(),
                 options.requestTimeoutNanos());
         StoreFlusher storeFlusher = new StoreFlusher(
-                environment,
-                journal,
-                journalWriter,
-                this::store,
-                core::postInput,
-                logRetention,
-                options,
-                DiskBudget.of(environment.disk(), options.journalDirectory()));
+                environment, journal, journalWriter, this::store, core::postInput, logRetention, options);
         this.clusterMembership = newClusterMembership(directory);
         clusterMembership.restore(raft.status().configuration(), store);
         this.removalShutdown = new RemovalShutdown(

@@ -79,8 +79,8 @@ public final class RunningMember implements Member, AutoCloseable {
         if (components.clusterMembership.isRemoved()) {
             throw new MemberStartException(components.clusterMembership.removalMessage());
         }
-        environment.metrics().diskHealth.whyNoRoomForCopy =
-                bytes -> DiskBudget.whyNoRoomForCopy(environment.disk(), options.directory(), bytes);
+        environment.metrics().diskHealth.whyNoSpaceForCopy =
+                bytes -> DiskBudget.whyNoSpaceForCopy(environment.disk(), options.directory(), bytes);
         components.start(directory);
         environment.metrics().logEnd = () -> core.status().last();
     }

@@ -86,7 +86,7 @@ final class SnapshotManager {
         this.delegation = new SnapshotDelegation(environment.peerNetwork()::send, new DelegationListener());
         this.receiver = new SnapshotReceiver(
                 environment.engines()::stage,
-                bytes -> environment.metrics().diskHealth.whyNoRoomForCopy.apply(bytes),
+                bytes -> environment.metrics().diskHealth.whyNoSpaceForCopy.apply(bytes),
                 environment.peerNetwork()::send,
                 this::received,
                 names,

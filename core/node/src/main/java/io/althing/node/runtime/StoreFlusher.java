@@ -58,8 +58,7 @@ final class StoreFlusher {
             Supplier<Store> store,
             Consumer<RaftInput> core,
             LogRetention logRetention,
-            MemberOptions options,
-            DiskBudget journalBudget) {
+            MemberOptions options) {
         this.environment = environment;
         this.journal = journal;
         this.writer = writer;
@@ -68,7 +67,7 @@ final class StoreFlusher {
         this.logRetention = logRetention;
         this.dueEntries = options.flushEntries();
         this.keptEntries = options.catchUpEntries();
-        this.journalBudget = journalBudget;
+        this.journalBudget = DiskBudget.of(environment.disk(), options.journalDirectory());
         this.dueBytes = Math.min(
                 journalBudget.fileBytes(),
                 DiskBudget.of(environment.disk(), options.directory()).fileBytes());

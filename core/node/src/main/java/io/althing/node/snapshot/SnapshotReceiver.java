@@ -79,7 +79,7 @@ public final class SnapshotReceiver {
     private record Done(MemberId from, long transferId) {}
 
     private final Supplier<EngineDirectory.Staging> stage;
-    private final LongFunction<String> whyNoRoom;
+    private final LongFunction<String> whyNoSpace;
     private final LogThrottle throttle = new LogThrottle();
     private final SnapshotSender.MessageSender messageSender;
     private final Received received;
@@ -90,16 +90,16 @@ public final class SnapshotReceiver {
 
     /// Creates the receiver.
     ///
-    /// @param whyNoRoom returns why the disk cannot take this many bytes, or an empty string
+    /// @param whyNoSpace returns why the disk cannot take this many bytes, or an empty string
     public SnapshotReceiver(
             Supplier<EngineDirectory.Staging> stage,
-            LongFunction<String> whyNoRoom,
+            LongFunction<String> whyNoSpace,
             SnapshotSender.MessageSender messageSender,
             Received received,
             Function<MemberId, String> names,
             SnapshotTransferMetrics metrics) {
         this.stage = stage;
-        this.whyNoRoom = whyNoRoom;
+        this.whyNoSpace = whyNoSpace;
         this.messageSender = messageSender;
         this.received = received;
         this.names = names;
@@ -116,9 +116,9 @@ public final class SnapshotReceiver {
             return;
         }
         abandon();
-        String lack = whyNoRoom.apply(sizeBytes(begin));
+        String lack = whyNoSpace.apply(sizeBytes(begin));
         if (!lack.isEmpty()) {
-            if (throttle.admit("no room", nowNanos) >= 0) {
+            if (throttle.admit("no space", nowNanos) >= 0) {
                 LOG.log(
                         System.Logger.Level.ERROR,
                         "event=snapshot_refused from={0} why=\"{1}\"",

@@ -50,7 +50,7 @@ record OwnCluster(Member member, SerialScheduler scheduler, MonotonicClock clock
 
     CompletableFuture<Boolean> beginCopy(FullCopy copy) {
         // The copy waits in rows of the old store, and is then extracted beside them.
-        String lack = member.metrics().diskHealth.whyNoRoomForCopy.apply(2 * copy.sizeBytes());
+        String lack = member.metrics().diskHealth.whyNoSpaceForCopy.apply(2 * copy.sizeBytes());
         if (!lack.isEmpty()) {
             throw new StandbyControl.Refused("the standby cannot take a full copy: " + lack);
         }

@@ -6,9 +6,9 @@ import io.althing.journal.Journal;
 import io.althing.journal.JournalException;
 import io.althing.journal.JournalIdentity;
 import io.althing.journal.JournalOptions;
+import io.althing.journal.disk.Disk;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.BootstrapInfo;
-import io.althing.node.DiskBudget;
 import io.althing.node.MemberOptions;
 import io.althing.node.StorageQuota;
 import io.althing.node.environment.Environment;
@@ -25,6 +25,7 @@ import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.index.StoreOptions;
 import io.althing.store.module.StateMachineModules;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -47,6 +48,16 @@ class StoreFlusherTest {
     private final MemoryDirectory engines = new MemoryDirectory();
     private final Store store = Store.open(engines.open());
 
+    /// Returns the local disk, with a size whose budget keeps [#KEPT_BYTES_MAX] of the journal.
+    private static Disk smallDisk() {
+        var space = new Disk.Space(0, 20 * KEPT_BYTES_MAX, 20 * KEPT_BYTES_MAX);
+        return (Disk) Proxy.newProxyInstance(
+                Disk.class.getClassLoader(),
+                new Class<?>[] {Disk.class},
+                (_, method, values) ->
+                        method.getName().equals("space") ? space : method.invoke(new LocalDisk(), values));
+    }
+
     private Environment environment() {
         VirtualEnvironment.MemberRun memberRun = new VirtualEnvironment.MemberRun();
         SerialScheduler scheduler = virtualEnvironment.scheduler(memberRun);
@@ -54,7 +65,7 @@ class StoreFlusherTest {
                 virtualEnvironment::nowNanos,
                 virtualEnvironment::nowMillis,
                 virtualEnvironment.random,
-                new LocalDisk(),
+                smallDisk(),
                 engines,
                 virtualEnvironment.network(SELF, memberRun),
                 scheduler,
@@ -114,8 +125,7 @@ class StoreFlusherTest {
                 () -> store,
                 _ -> {},
                 new LogRetention(),
-                options,
-                new DiskBudget(20 * KEPT_BYTES_MAX));
+                options);
     }
 
     private void write(int index, Journal journal) throws JournalException {

@@ -52,7 +52,7 @@ class SnapshotTransferTest {
             directory.open();
             receiver = new SnapshotReceiver(
                     directory::stage,
-                    _ -> whyNoRoom,
+                    _ -> whyNoSpace,
                     (to, message) -> transmit(self, message),
                     (point, staging, began) -> arrived.add(staging),
                     MemberId::toString,
@@ -68,7 +68,7 @@ class SnapshotTransferTest {
 
     private static final byte[] KEY = {'k'};
 
-    private String whyNoRoom = "";
+    private String whyNoSpace = "";
 
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(Comparator.comparingLong(Task::atNanos).thenComparingLong(Task::order));
@@ -111,7 +111,7 @@ class SnapshotTransferTest {
 
     @Test
     void aSnapshotThatDoesNotFitOnTheDiskIsRefused() {
-        whyNoRoom = "the disk is full";
+        whyNoSpace = "the disk is full";
         send(sender(0), PEER, MIB);
         run(SECOND);
         assertThat(ended).extracting(Ended::isDelivered).containsExactly(false);

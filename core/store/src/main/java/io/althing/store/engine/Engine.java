@@ -38,7 +38,7 @@ public interface Engine extends AutoCloseable {
     long sizeBytes();
 
     /// Frees the space of deleted data now, instead of later in the background. This can take a
-    /// long time. Returns false if the disk had too little room to free all of it.
+    /// long time. Returns false if the disk had too little space to free all of it.
     boolean defragment();
 
     @Override

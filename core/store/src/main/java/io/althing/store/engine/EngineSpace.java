@@ -7,24 +7,24 @@ import java.util.function.LongPredicate;
 public interface EngineSpace {
     EngineSpace UNLIMITED = new EngineSpace() {};
 
-    /// Returns the size of one file of the engine. A merge needs room for about six files.
+    /// Returns the size of one file of the engine. A merge needs space for about six files.
     default long fileBytes() {
         return 64 << 20;
     }
 
     /// Returns how many bytes the merges that the engine starts by itself may write now. It is 0 if
     /// the disk is nearly full.
-    default long mergeRoomBytes() {
+    default long mergeSpaceBytes() {
         return Long.MAX_VALUE / 4;
     }
 
     /// Frees space for a write that cannot wait, as far as the reserve allows.
-    default void makeRoom(long bytes) {}
+    default void freeUp(long bytes) {}
 
     /// Lends the reserve to work that frees space, and returns the result of the work.
     ///
     /// @param work is given the number of bytes by which it may let the files grow meanwhile
     default boolean withReserve(LongPredicate work) {
-        return work.test(mergeRoomBytes());
+        return work.test(mergeSpaceBytes());
     }
 }

@@ -38,7 +38,7 @@ final class RocksDbEngine implements Engine {
     /// RocksDB requires a default family; it stays empty.
     private static final int DEFAULT_FAMILIES = 1;
 
-    /// The room for the files that RocksDB writes when it is opened.
+    /// The space for the files that RocksDB writes when it is opened.
     private static final long OPEN_BYTES = 512 << 10;
 
     /// Up to this size, [#inspect] reads all tables. It would delay the start of a larger store by
@@ -78,7 +78,7 @@ final class RocksDbEngine implements Engine {
         this.directory = directory;
         this.checkpoints = checkpoints;
         this.space = space;
-        space.makeRoom(OPEN_BYTES);
+        space.freeUp(OPEN_BYTES);
         this.options = new RocksDbOptions(space);
         var descriptors = new ArrayList<ColumnFamilyDescriptor>();
         descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options.column));
@@ -242,10 +242,10 @@ final class RocksDbEngine implements Engine {
         }
     }
 
-    /// Makes room for a flush, and for the merges that may follow it.
+    /// Frees space for a flush, and for the merges that may follow it.
     private void prepareFlush(long bytes) {
         // At most two sets of memtables exist, and a file is a little larger than its rows.
-        space.makeRoom(Math.min(bytes, 2 * options.fileBytes) / 4 * 5);
+        space.freeUp(Math.min(bytes, 2 * options.fileBytes) / 4 * 5);
         merges.adapt();
     }
 

@@ -33,8 +33,8 @@ final class RocksDbMerges {
     private static final long FLUSH_ALLOWANCE_BYTES = Long.MAX_VALUE / 4;
 
     private enum Mode {
-        /// The disk has room for any merge. Writes wait if the merges fall behind.
-        ROOMY,
+        /// The disk has space for any merge. Writes wait if the merges fall behind.
+        AMPLE,
         /// A merge may have to wait for space, so writes must not wait for merges.
         TIGHT,
         /// Only [#reclaim] merges files.
@@ -59,7 +59,7 @@ final class RocksDbMerges {
         this.families = families;
         this.files = options.files;
         this.space = space;
-        this.mode = options.isStopped ? Mode.STOPPED : Mode.ROOMY;
+        this.mode = options.isStopped ? Mode.STOPPED : Mode.AMPLE;
         files.setCompactionBufferSize(FLUSH_ALLOWANCE_BYTES);
         adapt();
     }
@@ -69,20 +69,20 @@ final class RocksDbMerges {
         if (isReclaiming) {
             return;
         }
-        long roomBytes = space.mergeRoomBytes();
-        allow(roomBytes);
-        Mode next = roomBytes == 0 ? Mode.STOPPED : roomBytes < 2 * files.getTotalSize() ? Mode.TIGHT : Mode.ROOMY;
+        long spaceBytes = space.mergeSpaceBytes();
+        allow(spaceBytes);
+        Mode next = spaceBytes == 0 ? Mode.STOPPED : spaceBytes < 2 * files.getTotalSize() ? Mode.TIGHT : Mode.AMPLE;
         if (next != mode) {
             mode = next;
-            // The limits of the mode ROOMY are RocksDB's defaults.
+            // The limits of the mode AMPLE are RocksDB's defaults.
             var changes = MutableColumnFamilyOptions.builder()
                     .setDisableAutoCompactions(next == Mode.STOPPED)
-                    .setLevel0SlowdownWritesTrigger(next == Mode.ROOMY ? 20 : 1 << 20)
-                    .setLevel0StopWritesTrigger(next == Mode.ROOMY ? 36 : 1 << 20)
+                    .setLevel0SlowdownWritesTrigger(next == Mode.AMPLE ? 20 : 1 << 20)
+                    .setLevel0StopWritesTrigger(next == Mode.AMPLE ? 36 : 1 << 20)
                     .build();
             for (ColumnFamilyHandle family : families) {
                 try {
-                    space.makeRoom(0);
+                    space.freeUp(0);
                     database.setOptions(family, changes);
                 } catch (RocksDBException _) {
                     // RocksDB could not save the options in a file, but it still uses them.
@@ -91,8 +91,8 @@ final class RocksDbMerges {
         }
     }
 
-    private void allow(long roomBytes) {
-        files.setMaxAllowedSpaceUsage(FLUSH_ALLOWANCE_BYTES + files.getTotalSize() + roomBytes);
+    private void allow(long spaceBytes) {
+        files.setMaxAllowedSpaceUsage(FLUSH_ALLOWANCE_BYTES + files.getTotalSize() + spaceBytes);
     }
 
     private synchronized void setReclaiming(boolean isOn) {
@@ -103,7 +103,7 @@ final class RocksDbMerges {
     /// current row, which needs no space. Returns false if a later step did not fit.
     ///
     /// @param hasCheckpoint whether a checkpoint keeps the old files. The steps then free nothing
-    ///     for each other, so they need room for a whole copy
+    ///     for each other, so they need space for a whole copy
     boolean reclaim(boolean hasCheckpoint) throws RocksDBException {
         synchronized (reclaimLock) {
             setReclaiming(true);
@@ -111,7 +111,7 @@ final class RocksDbMerges {
                 for (ColumnFamilyHandle family : families) {
                     deleteDeadFiles(family);
                 }
-                if (hasCheckpoint && space.mergeRoomBytes() < files.getTotalSize()) {
+                if (hasCheckpoint && space.mergeSpaceBytes() < files.getTotalSize()) {
                     return false;
                 }
                 long sizeBytes;
@@ -129,8 +129,8 @@ final class RocksDbMerges {
         }
     }
 
-    private boolean mergeAll(long roomBytes) {
-        allow(roomBytes);
+    private boolean mergeAll(long spaceBytes) {
+        allow(spaceBytes);
         boolean isComplete = true;
         for (ColumnFamilyHandle family : families) {
             isComplete &= fits(() -> merge(family)) || fits(() -> mergeNewFilesOneByOne(family));
@@ -247,7 +247,7 @@ final class RocksDbMerges {
         void run() throws RocksDBException;
     }
 
-    /// Runs a step, and returns false if it had too little room.
+    /// Runs a step, and returns false if it had too little space.
     private static boolean fits(Step step) {
         try {
             step.run();

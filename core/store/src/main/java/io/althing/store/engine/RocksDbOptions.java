@@ -47,7 +47,7 @@ final class RocksDbOptions implements AutoCloseable {
 
     RocksDbOptions(EngineSpace space) throws RocksDBException {
         fileBytes = space.fileBytes();
-        isStopped = space.mergeRoomBytes() == 0;
+        isStopped = space.mergeSpaceBytes() == 0;
         files = new SstFileManager(Env.getDefault());
         blockCache = new LRUCache(BLOCK_CACHE_BYTES);
         // RocksDB would write the name of the host into each file, and has no setter for this option.

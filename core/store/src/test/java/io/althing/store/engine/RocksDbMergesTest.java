@@ -18,17 +18,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Frees the space of deleted rows with much less room than the store's size.
+/// Frees the space of deleted rows with much less space than the store's size.
 class RocksDbMergesTest {
     private static final long FILE_BYTES = 256 << 10;
     private static final int VALUE_BYTES = 8 << 10;
     private static final int ROWS = 1_280;
 
-    /// The room that the reserve file gives, which is less than a fifth of the rows.
-    private static final long ROOM_BYTES = 7 * FILE_BYTES;
+    /// The space that the reserve file gives, which is less than a fifth of the rows.
+    private static final long SPACE_BYTES = 7 * FILE_BYTES;
 
     private static final class Space implements EngineSpace {
-        volatile long mergeRoomBytes = Long.MAX_VALUE / 8;
+        volatile long mergeSpaceBytes = Long.MAX_VALUE / 8;
         volatile long reserveBytes = Long.MAX_VALUE / 8;
 
         @Override
@@ -37,8 +37,8 @@ class RocksDbMergesTest {
         }
 
         @Override
-        public long mergeRoomBytes() {
-            return mergeRoomBytes;
+        public long mergeSpaceBytes() {
+            return mergeSpaceBytes;
         }
 
         @Override
@@ -88,7 +88,7 @@ class RocksDbMergesTest {
     }
 
     private void fillDisk(long reserveBytes) {
-        space.mergeRoomBytes = 0;
+        space.mergeSpaceBytes = 0;
         space.reserveBytes = reserveBytes;
         engine.flush();
     }
@@ -118,7 +118,7 @@ class RocksDbMergesTest {
     void deletedRowsInAllFilesAreFreedInSteps() throws IOException {
         put(0, ROWS);
         engine.defragment();
-        fillDisk(ROOM_BYTES);
+        fillDisk(SPACE_BYTES);
         delete(row -> row % 4 == 0);
         try (var _ = engine.checkpoint()) {
             assertThat(engine.defragment())
@@ -133,7 +133,7 @@ class RocksDbMergesTest {
 
     @Test
     void filesThatWereNeverMergedAreFreedInSteps() throws IOException {
-        fillDisk(ROOM_BYTES);
+        fillDisk(SPACE_BYTES);
         put(0, ROWS);
         delete(row -> row % 4 == 0);
 
@@ -143,7 +143,7 @@ class RocksDbMergesTest {
     }
 
     @Test
-    void deadFilesAreDeletedWithoutAnyRoom() throws IOException {
+    void deadFilesAreDeletedWithoutAnySpace() throws IOException {
         put(0, ROWS);
         engine.defragment();
         fillDisk(0);
@@ -155,9 +155,9 @@ class RocksDbMergesTest {
     }
 
     @Test
-    void noRowIsLostOrReturnsWhateverTheRoom() {
+    void noRowIsLostOrReturnsWhateverTheSpace() {
         for (int round = 0; round < 12; round++) {
-            space.mergeRoomBytes = random.nextBoolean() ? 0 : Long.MAX_VALUE / 8;
+            space.mergeSpaceBytes = random.nextBoolean() ? 0 : Long.MAX_VALUE / 8;
             int first = random.nextInt(400);
             put(first, first + random.nextInt(120));
             fillDisk(random.nextInt(8) * FILE_BYTES);

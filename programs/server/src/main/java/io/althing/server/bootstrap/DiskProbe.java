@@ -84,7 +84,7 @@ public final class DiskProbe {
     private void writeProbe(Path directory) throws IOException {
         Path path = directory.resolve("probe.new");
         Files.deleteIfExists(path);
-        volumes().makeRoom(path, PROBE_BYTES);
+        volumes().freeUp(path, PROBE_BYTES);
         try (DiskFile file = disk.open(path, Disk.Open.CREATE)) {
             file.zero(0, PROBE_BYTES);
             file.sync();

@@ -108,14 +108,14 @@ final class SnapshotService implements AutoCloseable {
             long dataBytes = member.store().usage().all().stream()
                     .mapToLong(KeyspaceUsage::totalBytes)
                     .sum();
-            requireRoom(Math.max(dataBytes, member.store().size().fileBytes()));
+            requireSpace(Math.max(dataBytes, member.store().size().fileBytes()));
             long revision;
             try (StoreSnapshot snapshot = member.store().snapshot()) {
                 revision = snapshot.applied().revision();
                 SnapshotWriter.write(snapshot, file, call::isCancelled);
             }
             if (cipher.get().hasKeys()) {
-                requireRoom(Files.size(file));
+                requireSpace(Files.size(file));
                 EncryptedSnapshot.write(file, revision, cipher.get(), encrypted);
                 Files.move(encrypted, file, StandardCopyOption.REPLACE_EXISTING);
             }
@@ -139,8 +139,8 @@ final class SnapshotService implements AutoCloseable {
         }
     }
 
-    private void requireRoom(long bytes) throws IOException {
-        String lack = member.metrics().diskHealth.whyNoRoomForCopy.apply(bytes);
+    private void requireSpace(long bytes) throws IOException {
+        String lack = member.metrics().diskHealth.whyNoSpaceForCopy.apply(bytes);
         if (!lack.isEmpty()) {
             throw new IOException(lack);
         }

@@ -49,7 +49,7 @@ class FullDiskTest {
     /// This is a disk of 12 GB with 2.4 GB of keys, at a twentieth of the size.
     @Test
     @Tag("thorough")
-    void theRunbookHelpsAMemberThatHasNoRoomForASecondCopyOfItsKeys() throws Exception {
+    void theRunbookHelpsAMemberThatHasNoSpaceForASecondCopyOfItsKeys() throws Exception {
         try (var disks = new SmallDisks(folder, 1, 600 * MIB);
                 var cluster = start(processes(1), disks)) {
             fillAndFollowRunbook(cluster, disks, 120 * MIB, 5 * MIB);

@@ -116,7 +116,7 @@ public final class EtcdErrors {
     public static RequestException defragmentationIncomplete() {
         return new RequestException(
                 ErrorKind.RESOURCE_EXHAUSTED,
-                "althing: the member's disk has too little room to finish the defragmentation: delete more keys and"
+                "althing: the member's disk has too little space to finish the defragmentation: delete more keys and"
                         + " compact, or free disk space");
     }
 
