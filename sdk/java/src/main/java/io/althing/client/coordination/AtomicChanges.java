@@ -155,10 +155,11 @@ public final class AtomicChanges {
     /// Fails with [io.althing.client.error.RefusedException] if a key of [#putIfUnchanged] has
     /// changed, or another condition does not hold. Then nothing has changed.
     ///
-    /// If the response is lost, the client sends the commit again, and it takes effect only once.
-    /// That needs feature level 2, which the client learns with its first commit. Until then, and
-    /// after the client's timeout, the commit fails with
-    /// [io.althing.client.error.UnknownOutcomeException].
+    /// If the response to a commit with messages or acknowledgements is lost, the client sends the
+    /// commit again, and it takes effect only once. That needs feature level 2, which the client
+    /// learns with its first commit. In all other cases, and after the client's timeout, the commit
+    /// fails with [io.althing.client.error.UnknownOutcomeException]. `Althing.transact` finds out the
+    /// outcome of any commit.
     public Answer<Long> commit() {
         Grant grant = released;
         return topics.commit(request.build(), response -> {

@@ -95,7 +95,9 @@ public final class Topics implements AutoCloseable {
     /// is sent again. Applications use `Althing.changes` instead.
     public <T> Answer<T> commit(CommitRequest request, Function<CommitResponse, T> result) {
         request.getMessagesList().forEach(each -> flush(each.getTopic()));
-        if (hasSteps) {
+        // The cluster stores the number with its messages. A commit without messages gets no number, so that it still
+        // works while the quota of messaging is exceeded.
+        if (hasSteps && request.getMessagesCount() + request.getAcknowledgeCount() > 0) {
             RequestNumbers.Numbered number = numbers.begin();
             CommitRequest numbered = request.toBuilder()
                     .setProducer(number.producer())
@@ -110,7 +112,7 @@ public final class Topics implements AutoCloseable {
                 + request.getHeldCount()
                 + request.getSagasCount()
                 + request.getCompareCount();
-        if (newParts == 0) {
+        if (hasSteps || newParts == 0) {
             // Asking for the feature level first would let later messages overtake this commit.
             return writes.call(MessagingGrpc.getCommitMethod(), request, RetryMode.WRITE, response -> {
                 if (response.getFeatureLevel() >= StepSupport.FEATURE_LEVEL) {

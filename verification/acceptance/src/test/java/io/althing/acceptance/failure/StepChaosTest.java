@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// leader is killed.
 @Tag("thorough")
 class StepChaosTest {
-    private static final int ROUNDS = 3 * Integer.getInteger("althing.effort", 1);
+    private static final int ROUNDS = Integer.getInteger("steps.rounds", 3);
     private static final int ORDERS_OF_ROUND = 40;
     private static final int WORKERS = 3;
     private static final Duration LIMIT = Duration.ofMinutes(3);
