@@ -124,11 +124,11 @@ public final class CoordinationTables {
                             + " other numbers, in any pool, then removes the row."));
 
     /// The latest reserved time of all rows that were removed from [#WORKERS]. Its only key is 0.
-    static final Table<Integer, Long> REMOVED_WORKERS = Table.of(17, "removed workers", Integer.class, Long.class)
-            .retention(Retention.limitedTo(1, "Each change replaces the row."));
+    static final Table<Integer, Long> REMOVED_WORKERS =
+            Table.of(17, "removed workers", Integer.class, Long.class).retention(Retention.fixedRows(1));
 
     static final Table<Sweep, Sweep.Position> SWEEPS = Table.of(15, "sweeps", Sweep.class, Sweep.Position.class)
-            .retention(Retention.limitedTo(Sweep.values().length, "Each change replaces a row."));
+            .retention(Retention.fixedRows(Sweep.values().length));
 
     static final List<Table<?, ?>> ALL = List.of(
             RESOURCES,
