@@ -136,6 +136,12 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: the follower of the migration {{ $labels.name }} has stopped, so changes are not copied"
           runbook: "Start `ctl migrate follow` again. Copies of service instances expire two minutes after the follower has stopped, unless it had another --keep."
+      - alert: AlthingMigrationStopped
+        expr: max by (job, name) (althing_migration_stopped{job=~"althing.*"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }}: the migration {{ $labels.name }} has stopped, because one side is empty, older or another system"
+          runbook: "Nothing is copied or deleted until you decide. `ctl migrate status` shows what has happened, and your choices."
       - alert: AlthingMigrationBehind
         expr: min by (job, name) (althing_migration_lag_seconds{job=~"althing.*"}) > 30 and min by (job, name) (althing_migration_report_age_seconds{job=~"althing.*"}) <= 30 unless on (job, name) althing_migration_phase{job=~"althing.*", phase="copying"}
         for: 1m

@@ -76,6 +76,35 @@
 
   <build>
     <plugins>
+      <!-- The migrations are commands of `ctl`, so they are compiled with it. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>../migrate/src/main/java</source>
+              </sources>
+            </configuration>
+          </execution>
+          <execution>
+            <id>test-sources</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>../migrate/src/test/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Tests of the commands use the ZooKeeper server of these tests. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

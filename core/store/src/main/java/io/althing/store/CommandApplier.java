@@ -117,6 +117,7 @@ final class CommandApplier {
 
     private CommandResult checkAndExecute(Command command) {
         modules.beginCommand(command);
+        clients().forgetPresetVersions();
         var refusal = refusal(command);
         if (refusal != null) {
             return failed(refusal);

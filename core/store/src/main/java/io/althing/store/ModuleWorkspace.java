@@ -198,6 +198,11 @@ final class ModuleWorkspace implements Workspace {
     }
 
     @Override
+    public void presetClientVersion(Bytes key, long version) {
+        pendingState.clients().presetVersion(key, version);
+    }
+
+    @Override
     public long accountOf(Bytes key) {
         var entry = keyspace.entry(key);
         return entry == null ? 0 : entry.account;

@@ -18,6 +18,7 @@ import io.althing.store.command.MemoryBudget;
 import io.althing.store.command.RangePageQuery;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
 import io.althing.store.data.StoreInvariant;
 import io.althing.store.data.StoreSize;
 import io.althing.store.data.WorkBudget;
@@ -68,6 +69,7 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
     private final StoreIndex storeIndex;
     private final VersionCache versionCache;
     private final CompactionTask compactionTask;
+    private final ReadOnlyKeys readOnlyKeys = new ReadOnlyKeys();
     private volatile PublishedState publishedState;
     private boolean hasUnpublished;
 
@@ -409,8 +411,8 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
     }
 
     @Override
-    public WatchHub watches() {
-        return keyspaces.clients().watches();
+    public List<KeyRange> readOnlyKeys() {
+        return readOnlyKeys.at(this, modules);
     }
 
     @Override

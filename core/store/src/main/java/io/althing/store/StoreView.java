@@ -134,8 +134,14 @@ public interface StoreView {
         return new FullDisks(alarms(), membership());
     }
 
+    /// Returns the keys of clients that are read-only now, because a live migration copies them from
+    /// another system. The call is cheap.
+    List<KeyRange> readOnlyKeys();
+
     /// Returns the hub for watching the keys of clients.
-    WatchHub watches();
+    default WatchHub watches() {
+        return watches(KeyspaceId.CLIENTS);
+    }
 
     /// Returns a read-only view of the keyspace of a state machine module.
     ///

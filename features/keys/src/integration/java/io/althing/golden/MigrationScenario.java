@@ -14,6 +14,7 @@ import io.althing.feature.zookeeper.state.AclEntry;
 import io.althing.feature.zookeeper.state.NodeKind;
 import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.feature.zookeeper.state.ZooKeeperRequest;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.stream.Stream;
@@ -29,6 +30,11 @@ record MigrationScenario(Recording log) {
                 .fence();
         write(new MigrationOperation.AdmitCopy(
                 "finished", fence, log.member.store().revision() + 10, false));
+        if (log.member.store().membership().featureLevel() >= FeatureLevel.SECOND) {
+            write(new MigrationOperation.AdmitVersionedCopy(
+                    "finished", fence, 0, List.of(new MigrationOperation.KeyVersion(TEXT, 7))));
+            write(new MigrationOperation.ReserveRevisions("finished", fence, 0, 10));
+        }
         report(fence, MigrationPhase.COPYING);
         report(fence, MigrationPhase.FOLLOWING);
         write(new MigrationOperation.MoveMigration("finished", MigrationMove.SWITCH, 600_000, 500));

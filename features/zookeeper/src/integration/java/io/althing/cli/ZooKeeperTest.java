@@ -83,21 +83,21 @@ class ZooKeeperTest {
         try (RealZooKeeper zooKeeper = new RealZooKeeper(directory.resolve("server"))) {
             zooKeeper.fill();
             String copy = zooKeeper.copyFiles(directory.resolve("copy")).toString();
-            Ran imported = ran("import", copy);
-            assertThat(imported.out()).startsWith("imported 15 nodes from data directory " + copy + " up to zxid 0x");
-            assertThat(imported.err()).contains("ephemeral nodes are not imported");
-            assertThat(ran("verify", copy).out()).startsWith("all 15 nodes are equal");
+            // The exit code 3 says that items are left out.
+            Ran imported = cliRunner.run("zk", "import", copy);
+            assertThat(imported.code()).isEqualTo(3);
+            assertThat(imported.out()).contains("all 15 items", "does not carry over: ephemeral nodes");
+            assertThat(cliRunner.run("zk", "verify", copy).out()).contains("all 15 items");
             // Numbers continue, and a container stays one.
             assertThat(ran("create", "/locks/n-", "--sequential").out()).startsWith("created /locks/n-0000000005");
             assertThat(ran("stat", "/locks", "-o", "json").out()).contains("\"kind\":\"container\"");
 
             Ran different = cliRunner.run("zk", "verify", copy);
             assertThat(different.code()).isEqualTo(1);
-            assertThat(different.out())
-                    .contains("/locks: created children (5, 6)", "n-0000000005: only in the cluster");
-            assertThat(cliRunner.run("zk", "import", copy).err()).contains("the cluster has znodes already");
-            ran("import", copy, "--replace");
-            ran("verify", copy);
+            assertThat(different.err()).contains("other content have znodes: /locks");
+            assertThat(cliRunner.run("zk", "import", copy).err()).contains("--replace overwrites it");
+            assertThat(cliRunner.run("zk", "import", copy, "--replace").out()).contains("all 15 items");
+            assertThat(cliRunner.run("zk", "ls", "/locks").out()).doesNotContain("n-0000000005");
         }
     }
 
@@ -113,7 +113,15 @@ class ZooKeeperTest {
             zooKeeper.fill();
             Stat before = old.exists("/app/config", false);
             cliRunner = CliRunner.of(served);
-            ran("import", zooKeeper.copyFiles(directory.resolve("copy")).toString());
+            assertThat(cliRunner
+                            .run(
+                                    "zk",
+                                    "import",
+                                    zooKeeper
+                                            .copyFiles(directory.resolve("copy"))
+                                            .toString())
+                            .out())
+                    .contains("are equal");
             String address = "127.0.0.1:" + served.protocolPort(0, "zookeeper");
             old.updateServerList(address);
             Waiting.until(() -> states.contains(KeeperState.Expired));

@@ -48,7 +48,7 @@ public final class ClientKeysTarget implements MigrationTarget {
                 .pairs();
         var item = MigrationItem.newBuilder().setName(name).setAbsent(found.isEmpty());
         for (KeyValue pair : found) {
-            item.setValue(ByteStrings.toByteString(pair.value()));
+            item.setValue(ByteStrings.toByteString(pair.value())).setVersion(pair.version());
             if (pair.lease() != 0) {
                 item.setHold(pair.lease() == scope.lease() ? MigrationItem.Hold.STAND_IN : MigrationItem.Hold.OWNED);
             }

@@ -2,7 +2,6 @@ package io.althing.platform.migration;
 
 import com.google.protobuf.ByteString;
 import io.althing.api.v1.MigrationItem;
-import io.althing.api.v1.ReadMigrationItemsResponse;
 import io.althing.api.v1.WriteMigrationItemsRequest;
 import io.althing.store.StoreView;
 import io.althing.store.command.Command;
@@ -52,17 +51,6 @@ public interface MigrationTarget {
     /// @throws io.althing.platform.error.RequestException if the result is a refusal
     default List<ByteString> deferred(CommandResult result) {
         return List.of();
-    }
-
-    /// Returns whether the names open at the switch before the follower has confirmed their last
-    /// changes. Only such a target accepts late writes.
-    default boolean isConfirmedLate() {
-        return false;
-    }
-
-    /// Returns the first names and prefixes for whose confirmation clients wait.
-    default ReadMigrationItemsResponse requested(StoreView store, MigrationScope scope) {
-        return ReadMigrationItemsResponse.getDefaultInstance();
     }
 
     /// Returns how many stand-ins there are.

@@ -11,6 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +38,11 @@ final class CliRunner {
 
     static CliRunner of(TestCluster cluster) {
         String endpoints = cluster.endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
-        return new CliRunner().with("ALTHING_ENDPOINTS", endpoints);
+        return new CliRunner()
+                .with("ALTHING_ENDPOINTS", endpoints)
+                .with(
+                        "XDG_STATE_HOME",
+                        Path.of("target", "state").toAbsolutePath().toString());
     }
 
     CliRunner with(String variable, String value) {

@@ -115,10 +115,6 @@ class LiveMigrationTest {
             }
 
             ctl(0, "switch " + name + " --when-idle 1");
-            // Until then, the follower takes a write to Consul for one of the last changes before the switch.
-            Polling.await(
-                    "all keys are confirmed",
-                    () -> !run.migration().getProgress().getUnconfirmed());
             administrator.write(2, "stray");
             Polling.await(
                     "the stray write is reported",

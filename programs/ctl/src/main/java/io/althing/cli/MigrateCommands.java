@@ -1,22 +1,23 @@
 package io.althing.cli;
 
 import io.althing.cli.command.CommandGroup;
-import io.althing.cli.importer.EtcdMigration;
 import io.althing.cli.migrate.apollo.ApolloMigration;
 import io.althing.cli.migrate.apollo.ApolloSystem;
 import io.althing.cli.migrate.consul.ConsulMigration;
 import io.althing.cli.migrate.consul.ConsulSystem;
 import io.althing.cli.migrate.etcd.EtcdConnector;
+import io.althing.cli.migrate.etcd.EtcdMigration;
 import io.althing.cli.migrate.live.LiveCommands;
-import io.althing.cli.migrate.live.SourceSystem;
+import io.althing.cli.migrate.live.SourceKind;
 import io.althing.cli.migrate.nacos.NacosMigration;
 import io.althing.cli.migrate.nacos.NacosSystem;
 import io.althing.cli.migrate.redis.RedisMigration;
 import io.althing.cli.migrate.rocketmq.RocketMqMigration;
-import io.althing.cli.migrate.services.BridgeCommands;
+import io.althing.cli.migrate.services.ConsulServices;
+import io.althing.cli.migrate.services.NacosServices;
 import io.althing.cli.migrate.zookeeper.EnsembleOptions;
+import io.althing.cli.migrate.zookeeper.ZooKeeperMigration;
 import io.althing.cli.terminal.Terminal;
-import io.althing.cli.zookeeper.ZooKeeperMigration;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
@@ -40,11 +41,17 @@ final class MigrateCommands {
                 .description("Copy the data of another system, from its files or while it runs.");
         List<Object> commands = new ArrayList<>(LiveCommands.of(terminal, MigrateCommands::systems));
         commands.add(from);
-        return BridgeCommands.addTo(CommandGroup.of(commands.toArray()), terminal);
+        return CommandGroup.of(commands.toArray());
     }
 
-    private static List<SourceSystem> systems() {
+    private static List<SourceKind> systems() {
         return List.of(
-                new EtcdConnector(), new EnsembleOptions(), new ConsulSystem(), new NacosSystem(), new ApolloSystem());
+                new EtcdConnector(),
+                new EnsembleOptions(),
+                new ConsulSystem(),
+                new NacosSystem(),
+                new ApolloSystem(),
+                new ConsulServices(),
+                new NacosServices());
     }
 }

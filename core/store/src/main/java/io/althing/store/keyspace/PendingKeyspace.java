@@ -37,6 +37,7 @@ public final class PendingKeyspace {
     private static final int SMALL_ROW_BYTES = 1 << 10;
 
     private final int number;
+    private final TreeMap<Bytes, Long> presetVersions = new TreeMap<>();
     private final VersionReader versionReader;
     private final PendingLeases leases;
     private final PendingAccounts accounts;
@@ -124,7 +125,8 @@ public final class PendingKeyspace {
             checkLeaseSize(lease, old, (long) key.length() + value.length());
         }
         long create = old == null ? at : old.createRevision;
-        var pair = new KeyValue(key, create, at, versionAfter(old, at), value, lease);
+        long version = presetVersions.get(key) instanceof Long preset ? preset : versionAfter(old, at);
+        var pair = new KeyValue(key, create, at, version, value, lease);
         long account = accounts.accountAfter(old == null ? 0 : old.account);
         index.put(old, new KeyEntry(pair, value.length(), KeyEntry.milestoneAfter(old, at), account));
         isPublished = false;
@@ -161,6 +163,15 @@ public final class PendingKeyspace {
             return 1;
         }
         return number != KeyspaceId.CLIENTS && old.modRevision == at ? old.version : old.version + 1;
+    }
+
+    /// Sets the version that the puts of a key get, until [#forgetPresetVersions].
+    public void presetVersion(Bytes key, long version) {
+        presetVersions.put(key, version);
+    }
+
+    public void forgetPresetVersions() {
+        presetVersions.clear();
     }
 
     /// Deletes keys that exist.

@@ -102,6 +102,11 @@ public interface Workspace extends KeyspaceView {
         throw new IllegalStateException("only the workspace of a whole state machine can raise the revision");
     }
 
+    /// Sets the version that a key of clients gets if a later part of the current batch puts it.
+    default void presetClientVersion(Bytes key, long version) {
+        throw new IllegalStateException("only the workspace of a whole state machine has the clients' keys");
+    }
+
     /// Returns the account of the user that a key is charged to; 0 for none.
     long accountOf(Bytes key);
 

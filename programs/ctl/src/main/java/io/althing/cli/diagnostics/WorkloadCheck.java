@@ -68,16 +68,26 @@ final class WorkloadCheck {
         // A member that is behind has old reports, so the youngest report counts.
         Map<String, Double> ages = new TreeMap<>();
         Map<String, Double> strays = new TreeMap<>();
+        Map<String, Double> stops = new TreeMap<>();
         for (MemberReport member : members) {
             member.metrics()
                     .with("althing_migration_report_age_seconds", "")
                     .forEach((labels, age) -> ages.merge(MetricsSample.valueOf(labels, "name"), age, Math::min));
             member.metrics()
+                    .with("althing_migration_stopped", "")
+                    .forEach((labels, stop) -> stops.merge(MetricsSample.valueOf(labels, "name"), stop, Math::max));
+            member.metrics()
                     .with("althing_migration_stray_writes", "")
                     .forEach((labels, count) -> strays.merge(MetricsSample.valueOf(labels, "name"), count, Math::max));
         }
         ages.forEach((name, age) -> {
-            if (age > FOLLOWER_SILENCE_SECONDS) {
+            if (stops.getOrDefault(name, 0.0) > 0) {
+                findings.add(Finding.unknown(
+                        "migration",
+                        name,
+                        "this migration has stopped, because one side is empty, older or another system",
+                        "`ctl migrate status` shows your choices"));
+            } else if (age > FOLLOWER_SILENCE_SECONDS) {
                 findings.add(Finding.warning(
                         "migration",
                         name,

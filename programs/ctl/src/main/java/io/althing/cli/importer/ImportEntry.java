@@ -6,7 +6,7 @@ import io.althing.client.kv.Bytes;
 ///
 /// @param line the number of the line on which the entry ends, starting at 1
 /// @param hadLease whether the key was attached to a lease in the source
-record ImportEntry(long line, Bytes key, Bytes value, boolean hadLease) {
+public record ImportEntry(long line, Bytes key, Bytes value, boolean hadLease) {
     int size() {
         return key.size() + value.size();
     }

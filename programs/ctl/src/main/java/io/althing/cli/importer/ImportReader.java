@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads keys and values one by one, from an input of any size. It accepts objects in the format of
 /// `get -o json`, and range responses of `etcdctl get -w json` and of the JSON gateway, which have
 /// keys and values in base64.
-final class ImportReader implements AutoCloseable {
+public final class ImportReader implements AutoCloseable {
     private static final String LIST = "kvs";
 
     private final SingleLineReader singleLineReader;
@@ -28,14 +28,13 @@ final class ImportReader implements AutoCloseable {
     private boolean isInList;
     private boolean hasMore;
 
-    ImportReader(Reader in) {
+    public ImportReader(Reader in) {
         this.singleLineReader = new SingleLineReader(in);
         this.json = new JsonReader(singleLineReader);
     }
 
     /// Returns the next key, or null at the end.
-    @Nullable
-    ImportEntry next() throws IOException, ImportFormatException {
+    public @Nullable ImportEntry next() throws IOException, ImportFormatException {
         try {
             while (isInList || singleLineReader.hasMore()) {
                 ImportEntry importEntry = isInList ? nextOfList() : begin();
@@ -58,7 +57,7 @@ final class ImportReader implements AutoCloseable {
 
     /// Returns whether the last range response was truncated by a limit, as its field `more`
     /// indicates.
-    boolean lacksKeys() {
+    public boolean lacksKeys() {
         return hasMore;
     }
 

@@ -6,7 +6,7 @@ package io.althing.cli.importer;
 /// @param bytes the total size of those keys and their values
 /// @param existing the number of keys that already existed and were not changed
 /// @param leases how many of the keys in `keys` had a lease in the source
-record ImportSummary(long keys, long bytes, long existing, long leases) {
+public record ImportSummary(long keys, long bytes, long existing, long leases) {
     static final ImportSummary NOTHING = new ImportSummary(0, 0, 0, 0);
 
     ImportSummary written(ImportEntry importEntry) {

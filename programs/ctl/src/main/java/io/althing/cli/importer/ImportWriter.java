@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /// Writes keys in order, many per transaction. Not thread-safe.
-final class ImportWriter {
+public final class ImportWriter {
     /// The maximum number of keys in a batch. This and the size below stay under the members'
     /// default limits of 128 operations and 1.5 MiB per transaction.
     private static final int KEYS_MAX = 100;
@@ -26,7 +26,7 @@ final class ImportWriter {
     private static final long BYTES_MAX = 512 * 1024;
 
     /// What to do with a key.
-    enum Mode {
+    public enum Mode {
         WRITE,
         WRITE_IF_ABSENT,
         /// Writes nothing, and only checks whether the key exists. A dry run uses this mode.
@@ -45,7 +45,7 @@ final class ImportWriter {
     /// Creates a writer with an empty batch.
     ///
     /// @param progress receives the counts after each transaction
-    ImportWriter(Kv kv, Mode mode, Consumer<ImportSummary> progress) {
+    public ImportWriter(Kv kv, Mode mode, Consumer<ImportSummary> progress) {
         this.kv = kv;
         this.mode = mode;
         this.progress = progress;
@@ -64,7 +64,7 @@ final class ImportWriter {
     ///
     /// @throws AlthingException if a transaction fails. [#open()] then returns the unconfirmed
     ///     keys, and [#tally()] counts the earlier keys.
-    void add(ImportEntry importEntry) {
+    public void add(ImportEntry importEntry) {
         // A transaction may write a key only once.
         if (batch.size() >= keysMax || bytes + importEntry.size() > BYTES_MAX || keys.contains(importEntry.key())) {
             flush();
@@ -75,7 +75,7 @@ final class ImportWriter {
     }
 
     /// Writes the remaining keys. Fails as [#add] does.
-    void flush() {
+    public void flush() {
         while (!batch.isEmpty()) {
             int count = Math.min(batch.size(), keysMax);
             List<ImportEntry> some = List.copyOf(batch.subList(0, count));

@@ -5,6 +5,7 @@ import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
+import io.althing.cli.migrate.zookeeper.ZooKeeperMigration;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.Terminal;
@@ -34,8 +35,8 @@ public final class ZooKeeperCommands {
                 new ZnodeWriteCommands.Rm(terminal),
                 new ZnodeWriteCommands.Rmr(terminal),
                 new Sessions(terminal),
-                new ImportZnodesCommand(terminal),
-                new VerifyCommand(terminal));
+                ZooKeeperMigration.asImport(terminal),
+                ZooKeeperMigration.asVerify(terminal));
     }
 
     private static final class Ls extends ClusterCommand {

@@ -85,7 +85,7 @@ public final class RealZooKeeper implements AutoCloseable {
     }
 
     /// The files of a directory whose names have this prefix, in order.
-    static List<Path> files(Path directory, String prefix) throws IOException {
+    public static List<Path> files(Path directory, String prefix) throws IOException {
         try (Stream<Path> all = Files.list(directory.resolve("version-2"))) {
             return all.filter(each -> each.getFileName().toString().startsWith(prefix))
                     .sorted()

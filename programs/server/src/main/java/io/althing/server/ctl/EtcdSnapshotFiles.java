@@ -1,6 +1,6 @@
 package io.althing.server.ctl;
 
-import io.althing.cli.importer.EtcdSnapshots;
+import io.althing.cli.migrate.etcd.EtcdSnapshots;
 import io.althing.client.admin.Permission;
 import io.althing.client.kv.Bytes;
 import io.althing.client.kv.KeyValue;

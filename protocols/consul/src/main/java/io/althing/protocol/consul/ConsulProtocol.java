@@ -1,6 +1,5 @@
 package io.althing.protocol.consul;
 
-import io.althing.feature.consul.service.ConfirmationWaits;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.endpoint.HttpEndpoint;
@@ -47,15 +46,8 @@ final class ConsulProtocol implements Protocol {
         var authenticator = new ConsulAuthenticator(context);
         var memory = new ResponseMemory(context.responseMemory());
         this.otherDatacenters = new OtherDatacenters(context, memory);
-        var environment = new ApiEnvironment(
-                context,
-                authenticator,
-                queries,
-                new ConfirmationWaits(context),
-                memory,
-                otherDatacenters,
-                metrics,
-                ready);
+        var environment = new ApiEnvironment(context, authenticator, queries, memory, otherDatacenters, metrics, ready);
+
         this.api = new ConsulApi(environment, routes(isBootstrapOpen));
     }
 

@@ -49,6 +49,9 @@ final class StreamWatchers implements AutoCloseable {
     /// The most polls in one run. After that, other streams get the thread.
     private static final int POLLS_MAX = 64;
 
+    private static final String COPIED =
+            "althing: these keys are read-only here, because a live migration copies them from etcd: watch them there";
+
     /// The stream to which the watchers send their responses.
     interface WatchOutput {
         boolean isReady();
@@ -195,6 +198,9 @@ final class StreamWatchers implements AutoCloseable {
         if (range.isEmpty()) {
             return EtcdErrors.WATCH_RANGE_EMPTY;
         }
+        if (isCopied(range)) {
+            return COPIED;
+        }
         if (request.getStartRevision() < 0) {
             return RequestErrors.COMPACTED;
         }
@@ -250,6 +256,29 @@ final class StreamWatchers implements AutoCloseable {
         }
     }
 
+    private boolean isCopied(KeyRange range) {
+        List<KeyRange> copied = member.store().readOnlyKeys();
+        return !copied.isEmpty() && copied.stream().anyMatch(range::overlaps);
+    }
+
+    /// Cancels a watcher of keys that a migration copies from etcd. The copies leave events out, and
+    /// have revisions from which a watch at etcd would skip further events.
+    private void cancelIfCopied(Watch watch) {
+        if (watch.isOpen && isCopied(watch.range)) {
+            watches.remove(watch.id);
+            close(watch);
+            call.send(responses.canceled(watch.id, 0).toBuilder()
+                    .setCancelReason(COPIED)
+                    .build());
+        }
+    }
+
+    private void cancelCopied() {
+        if (!member.store().readOnlyKeys().isEmpty()) {
+            List.copyOf(watches.values()).forEach(this::cancelIfCopied);
+        }
+    }
+
     private long freeId() {
         while (watches.containsKey(nextId)) {
             nextId++;
@@ -275,6 +304,7 @@ final class StreamWatchers implements AutoCloseable {
         // Read the revision before checking the watchers, so that synced watchers have delivered all events up to
         // it.
         long revision = member.watches().revision();
+        cancelCopied();
         for (Watch watch : watches.values()) {
             if (!isSynced(watch)) {
                 // Drop the request if the watcher starts at a future revision, which could delay the response
@@ -300,6 +330,7 @@ final class StreamWatchers implements AutoCloseable {
             return;
         }
         long revision = member.watches().revision();
+        cancelCopied();
         for (Watch watch : watches.values()) {
             if (watch.wantsProgress && watch.isIdle && !watch.isQueued && isSynced(watch)) {
                 call.send(responses.progress(watch.id, revision));
@@ -341,6 +372,7 @@ final class StreamWatchers implements AutoCloseable {
         PollResult polled = watcher.poll(POLL_BYTES_MAX);
         // Check permissions after the poll, so that no event from after a revocation is sent.
         cancelRevoked();
+        cancelIfCopied(watch);
         if (!watch.isOpen) {
             return;
         }

@@ -37,8 +37,7 @@ record Gap(String from, List<String> to, String reason) {
             of(
                     "cli.",
                     "migrate.zookeeper.Ensemble migrate.zookeeper.TreeFeed migrate.zookeeper.TreeWrites"
-                            + " migrate.zookeeper.ZooKeeperSource zookeeper.ZooKeeperDataDirectory"
-                            + " zookeeper.ZooKeeperRecords",
+                            + " migrate.zookeeper.ZooKeeperSource migrate.zookeeper.ZooKeeperDataDirectory",
                     "org.apache.zookeeper. org.apache.jute.",
                     "the launcher runs `migrate`, `zk import` and `zk verify` with althing.jar"));
 

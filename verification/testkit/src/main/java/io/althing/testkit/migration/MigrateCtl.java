@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,8 +86,13 @@ public final class MigrateCtl implements AutoCloseable {
     }
 
     public MigrateCtl(TestCluster cluster, String sourcePassword) {
-        this.environment =
-                Map.of("ALTHING_ENDPOINTS", String.join(",", cluster.urls()), "ALTHING_FROM_PASSWORD", sourcePassword);
+        this.environment = Map.of(
+                "XDG_STATE_HOME",
+                Path.of("target", "state").toAbsolutePath().toString(),
+                "ALTHING_ENDPOINTS",
+                String.join(",", cluster.urls()),
+                "ALTHING_FROM_PASSWORD",
+                sourcePassword);
     }
 
     /// Starts `ctl migrate` with these words, which are separated by spaces.

@@ -309,24 +309,10 @@ public final class MigrationRun implements AutoCloseable {
             load.slowDown(SLOWDOWN);
         }
         String output = output(command, 0).strip();
-        long ended = System.nanoTime();
         load.awaitSide(isSwitch);
-        // Until then, a write may have to wait for the follower.
-        if (migration().getProgress().getUnconfirmed()) {
-            Polling.isTrueWithin(
-                    LIMIT,
-                    Duration.ofMillis(100),
-                    () -> !migration().getProgress().getUnconfirmed());
-            log.accept("all keys were confirmed " + (System.nanoTime() - ended) / 1_000_000 + " ms after the switch");
-        }
         Duration pause = load.takeLongestPause();
         log.accept(output + "\nwrites paused for " + pause.toMillis() + " ms, and the slowest write took "
                 + load.takeSlowestWrite().toMillis() + " ms");
-        follower()
-                .output()
-                .lines()
-                .filter(line -> line.startsWith("steps of the "))
-                .forEach(log);
         return pause;
     }
 

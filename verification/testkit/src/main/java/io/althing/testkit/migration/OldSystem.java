@@ -263,6 +263,25 @@ public final class OldSystem implements AutoCloseable {
         Polling.await(kind.label() + " has a leader", () -> leader() >= 0);
     }
 
+    /// Kills all members, and starts them again without their data, as after the loss of the disks.
+    public void comeBackEmpty(Path folder) throws IOException {
+        close();
+        for (int i = 0; i < size; i++) {
+            running.set(
+                    i,
+                    program(i, Files.createTempDirectory(folder, "empty"))
+                            .logTo(folder.resolve("empty" + i + ".log"))
+                            .start());
+        }
+        Polling.await(kind.label() + " has a leader", () -> leader() >= 0);
+        secure();
+    }
+
+    /// Connects to etcd as `root` or as `app`.
+    public Althing etcd(String user) {
+        return etcd(addresses(), user);
+    }
+
     /// Deletes etcd's history. The other systems have none from which a follower could continue.
     public void compact() {
         if (kind == Kind.ETCD) {

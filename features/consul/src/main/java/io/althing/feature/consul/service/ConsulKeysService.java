@@ -46,25 +46,19 @@ public final class ConsulKeysService extends ConsulKeysGrpc.ConsulKeysImplBase {
     private static final int LIST_MAX = 1_000;
 
     private final StateAccess<ConsulRequest> state;
-    private final ConfirmationWaits confirmations;
 
     public ConsulKeysService(ProtocolContext context) {
         this.state = context.access(ConsulModule.MACHINE);
-        this.confirmations = new ConfirmationWaits(context);
     }
 
     private <T> CompletableFuture<T> read(
             Caller caller, ReadPermission permission, KeyScope name, Function<KeyspaceView, T> read) {
-        return confirmations.run(
-                caller,
-                name,
-                () -> state.read(caller, permission, keys -> {
-                    // The names that can be requested are limited, so a list that shows nothing must not use one.
-                    if (!Confirmations.hasAll(keys, List.of(name)) && state.mayRead(caller, toReadPartOf(name))) {
-                        throw Confirmations.refusal();
-                    }
-                    return read.apply(keys);
-                }));
+        return state.read(caller, permission, keys -> {
+            if (!Confirmations.hasAll(keys, List.of(name)) && state.mayRead(caller, toReadPartOf(name))) {
+                throw Confirmations.refusal();
+            }
+            return read.apply(keys);
+        });
     }
 
     private static ReadPermission toRead(String key) {
@@ -179,10 +173,6 @@ public final class ConsulKeysService extends ConsulKeysGrpc.ConsulKeysImplBase {
 
     private CompletableFuture<ConsulChangeResponse> write(KvOperation operation) {
         Caller caller = currentCaller();
-        return confirmations.run(caller, KeyScope.of(List.of(operation)).getFirst(), () -> write(caller, operation));
-    }
-
-    private CompletableFuture<ConsulChangeResponse> write(Caller caller, KvOperation operation) {
         var request = new ConsulRequest.Execute(List.of(operation));
         return state.write(caller, request, ConsulResponse.class, (response, revision) -> {
             if (response instanceof ConsulResponse.Failed(var errors)) {

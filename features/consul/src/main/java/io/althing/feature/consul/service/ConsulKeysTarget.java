@@ -2,15 +2,11 @@ package io.althing.feature.consul.service;
 
 import com.google.protobuf.ByteString;
 import io.althing.api.v1.MigrationItem;
-import io.althing.api.v1.ReadMigrationItemsResponse;
 import io.althing.api.v1.WriteMigrationItemsRequest;
-import io.althing.feature.consul.state.Confirmations;
 import io.althing.feature.consul.state.ConsulModule;
 import io.althing.feature.consul.state.ConsulRequest;
-import io.althing.feature.consul.state.ConsulRequest.ConfirmKeys.Stage;
 import io.althing.feature.consul.state.ConsulRequest.Copy;
 import io.althing.feature.consul.state.ConsulView;
-import io.althing.feature.consul.state.KeyScope;
 import io.althing.feature.consul.state.KvEntry;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.migration.MigrationScope;
@@ -19,7 +15,6 @@ import io.althing.store.StoreView;
 import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -86,37 +81,7 @@ public final class ConsulKeysTarget implements MigrationTarget {
                     item.getFlags(),
                     item.getLockIndex()));
         }
-        if (!request.getLast() && !request.getLate()) {
-            return ConsulModule.MACHINE.command(new ConsulRequest.CopyKeys(scope.lease(), keys));
-        }
-        Stage stage = !request.getLate() ? Stage.BEGIN : request.getLast() ? Stage.END : Stage.CONTINUE;
-        if (stage == Stage.BEGIN && (!keys.isEmpty() || request.getRelease())) {
-            throw new IllegalArgumentException("the last write before a switch from Consul must be empty");
-        }
-        List<KeyScope> names = new ArrayList<>();
-        request.getConfirmedNamesList().forEach(name -> names.add(new KeyScope(false, name.toStringUtf8())));
-        request.getConfirmedPrefixesList().forEach(name -> names.add(new KeyScope(true, name.toStringUtf8())));
-        if (!names.stream().allMatch(name -> name.key().startsWith(scope.prefix()))) {
-            throw new IllegalArgumentException("a confirmed name lacks the prefix of the migration");
-        }
-        return ConsulModule.MACHINE.command(
-                new ConsulRequest.ConfirmKeys(scope.lease(), scope.prefix(), stage, keys, names));
-    }
-
-    @Override
-    public boolean isConfirmedLate() {
-        return true;
-    }
-
-    @Override
-    public ReadMigrationItemsResponse requested(StoreView store, MigrationScope scope) {
-        KeyspaceView keys = store.keys(ConsulModule.NUMBER);
-        var response = ReadMigrationItemsResponse.newBuilder();
-        Confirmations.requested(keys, scope.prefix(), false)
-                .forEach(key -> response.addRequestedNames(ByteString.copyFromUtf8(key)));
-        Confirmations.requested(keys, scope.prefix(), true)
-                .forEach(key -> response.addRequestedPrefixes(ByteString.copyFromUtf8(key)));
-        return response.build();
+        return ConsulModule.MACHINE.command(new ConsulRequest.CopyKeys(scope.lease(), keys));
     }
 
     private static Copy copy(MigrationItem item, boolean isRelease) {

@@ -11,7 +11,6 @@ import io.althing.platform.state.Empty;
 import io.althing.platform.state.RefusalException;
 import io.althing.platform.state.Row;
 import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
@@ -24,6 +23,9 @@ import java.util.List;
 /// at once, but as *unconfirmed*. A request for an unconfirmed key is held back, and the follower
 /// copies and confirms that key first. After its walk, the follower confirms all other keys.
 /// A confirmed key is never copied again, because clients may have changed it here.
+///
+/// Only followers of Althing 1.0 make keys unconfirmed. This class remains to apply their entries
+/// of the log, and to refuse requests for such keys.
 public final class Confirmations {
     /// So many names are confirmed on request. Further requests wait until all keys are confirmed.
     static final int NAMES_MAX = 20_000;
@@ -110,25 +112,6 @@ public final class Confirmations {
     /// Returns whether a [ConsulRequest.RequestKeys] for these names would have an effect.
     public static boolean mayRequest(KeyspaceView keys, List<KeyScope> names) {
         return missing(keys, names).stream().anyMatch(each -> mayRequest(keys, each.name()));
-    }
-
-    /// Returns the ranges in which a row changes before [#hasAll] becomes true for these names.
-    public static List<KeyRange> changes(KeyspaceView keys, List<KeyScope> names) {
-        List<KeyRange> ranges = new ArrayList<>(
-                List.of(UNCONFIRMED.all().range(), CONFIRMED.where(true).range()));
-        missing(keys, names).stream()
-                .map(Missing::name)
-                .filter(name -> !name.isPrefix())
-                .limit(1)
-                .forEach(name -> ranges.add(KeyRange.single(CONFIRMED.bytesOf(name))));
-        return ranges;
-    }
-
-    /// Returns the first keys, or the first prefixes, of a migration for which clients wait.
-    public static List<String> requested(KeyspaceView keys, String prefix, boolean arePrefixes) {
-        return REQUESTED.startingWith(arePrefixes, prefix).keys(keys, ConsulRequest.CONFIRMED_NAMES_MAX).stream()
-                .map(KeyScope::key)
-                .toList();
     }
 
     static void request(List<KeyScope> names, Workspace keys) {

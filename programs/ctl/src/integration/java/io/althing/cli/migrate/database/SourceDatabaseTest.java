@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.althing.cli.migrate.live.NameFeed;
+import io.althing.cli.migrate.engine.NameFeed;
+import io.althing.cli.migrate.engine.Waits;
 import io.althing.cli.migrate.live.SourceSystem.Location;
-import io.althing.cli.migrate.live.Waits;
 import io.althing.testkit.database.DatabaseKind;
 import io.althing.testkit.database.DatabaseServer;
 import io.althing.testkit.process.Polling;
@@ -142,12 +142,12 @@ class SourceDatabaseTest {
         var triggers = List.of(new WriteGate.Trigger("changes", "INSERT", "NEW.name <> 'other'", WriteGate.OWN_FENCE));
         var old = new WriteGate(database, new Location("test", "", ""));
         var gate = new WriteGate(database, new Location("test", "", ""));
-        old.setFence(1);
+        old.replaceMark("", "first");
         old.close(triggers);
         old.open();
         client.run("BEGIN; INSERT INTO changes (name) VALUES ('in time')");
-        gate.setFence(2);
         commitWhileWaiting(() -> {
+            gate.replaceMark("first", "second");
             gate.close(triggers);
             return true;
         });

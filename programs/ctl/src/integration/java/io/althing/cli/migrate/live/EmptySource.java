@@ -1,12 +1,32 @@
 package io.althing.cli.migrate.live;
 
 import com.google.protobuf.ByteString;
+import io.althing.api.v1.Migration;
 import io.althing.api.v1.MigrationItem;
+import io.althing.cli.command.CommonOptions;
+import io.althing.cli.migrate.engine.ClusterCalls;
+import io.althing.cli.migrate.engine.Findings;
+import io.althing.cli.migrate.engine.Follower;
+import io.althing.cli.migrate.engine.Ledger;
+import io.althing.cli.migrate.engine.MigrationSource;
+import io.althing.cli.migrate.engine.NameFeed;
+import io.althing.cli.migrate.engine.Replication;
+import io.althing.cli.terminal.Terminal;
+import io.althing.client.migration.Migrations;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// A source without items that can be closed. Tests override the call that they need to control.
 class EmptySource implements MigrationSource, NameFeed {
+    private static final PrintStream SILENT = new PrintStream(OutputStream.nullOutputStream());
+
+    private String marks = "";
+
     @Override
     public ByteString planLock() {
         return ByteString.copyFromUtf8("plan");
@@ -23,7 +43,7 @@ class EmptySource implements MigrationSource, NameFeed {
     }
 
     @Override
-    public List<ByteString> write(List<MigrationItem> items) {
+    public List<ByteString> write(List<MigrationItem> items, long numberMax) {
         return List.of();
     }
 
@@ -61,7 +81,28 @@ class EmptySource implements MigrationSource, NameFeed {
     public void release(List<MigrationItem> items) {}
 
     @Override
-    public void fence(long fence) {}
+    public synchronized String mark() {
+        return marks;
+    }
+
+    @Override
+    public synchronized void replaceMark(String expected, String next) throws IOException {
+        if (!marks.equals(expected)) {
+            throw new IOException("another mark");
+        }
+        marks = next;
+    }
+
+    Follower follower(Migrations calls, Migration migration, String name) {
+        var ledger = new Ledger(
+                ClusterCalls.of(calls),
+                migration,
+                new FollowerProcess(
+                        new CommonOptions(new Terminal(InputStream.nullInputStream(), SILENT, SILENT, Map.of(), null)),
+                        migration),
+                name);
+        return new Follower(ledger, new Replication(ledger, this));
+    }
 
     @Override
     public void check(Findings findings) {}

@@ -1,12 +1,13 @@
 package io.althing.cli.migrate.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.althing.api.v1.BeginMigrationRequest;
 import io.althing.api.v1.Migration;
 import io.althing.api.v1.MoveMigrationRequest;
+import io.althing.cli.migrate.engine.ClusterCalls;
+import io.althing.cli.migrate.engine.Follower;
 import io.althing.client.migration.Migrations;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class ReplacedFollowerTest {
     @Test
-    void aLockThatArrivesAfterTheSuccessorHasOpenedTheSourceIsUndone() {
+    void aLockThatArrivesAfterTheSuccessorHasOpenedTheSourceIsUndone() throws Exception {
         var source = new SlowlyClosingSource();
         var threads = Executors.newFixedThreadPool(2);
         try (var cluster = TestCluster.inJvm(1)) {
@@ -33,7 +34,8 @@ class ReplacedFollowerTest {
                                 .setSource("old:2379")
                                 .build())
                         .await();
-                Future<?> first = threads.submit(new Follower(calls, begun, source, "old:2379", _ -> {})::run);
+                Future<?> first = threads.submit(
+                        () -> source.follower(calls, begun, "first").run(false));
                 Polling.await("the first copy ends", () -> current(calls).getPhase() == Migration.Phase.FOLLOWING);
                 calls.move(MoveMigrationRequest.newBuilder()
                                 .setName("old")
@@ -43,13 +45,14 @@ class ReplacedFollowerTest {
                         .await();
                 source.isClosing.join();
 
-                threads.execute(new Follower(calls, current(calls), source, "old:2379", _ -> {})::run);
+                var _ = threads.submit(
+                        () -> source.follower(calls, current(calls), "second").run(false));
                 Polling.await(
                         "the successor opens the source",
                         () -> current(calls).getProgress().getSourceLock().isEmpty());
                 source.mayClose.complete(null);
 
-                assertThatThrownBy(first::get).hasMessageContaining("has taken over");
+                assertThat(first.get()).isEqualTo(Follower.End.REPLACED);
                 assertThat(source.isClosed).isFalse();
             } finally {
                 source.mayClose.complete(null);
@@ -60,7 +63,7 @@ class ReplacedFollowerTest {
     }
 
     private static Migration current(Migrations calls) {
-        return Follower.find(calls, "old").orElseThrow();
+        return ClusterCalls.of(calls).find("old").orElseThrow();
     }
 
     /// An empty source whose `lock` takes effect only when the test allows it.
@@ -70,7 +73,7 @@ class ReplacedFollowerTest {
         volatile boolean isClosed;
 
         @Override
-        public void lock(ByteString plan) {
+        public void lock(ByteString plan, boolean isRepeated) {
             isClosing.complete(null);
             mayClose.join();
             isClosed = true;

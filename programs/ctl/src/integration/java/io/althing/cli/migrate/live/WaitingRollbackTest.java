@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.api.v1.BeginMigrationRequest;
 import io.althing.api.v1.Migration;
+import io.althing.cli.migrate.engine.ClusterCalls;
 import io.althing.client.migration.Migrations;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.migration.MigrateCtl;
@@ -33,10 +34,11 @@ class WaitingRollbackTest {
                                 .setSource("old:2379")
                                 .build())
                         .await();
-                threads.execute(new Follower(calls, begun, source, "old:2379", _ -> {})::run);
+                var _ = threads.submit(
+                        () -> source.follower(calls, begun, "follower").run(false));
                 Polling.await(
                         "the first copy ends",
-                        () -> Follower.find(calls, "old").orElseThrow().getPhase() == Migration.Phase.FOLLOWING);
+                        () -> ClusterCalls.of(calls).find("old").orElseThrow().getPhase() == Migration.Phase.FOLLOWING);
                 ctl.run(0, "switch");
 
                 var first = ctl.start("rollback").awaitOutput("it is 5000 behind");
@@ -44,10 +46,8 @@ class WaitingRollbackTest {
                         .contains("clients write to the cluster", "it is 5000 behind", "reduce or stop");
                 assertThat(ctl.run(1, "finish")).contains("a rollback is waiting");
                 first.kill();
-                Polling.await("the source is no longer watched in full", () -> isComparing(calls));
                 assertThat(ctl.run(1, "rollback --wait 1"))
                         .containsPattern("not ready after 1 s.*5000 behind.*reduce or stop.*write to the cluster");
-                Polling.await("a complete take lets `finish` go on", () -> !isComparing(calls));
 
                 var last = ctl.start("rollback").awaitOutput("it is 5000 behind");
                 source.gap = 0;
@@ -58,10 +58,6 @@ class WaitingRollbackTest {
                 threads.close();
             }
         }
-    }
-
-    private static boolean isComparing(Migrations calls) {
-        return Follower.find(calls, "old").orElseThrow().getProgress().getComparing();
     }
 
     private static final class LaggingSource extends EmptySource {

@@ -264,20 +264,6 @@ public final class ApiCall {
         environment.queries().answer(this, query, keys);
     }
 
-    /// Continues the handler when the follower of a live migration has confirmed these names. If
-    /// that takes too long, the client gets an error.
-    public void afterConfirmation(List<KeyScope> names, Runnable next) {
-        var confirmed = environment.confirmations().await(caller, names);
-        onDisconnect(() -> confirmed.cancel(false));
-        var _ = confirmed.whenComplete((_, failure) -> {
-            if (failure == null) {
-                run(next);
-            } else if (!confirmed.isCancelled()) {
-                fail(failure);
-            }
-        });
-    }
-
     /// Writes a command on behalf of the caller. If the write fails, the client gets the error.
     ///
     /// @param done receives the result and responds; it may throw an [ApiException]. The result can

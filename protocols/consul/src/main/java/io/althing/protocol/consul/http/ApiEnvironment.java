@@ -1,6 +1,5 @@
 package io.althing.protocol.consul.http;
 
-import io.althing.feature.consul.service.ConfirmationWaits;
 import io.althing.node.Member;
 import io.althing.platform.Datacenters;
 import io.althing.platform.ProtocolContext;
@@ -15,7 +14,7 @@ public record ApiEnvironment(
         ProtocolContext context,
         ConsulAuthenticator authenticator,
         QueryRunner queries,
-        ConfirmationWaits confirmations,
+
         ResponseMemory memory,
         OtherDatacenters otherDatacenters,
         ApiMetrics metrics,

@@ -89,7 +89,7 @@ public final class QueryRunner {
         /// checks the confirmation, because a migration can switch while the query waits.
         private Optional<Runnable> next(KeyspaceView keys, boolean isOver) {
             if (name instanceof KeyScope needed && !Confirmations.hasAll(keys, List.of(needed)) && mayRead(needed)) {
-                return Optional.of(() -> call.afterConfirmation(List.of(needed), () -> begin(isOver)));
+                throw Confirmations.refusal();
             }
             return result(keys, isOver).map(response -> () -> call.respond(response));
         }

@@ -3,7 +3,6 @@ package io.althing.protocol.consul.kv;
 import com.google.gson.JsonPrimitive;
 import io.althing.feature.consul.state.ConsulRequest;
 import io.althing.feature.consul.state.ConsulResponse;
-import io.althing.feature.consul.state.KeyScope;
 import io.althing.feature.consul.state.KvOperation;
 import io.althing.feature.consul.state.KvOperation.Verb;
 import io.althing.protocol.consul.http.ApiCall;
@@ -69,8 +68,7 @@ final class KvWrites {
     private static void execute(ApiCall call, KvOperation operation) {
         ConsulCommands.write(call, new ConsulRequest.Execute(List.of(operation)), response -> {
             if (response instanceof ConsulResponse.Failed failed && failed.isUnconfirmed()) {
-                call.afterConfirmation(KeyScope.of(List.of(operation)), () -> execute(call, operation));
-                return;
+                throw new ApiException(500, failed.errors().getFirst().refusal().message());
             }
             boolean isDone = !response.isRefusal();
             if (response instanceof ConsulResponse.Failed(var errors)

@@ -7,7 +7,6 @@ import io.althing.feature.consul.state.ConsulModule;
 import io.althing.feature.consul.state.ConsulRequest;
 import io.althing.feature.consul.state.ConsulResponse;
 import io.althing.feature.consul.state.ConsulView;
-import io.althing.feature.consul.state.KeyScope;
 import io.althing.feature.consul.state.KvEntry;
 import io.althing.feature.consul.state.KvOperation;
 import io.althing.feature.registry.state.RegistryModule;
@@ -54,18 +53,13 @@ final class TransactionCall {
     private final SortedMap<Integer, Iterable<JsonObject>> results = new TreeMap<>();
     private final SortedMap<Integer, String> errors = new TreeMap<>();
 
-    private boolean hasUnconfirmedKeys;
-
     private TransactionCall(ApiCall call, List<TransactionStep> steps) {
         this.call = call;
         this.steps = steps;
     }
 
     static void execute(ApiCall call) {
-        execute(call, TxnBodyParser.parse(call));
-    }
-
-    private static void execute(ApiCall call, List<TransactionStep> steps) {
+        List<TransactionStep> steps = TxnBodyParser.parse(call);
         call.readWithin((store, budget) -> new TransactionCall(call, steps).begin(store, budget));
     }
 
@@ -192,7 +186,9 @@ final class TransactionCall {
                             () -> found.stream().map(TransactionCall::result).iterator());
                 }
             }
-            case ConsulResponse.Failed failed when failed.isUnconfirmed() -> hasUnconfirmedKeys = true;
+            case ConsulResponse.Failed failed
+            when failed.isUnconfirmed() ->
+                throw new ApiException(500, failed.errors().getFirst().refusal().message());
             case ConsulResponse.Failed(var failures) ->
                 failures.forEach(failure -> errors.put(
                         keyPositions.get(failure.operation()), failure.refusal().message()));
@@ -245,10 +241,7 @@ final class TransactionCall {
     }
 
     private void respond() {
-        if (hasUnconfirmedKeys) {
-            call.afterConfirmation(KeyScope.of(onKeys), () -> execute(call, steps));
-            return;
-        }
+
         if (errors.isEmpty()) {
             call.respond(success());
             return;

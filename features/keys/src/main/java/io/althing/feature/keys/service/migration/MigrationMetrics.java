@@ -16,6 +16,12 @@ final class MigrationMetrics {
             String phase = each.getPhase().name().toLowerCase(Locale.ROOT).replace('_', '-');
             out.sample(1, "name", each.getName(), "kind", each.getKind(), "phase", phase);
         }
+        samples(
+                out.gauge(
+                        "althing_migration_stopped",
+                        "1 if a migration has stopped because one of its sides has gone back in time."),
+                migrations,
+                each -> each.getProgress().getStopped() ? 1 : 0);
         // The reported lag would stay small for ever after the follower has stopped.
         samples(
                 out.gauge("althing_migration_lag_seconds", "All changes older than this are copied by a migration."),

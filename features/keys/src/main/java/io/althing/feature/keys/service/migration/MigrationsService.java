@@ -38,6 +38,7 @@ import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.migration.MigrationItems;
 import io.althing.platform.migration.MigrationScope;
 import io.althing.platform.migration.MigrationTarget;
+import io.althing.platform.read.OwnState;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.state.Refusal;
@@ -57,13 +58,30 @@ import java.util.function.Function;
 
 /// Implements the gRPC service `althing.v1.Migrations`.
 public final class MigrationsService extends MigrationsGrpc.MigrationsImplBase {
-    private final StateAccess<MigrationOperation> state;
+    private final Reads reads;
     private final Member member;
     private final Map<String, MigrationTarget> targets = new TreeMap<>();
 
+    /// Reads the records of the migrations linearizably, if the current caller is root.
+    public interface Reads {
+        <T> CompletableFuture<T> read(Function<KeyspaceView, T> read);
+    }
+
     public MigrationsService(ProtocolContext context) {
-        this.state = context.access(MigrationModule.MACHINE);
-        this.member = context.member();
+        this(context.member(), new Reads() {
+            private final StateAccess<MigrationOperation> state = context.access(MigrationModule.MACHINE);
+
+            @Override
+            public <T> CompletableFuture<T> read(Function<KeyspaceView, T> read) {
+                return state.read(currentCaller(), ReadPermission.ROOT, read);
+            }
+        });
+    }
+
+    /// Creates the service without a server around it, as the simulator needs it.
+    public MigrationsService(Member member, Reads reads) {
+        this.reads = reads;
+        this.member = member;
         Features.installed().stream()
                 .flatMap(feature -> feature.migrationTargets().stream())
                 .forEach(target -> targets.put(target.kind(), target));
@@ -77,13 +95,13 @@ public final class MigrationsService extends MigrationsGrpc.MigrationsImplBase {
     }
 
     private <T> CompletableFuture<T> read(Function<KeyspaceView, T> read) {
-        return state.read(currentCaller(), ReadPermission.ROOT, read);
+        return reads.read(read);
     }
 
     private CompletableFuture<Migration> change(Caller caller, MigrationOperation operation) {
-        return state.write(caller, operation, MigrationModule.Changed.class)
-                .thenApply(changed ->
-                        message(operation.name(), changed.migration()).build());
+        return ModuleRequests.send(member, MigrationModule.MACHINE.command(caller, operation))
+                .thenApply(changed -> message(operation.name(), ((MigrationModule.Changed) changed).migration())
+                        .build());
     }
 
     private Migration.Builder message(String name, MigrationRecord stored) {
@@ -135,7 +153,7 @@ public final class MigrationsService extends MigrationsGrpc.MigrationsImplBase {
     /// Writes the metrics of all migrations, as far as this member has applied their reports.
     public void writeMetrics(PrometheusText out) {
         List<Migration> all = new ArrayList<>();
-        state.readNow(keys -> {
+        OwnState.read(member, MigrationModule.MACHINE.number(), keys -> {
             MigrationModule.MIGRATIONS
                     .all()
                     .scan(keys)
@@ -181,16 +199,25 @@ public final class MigrationsService extends MigrationsGrpc.MigrationsImplBase {
 
     @Override
     public void report(ReportMigrationRequest request, StreamObserver<Migration> call) {
+        Caller caller = currentCaller();
+        // Only a restore changes the mark behind the follower's back, and no request outlives a restore.
         respond(
                 call,
-                () -> change(
-                        currentCaller(),
-                        new MigrationOperation.ReportMigration(
-                                request.getName(),
-                                request.getFence(),
-                                MigrationPhase.valueOf(request.getPhase().name()),
-                                Bytes.wrap(request.getProgress().toByteArray()),
-                                request.getRefusal())));
+                () -> read(keys -> checkedReport(request, MigrationModule.existing(keys, request.getName())))
+                        .thenCompose(report -> change(caller, report)));
+    }
+
+    private MigrationOperation checkedReport(ReportMigrationRequest request, MigrationRecord stored) {
+        String mark = message(request.getName(), stored).getProgress().getMark();
+        if (request.hasExpectedMark() && !request.getExpectedMark().equals(mark)) {
+            throw Refusal.Kind.ABORTED.because("the migration has another mark: claim it again");
+        }
+        return new MigrationOperation.ReportMigration(
+                request.getName(),
+                request.getFence(),
+                MigrationPhase.valueOf(request.getPhase().name()),
+                Bytes.wrap(request.getProgress().toByteArray()),
+                request.getRefusal());
     }
 
     @Override
@@ -268,9 +295,7 @@ public final class MigrationsService extends MigrationsGrpc.MigrationsImplBase {
                                     target(request.getKind()),
                                     new MigrationScope(request.getPrefix(), 0))
                             : items(keys, request.getName());
-                    if (request.getRequested()) {
-                        return items.target().requested(items.store(), items.scope());
-                    }
+
                     return request.getNamesCount() > 0
                             ? items.read(request.getNamesList())
                             : items.scan(request.getPage());
@@ -293,11 +318,14 @@ public final class MigrationsService extends MigrationsGrpc.MigrationsImplBase {
                         .thenCompose(plan -> send(plan.batch().onBehalfOf(caller))
                                 .thenCompose(result -> {
                                     var response = response(plan.target(), result);
-                                    if (!request.getLast() || plan.target().keyspace() != KeyspaceId.CLIENTS) {
+                                    if (request.getCompactRevision() <= 0
+                                            || plan.target().keyspace() != KeyspaceId.CLIENTS) {
                                         return CompletableFuture.completedFuture(response);
                                     }
-                                    // A watch that continues from a revision of the source would get old values again.
-                                    return send(new Command.Compact(result.revision()).onBehalfOf(caller))
+                                    // This fails only if the history is compacted further already.
+                                    return send(new Command.Compact(
+                                                            Math.min(request.getCompactRevision(), result.revision()))
+                                                    .onBehalfOf(caller))
                                             .thenApply(_ -> response);
                                 })));
     }
@@ -314,16 +342,32 @@ public final class MigrationsService extends MigrationsGrpc.MigrationsImplBase {
             throw new IllegalArgumentException("a write has at most 1000 items, with different names");
         }
         MigrationTarget target = items.target();
-        if (request.getLate() && !target.isConfirmedLate()) {
-            throw new IllegalArgumentException("a migration from " + target.kind() + " has no late writes");
+        if (request.getLast() || request.getLate()) {
+            throw new IllegalArgumentException(
+                    "this follower is of Althing 1.0: restart it with this member's version");
         }
-        long revision = target.numberOffset(items.store()) == null ? request.getSourceNumber() : 0;
-        var admit = new MigrationOperation.AdmitCopy(
-                request.getName(), request.getFence(), revision, request.getRelease() || request.getLate());
+        Command admit = MigrationModule.MACHINE.command(admission(items, request));
+        boolean hasItems = request.getReserve() == 0 && request.getCompactRevision() == 0;
         return new Plan(
                 target,
-                new Command.Batch(
-                        List.of(MigrationModule.MACHINE.command(admit), target.write(items.scope(), request))));
+                new Command.Batch(hasItems ? List.of(admit, target.write(items.scope(), request)) : List.of(admit)));
+    }
+
+    private static MigrationOperation admission(MigrationItems items, WriteMigrationItemsRequest request) {
+        String name = request.getName();
+        long revision = items.target().numberOffset(items.store()) == null ? request.getSourceNumber() : 0;
+        if (request.getReserve() != 0) {
+            return new MigrationOperation.ReserveRevisions(name, request.getFence(), revision, request.getReserve());
+        }
+        boolean isAllowedLater = request.getRelease() || request.getCompactRevision() != 0;
+        List<MigrationOperation.KeyVersion> versions = request.getItemsList().stream()
+                .filter(item -> item.getVersion() != 0 && !item.getAbsent())
+                .map(item -> new MigrationOperation.KeyVersion(
+                        Bytes.wrap(item.getName().toByteArray()), item.getVersion()))
+                .toList();
+        return isAllowedLater || versions.isEmpty()
+                ? new MigrationOperation.AdmitCopy(name, request.getFence(), revision, isAllowedLater)
+                : new MigrationOperation.AdmitVersionedCopy(name, request.getFence(), revision, versions);
     }
 
     private CompletableFuture<CommandResult> send(Command command) {

@@ -92,6 +92,16 @@ public final class MigrationModule extends TypedStateMachine<MigrationOperation>
             case MigrationOperation.BeginMigration _ -> before;
             case MigrationOperation.ClaimMigration claim -> claim(claim, before);
             case MigrationOperation.AdmitCopy admit -> admit(admit, before, keys);
+            case MigrationOperation.AdmitVersionedCopy admit -> {
+                MigrationRecord admitted = admit(admit.plain(), before, keys);
+                admit.versions().forEach(each -> keys.presetClientVersion(each.key(), each.version()));
+                yield admitted;
+            }
+            case MigrationOperation.ReserveRevisions reserve -> {
+                requireFence(reserve.fence(), before);
+                keys.raiseRevision(Math.max(keys.revision(), reserve.sourceRevision()) + reserve.count());
+                yield before;
+            }
             case MigrationOperation.ReportMigration report -> report(report, before, keys);
             case MigrationOperation.MoveMigration move -> move(move, before, keys);
             case MigrationOperation.RecordMigrationComparison(var _, var differences) ->

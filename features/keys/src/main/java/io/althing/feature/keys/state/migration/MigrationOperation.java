@@ -1,8 +1,10 @@
 package io.althing.feature.keys.state.migration;
 
+import io.althing.platform.encoding.Since;
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 import java.time.Duration;
+import java.util.List;
 
 /// A request to [MigrationModule]. The response is the migration after the request.
 public sealed interface MigrationOperation {
@@ -49,6 +51,38 @@ public sealed interface MigrationOperation {
         public void validate() {
             // Features shift revisions left by up to 12 bits.
             require(sourceRevision <= 1L << 50, "the revision of a source can be at most 2^50");
+        }
+    }
+
+    /// The version that the copy of one of etcd's keys gets.
+    record KeyVersion(Bytes key, long version) {}
+
+    /// Works like [AdmitCopy] before the switch. The puts of its batch also get these versions.
+    @Since(2)
+    record AdmitVersionedCopy(String name, long fence, long sourceRevision, List<KeyVersion> versions)
+            implements MigrationOperation, Validated {
+        AdmitCopy plain() {
+            return new AdmitCopy(name, fence, sourceRevision, false);
+        }
+
+        @Override
+        public void validate() {
+            plain().validate();
+            require(
+                    versions.stream().allMatch(each -> each.version() > 0 && each.version() <= 1L << 50),
+                    "the version of a key must be from 1 to 2^50");
+        }
+    }
+
+    /// Skips `count` revisions above the current revision and above `sourceRevision`. No client's
+    /// write gets these numbers, so the source can give them to its copies.
+    @Since(2)
+    record ReserveRevisions(String name, long fence, long sourceRevision, long count)
+            implements MigrationOperation, Validated {
+        @Override
+        public void validate() {
+            require(sourceRevision <= 1L << 50, "the revision of a source can be at most 2^50");
+            require(count > 0 && count <= 10_000, "a migration can reserve 1 to 10,000 revisions at a time");
         }
     }
 

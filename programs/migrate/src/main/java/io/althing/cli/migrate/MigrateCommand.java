@@ -1,0 +1,293 @@
+package io.althing.cli.migrate;
+
+import io.althing.cli.command.Arguments;
+import io.althing.cli.command.ClusterCommand;
+import io.althing.cli.command.CommandFailure;
+import io.althing.cli.migrate.engine.Part;
+import io.althing.cli.migrate.engine.Part.Match;
+import io.althing.cli.migrate.engine.Pass;
+import io.althing.cli.terminal.EscapedText;
+import io.althing.cli.terminal.Json;
+import io.althing.cli.terminal.ProgressLine;
+import io.althing.cli.terminal.Terminal;
+import io.althing.cli.terminal.TextTable;
+import io.althing.client.Althing;
+import io.althing.client.error.AlthingException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The base class of the `migrate from` commands, which copy the data of another system into the
+/// cluster.
+///
+/// The whole source is read and compared with the cluster before the first write, so a damaged
+/// source or a conflict changes nothing. Items that the cluster already has are not written again,
+/// so a second run continues an interrupted one.
+///
+/// A subclass reads its system's data into an [Inventory]. It throws an [IOException] that names
+/// the cause if the source is damaged, belongs to another system, or cannot be reached.
+public abstract class MigrateCommand extends ClusterCommand {
+    private final String system;
+    private final String addressLabel;
+    private final String fileDescription;
+    private final String description;
+    private @Nullable Path file;
+    private String address = "";
+    private boolean isDry;
+    private boolean isReplacing;
+    private boolean isComparing;
+
+    /// Creates the command for one source system.
+    ///
+    /// @param system the name of the subcommand, such as `etcd`
+    /// @param addressLabel the placeholder for the value of `--from` in the help text, such as
+    ///     `HOST:PORT`; empty if the command reads only files
+    /// @param fileDescription the help text that says which files the command reads
+    /// @param description the help text that says which data the command copies
+    protected MigrateCommand(
+            Terminal terminal, String system, String addressLabel, String fileDescription, String description) {
+        super(terminal);
+        this.system = system;
+        this.addressLabel = addressLabel;
+        this.fileDescription = fileDescription;
+        this.description = description;
+    }
+
+    /// Reads the source from a file or directory, which is known to exist, into the inventory. Must
+    /// not write anything.
+    protected abstract void readFile(Path file, Althing althing, Inventory inventory) throws IOException;
+
+    /// Reads a running system into the inventory. Must not write anything. It is called a second
+    /// time for the final comparison, which therefore detects what clients have changed in the
+    /// source meanwhile.
+    protected void readRunning(String address, Althing althing, Inventory inventory) throws IOException {
+        throw new IOException("a running " + system + " is copied by `ctl migrate follow`");
+    }
+
+    /// Returns the password or token for the running source system, or an empty string. It comes
+    /// from an environment variable, because other users of the machine can see command-line
+    /// options.
+    protected final String sourcePassword() {
+        return commonOptions.terminal().variable("ALTHING_FROM_PASSWORD");
+    }
+
+    /// Returns whether `--compare` was given. Such a run writes nothing, so it does not need
+    /// options such as `--make-permanent`.
+    protected final boolean isComparing() {
+        return isComparing;
+    }
+
+    /// Makes the command behave as if `--compare` was given.
+    protected final void compareOnly() {
+        isComparing = true;
+    }
+
+    /// Closes the resources that the read methods have opened. It is called once, when the command
+    /// ends.
+    protected void close() throws IOException {}
+
+    @Override
+    public void declare(Arguments arguments) {
+        super.declare(arguments);
+        arguments.name(
+                system,
+                description,
+                "It can be repeated: what the cluster has already is not written again. It ends with a comparison.",
+                "Exit code: 3 if data of the source is left out.");
+        arguments
+                .parameter("FILE", fileDescription, Path.class, value -> file = value)
+                .arity(addressLabel.isEmpty() ? "1" : "0..1");
+        if (!addressLabel.isEmpty()) {
+            arguments.option("--from", addressLabel, "the running system, instead of FILE", value -> address = value);
+        }
+        arguments.flag("--dry-run", "write nothing: show what would move, and what would not", value -> isDry = value);
+        arguments.flag(
+                "--replace",
+                "replace what the cluster has under the same name with other content",
+                value -> isReplacing = value);
+        arguments.flag(
+                "--compare",
+                "write nothing: only compare; the exit code is 1 if something is missing or different",
+                value -> isComparing |= value);
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        if ((file == null) == address.isEmpty()) {
+            throw CommandFailure.misused("give either FILE or --from " + addressLabel);
+        }
+        if (file != null && !Files.isReadable(file)) {
+            throw CommandFailure.misused("there is no file " + file + " that you may read; "
+                    + (addressLabel.isEmpty()
+                            ? "`ctl migrate follow` copies a running system"
+                            : "give the address of a running system with --from"));
+        }
+        if (isComparing && (isDry || isReplacing)) {
+            throw CommandFailure.misused("--compare writes nothing: omit --dry-run and --replace");
+        }
+        try {
+            return super.call();
+        } finally {
+            close();
+        }
+    }
+
+    @Override
+    protected final void execute(Althing althing) {
+        String outcome = "nothing was written";
+        try {
+            Inventory inventory = read(althing);
+            List<Pass<?>> before = pass(inventory, "checking", Set.of());
+            print(before, inventory);
+            if (isComparing) {
+                requireEqual(before, 0, inventory);
+                return;
+            }
+            requireNoConflict(before);
+            if (isDry) {
+                long due = sum(before, Match.MISSING) + sum(before, Match.DIFFERENT);
+                commonOptions.print("dry run: would write " + due + " items; nothing was written", "wouldWrite", due);
+                requireComplete(inventory);
+                return;
+            }
+            outcome = "a part may have been written: run the same command again to continue";
+            for (Pass<?> run : before) {
+                run.prepare();
+            }
+            Set<Match> due = isReplacing ? Set.of(Match.MISSING, Match.DIFFERENT) : Set.of(Match.MISSING);
+            long written = pass(inventory, "copying", due).stream()
+                    .mapToLong(Pass::written)
+                    .sum();
+            Inventory last = file == null ? read(althing) : inventory;
+            if (last.leftOut() != inventory.leftOut()) {
+                last.omissions().forEach(this::print);
+            }
+            requireEqual(pass(last, "comparing", Set.of()), written, last);
+        } catch (IOException e) {
+            throw CommandFailure.failed(e.getMessage() + "; " + outcome);
+        } catch (UncheckedIOException e) {
+            throw CommandFailure.failed(
+                    Objects.requireNonNullElse(e.getCause(), e).getMessage() + "; " + outcome);
+        } catch (AlthingException e) {
+            throw CommandFailure.failed(CommandFailure.explain(e) + "; " + outcome);
+        }
+    }
+
+    private Inventory read(Althing althing) throws IOException {
+        var inventory = new Inventory();
+        try (var progress = new ProgressLine(commonOptions.terminal(), "reading")) {
+            progress.at(0, 0, file == null ? system : file.toString());
+            if (file == null) {
+                readRunning(address, althing, inventory);
+            } else {
+                readFile(file, althing, inventory);
+            }
+        }
+        return inventory;
+    }
+
+    private List<Pass<?>> pass(Inventory inventory, String activity, Set<Match> toWrite) throws IOException {
+        List<Pass<?>> runs = new ArrayList<>();
+        for (Part<?> part : inventory.parts()) {
+            long total = part.items() instanceof Collection<?> all ? all.size() : 0;
+            try (var line = new ProgressLine(commonOptions.terminal(), activity + " " + part.kind())) {
+                runs.add(Pass.of(
+                        part, toWrite, done -> line.at(done, total, done + (total > 0 ? " of " + total : ""))));
+            }
+        }
+        return runs;
+    }
+
+    private void requireNoConflict(List<Pass<?>> runs) {
+        if (!isReplacing && sum(runs, Match.DIFFERENT) > 0) {
+            throw CommandFailure.failed("the cluster has other content for " + examples(runs, Match.DIFFERENT)
+                    + "; nothing was written: --replace overwrites it");
+        }
+    }
+
+    private void requireEqual(List<Pass<?>> runs, long written, Inventory inventory) {
+        long total = runs.stream().mapToLong(Pass::total).sum();
+        long equal = sum(runs, Match.EQUAL);
+        String done = isComparing ? "" : "wrote " + written + " items; ";
+        if (equal < total) {
+            String missing = examples(runs, Match.MISSING);
+            String different = examples(runs, Match.DIFFERENT);
+            throw CommandFailure.failed(done + (total - equal) + " of " + total + " items differ"
+                    + (missing.isEmpty() ? "" : "; missing in the cluster are " + missing)
+                    + (different.isEmpty() ? "" : "; other content have " + different)
+                    + (isComparing ? "" : "; stop the clients that write, and run it again with --replace"));
+        }
+        commonOptions.print(
+                done + "all " + total
+                        + (inventory.leftOut() == 0 ? " items of the source" : " items that can be copied")
+                        + " are equal in the cluster",
+                "written",
+                written,
+                "compared",
+                total);
+        requireComplete(inventory);
+    }
+
+    private static void requireComplete(Inventory inventory) {
+        if (inventory.leftOut() > 0) {
+            throw CommandFailure.incomplete(inventory.leftOut() + " items of the source are left out, in whole or in"
+                    + " part: check the lines `does not carry over` before you turn the source off");
+        }
+    }
+
+    private static long sum(List<Pass<?>> runs, Match match) {
+        return runs.stream().mapToLong(run -> run.count(match)).sum();
+    }
+
+    private static String examples(List<Pass<?>> runs, Match match) {
+        return runs.stream()
+                .filter(run -> run.count(match) > 0)
+                .map(run -> run.examples(match))
+                .collect(Collectors.joining(", and "));
+    }
+
+    private void print(List<Pass<?>> runs, Inventory inventory) {
+        if (commonOptions.isStructured()) {
+            runs.forEach(run -> commonOptions.print(Json.object(
+                    "kind", run.kind(),
+                    "inSource", run.total(),
+                    "missing", run.count(Match.MISSING),
+                    "equal", run.count(Match.EQUAL),
+                    "different", run.count(Match.DIFFERENT))));
+        } else {
+            try (TextTable table = commonOptions.table("DATA", "IN SOURCE", "MISSING", "EQUAL", "DIFFERENT")) {
+                runs.forEach(run -> table.row(
+                        run.kind(),
+                        Long.toString(run.total()),
+                        Long.toString(run.count(Match.MISSING)),
+                        Long.toString(run.count(Match.EQUAL)),
+                        Long.toString(run.count(Match.DIFFERENT))));
+            }
+        }
+        inventory.omissions().forEach(this::print);
+    }
+
+    private void print(Inventory.Omission omission) {
+        String names = omission.examples().stream().map(EscapedText::cell).collect(Collectors.joining(", "));
+        String more = omission.count() > omission.examples().size() ? ", ..." : "";
+        String counted = omission.count() == 0 ? "" : " (" + omission.count() + ": " + names + more + ")";
+        commonOptions.print(
+                "does not carry over: " + omission.kind() + counted + ": " + omission.advice(),
+                "omitted",
+                omission.kind(),
+                "count",
+                omission.count(),
+                "examples",
+                omission.examples(),
+                "advice",
+                omission.advice());
+    }
+}

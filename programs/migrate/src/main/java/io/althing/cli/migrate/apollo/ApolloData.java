@@ -1,0 +1,149 @@
+package io.althing.cli.migrate.apollo;
+
+import io.althing.cli.migrate.Inventory;
+import io.althing.cli.migrate.engine.Part;
+import io.althing.cli.terminal.EscapedText;
+import io.althing.client.Althing;
+import io.althing.client.config.ConfigAdmin;
+import io.althing.client.config.ConfigFile;
+import io.althing.client.config.ConfigName;
+import io.althing.client.config.ConfigSettings;
+import io.althing.client.kv.Bytes;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// Collects the namespaces and access keys that are read from Apollo, under the names that they get
+/// in the cluster.
+final class ApolloData {
+    private static final int TEXT_LENGTH_MAX = 1 << 20;
+
+    private final String organisation;
+    private final Map<ConfigName, ConfigFile> files = new LinkedHashMap<>();
+    private final Set<ConfigName> publicNames = new LinkedHashSet<>();
+    private final Map<String, String> accessKeys = new TreeMap<>();
+
+    ApolloData(String organisation) {
+        this.organisation = organisation;
+    }
+
+    private ConfigName name(String environment, String app, String cluster, String namespace) throws IOException {
+        var names = List.of(organisation, app, environment, cluster, namespace);
+        if (!names.stream().allMatch(each -> each.matches("[^/\\p{Cntrl}]{1,256}"))) {
+            throw new IOException(
+                    "the source has a namespace without valid names: " + EscapedText.cell(names.toString()));
+        }
+        return new ConfigName(organisation, app, environment.toLowerCase(Locale.ROOT), cluster, namespace);
+    }
+
+    /// Adds a namespace with its items.
+    ///
+    /// @param namespace the name of the namespace, without `.properties`
+    /// @param items the namespace's own items, without inherited ones. A namespace in a format
+    ///     other than properties has the single item `content`.
+    void addNamespace(String environment, String app, String cluster, String namespace, Map<String, String> items)
+            throws IOException {
+        ConfigFile.Format format = format(namespace);
+        String text = format == ConfigFile.Format.PROPERTIES ? properties(items) : items.getOrDefault("content", "");
+        ConfigName name = name(environment, app, cluster, namespace);
+        if (text.length() > TEXT_LENGTH_MAX) {
+            throw new IOException(name + " has more than " + TEXT_LENGTH_MAX + " characters: divide it");
+        }
+        if (files.put(name, new ConfigFile(format, text)) != null) {
+            throw new IOException("the source has " + name + " twice");
+        }
+    }
+
+    static ConfigFile.Format format(String namespace) {
+        return switch (namespace.replaceFirst("^[^.]*$|^.*\\.", "").toLowerCase(Locale.ROOT)) {
+            case "yml", "yaml" -> ConfigFile.Format.YAML;
+            case "json" -> ConfigFile.Format.JSON;
+            case "xml" -> ConfigFile.Format.XML;
+            case "txt" -> ConfigFile.Format.TEXT;
+            default -> ConfigFile.Format.PROPERTIES;
+        };
+    }
+
+    static String properties(Map<String, String> items) throws IOException {
+        var properties = new Properties();
+        properties.putAll(items);
+        var text = new StringWriter();
+        properties.store(text, null);
+        // Skip the first line, in which Properties writes the current date.
+        return text.toString().lines().skip(1).map(line -> line + "\n").collect(Collectors.joining());
+    }
+
+    void addPublic(String environment, String app, String namespace) throws IOException {
+        publicNames.add(name(environment, app, "default", namespace));
+    }
+
+    void addAccessKey(String environment, String app, String id, String secret) {
+        accessKeys.put(("apollo-access-key/" + environment + "/" + app + "/").toLowerCase(Locale.ROOT) + id, secret);
+    }
+
+    /// Returns the environments that have a namespace.
+    List<String> environments() {
+        return files.keySet().stream().map(ConfigName::environment).distinct().toList();
+    }
+
+    void addTo(Inventory inventory, Althing althing) {
+        ConfigAdmin admin = althing.configAdmin();
+        inventory.add(Part.single(
+                "public namespaces",
+                List.copyOf(publicNames),
+                ConfigName::path,
+                name -> Part.Match.of(admin.describe(name).await().settings().isPublic(), true),
+                name -> makePublic(admin, name)));
+        inventory.add(Part.single(
+                "namespaces",
+                List.copyOf(files.entrySet()),
+                each -> each.getKey().path(),
+                each -> admin.describe(each.getKey()).await().releases().stream()
+                        .findFirst()
+                        .map(release -> Part.Match.of(true, isSame(release.file(), each.getValue())))
+                        .orElse(Part.Match.MISSING),
+                each -> admin.publish(
+                                List.of(new ConfigAdmin.Publication(each.getKey(), each.getValue(), ConfigAdmin.ANY)),
+                                "moved from Apollo")
+                        .await()));
+        if (!accessKeys.isEmpty()) {
+            inventory.add(Part.single(
+                    "access keys",
+                    List.copyOf(accessKeys.entrySet()),
+                    Map.Entry::getKey,
+                    each -> althing.kv()
+                            .get(each.getKey())
+                            .await()
+                            .map(found -> Part.Match.of(true, found.value().equals(Bytes.of(each.getValue()))))
+                            .orElse(Part.Match.MISSING),
+                    each -> althing.kv().put(each.getKey(), each.getValue()).await()));
+            inventory.mention("the demand for signatures", "give each application a user, and turn authentication on");
+        }
+        inventory.mention("history and comments", "each namespace begins with one release");
+        inventory.mention("users and permissions", "create them with `ctl user` and `ctl role`");
+    }
+
+    private static boolean isSame(ConfigFile found, ConfigFile wanted) {
+        return found.format() == wanted.format()
+                && (found.format() == ConfigFile.Format.PROPERTIES
+                        ? found.items().equals(wanted.items())
+                        : found.text().equals(wanted.text()));
+    }
+
+    private static void makePublic(ConfigAdmin admin, ConfigName name) {
+        var now = admin.describe(name).await();
+        ConfigSettings old = now.settings();
+        var settings = new ConfigSettings(
+                old.description(), true, old.parent(), old.approvals(), old.releasesKept(), old.schema());
+        admin.saveSettings(name, settings, now.settingsRevision(), "moved from Apollo")
+                .await();
+    }
+}

@@ -1,0 +1,167 @@
+package io.althing.cli.migrate.apollo;
+
+import static io.althing.cli.migrate.JsonServer.encoded;
+import static io.althing.cli.migrate.JsonServer.list;
+import static io.althing.cli.migrate.JsonServer.text;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import io.althing.cli.command.Arguments;
+import io.althing.cli.command.CommandFailure;
+import io.althing.cli.migrate.Inventory;
+import io.althing.cli.migrate.JsonServer;
+import io.althing.cli.migrate.MigrateCommand;
+import io.althing.cli.migrate.TargetPort;
+import io.althing.cli.terminal.Terminal;
+import io.althing.client.Althing;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// The command `migrate from apollo`. A running Apollo is read through the admin service of one
+/// environment, because only that service returns the access keys and the application that owns a
+/// public namespace.
+public final class ApolloMigration extends MigrateCommand {
+    private static final int PAGE_SIZE = 100;
+
+    private String organisation = "default";
+    private String environment = "";
+    private boolean isOnlyKeys;
+
+    public ApolloMigration(Terminal terminal) {
+        super(
+                terminal,
+                "apollo",
+                "URL",
+                "a ZIP file that Apollo's portal has exported",
+                "Copy the namespaces and access keys of Apollo. --from is an admin service, usually at port 8090;"
+                        + " its token is read from $ALTHING_FROM_PASSWORD.");
+    }
+
+    @Override
+    public void declare(Arguments arguments) {
+        super.declare(arguments);
+        arguments.option(
+                "--environment",
+                "NAME",
+                "with --from: the environment of the cluster that gets the data; by default `default`",
+                value -> environment = value);
+        arguments.option(
+                "--organisation",
+                "NAME",
+                "the one of the members' --apollo-organisation; by default `default`",
+                value -> organisation = value);
+        arguments.flag(
+                "--only-access-keys",
+                "with --from: copy no namespaces, because `migrate follow` copies them",
+                value -> isOnlyKeys = value);
+    }
+
+    @Override
+    protected void readFile(Path file, Althing althing, Inventory inventory) throws IOException {
+        if (!environment.isEmpty()) {
+            throw CommandFailure.misused("an export names its environments: omit --environment");
+        }
+        if (isOnlyKeys) {
+            throw CommandFailure.misused("an export has no access keys: give --from");
+        }
+        var data = new ApolloData(organisation);
+        PortalExport.read(file, data);
+        data.addTo(inventory, althing);
+        inventory.mention("access keys and gray releases", "an export has none: use --from for the keys");
+        inventory.mention(
+                "the difference of edited and released items",
+                "an export has the edited ones, and all of them are released here: use --from for the releases");
+    }
+
+    @Override
+    protected void readRunning(String address, Althing althing, Inventory inventory) throws IOException {
+        environment = environment.isEmpty() ? "default" : environment;
+        var port = new TargetPort(commonOptions, "apollo", "http", 8090);
+        var data = new ApolloData(organisation);
+        try (var source = new JsonServer(port, address, commonOptions.timeout())) {
+            source.setHeader("Authorization", sourcePassword());
+            for (String app : apps(source)) {
+                readAccessKeys(source, app, data, inventory);
+                if (!isOnlyKeys) {
+                    readNamespaces(source, app, data, inventory);
+                }
+            }
+        } catch (JsonParseException e) {
+            throw new IOException("a release of the source is no JSON", e);
+        }
+        data.addTo(inventory, althing);
+        inventory.mention("items that are not released", "release them before the move, or edit them again");
+    }
+
+    private static Set<String> apps(JsonServer source) throws IOException {
+        Set<String> apps = new TreeSet<>();
+        boolean hasMore = true;
+        for (int page = 0; hasMore; page++) {
+            var found = source.get("/apps", Map.of("page", "" + page, "size", "" + PAGE_SIZE, "sort", "id"));
+            hasMore = apps.addAll(list(found, "applications").stream()
+                    .map(each -> text(each, "appId"))
+                    .toList());
+        }
+        return apps;
+    }
+
+    private void readAccessKeys(JsonServer source, String app, ApolloData data, Inventory inventory)
+            throws IOException {
+        for (JsonElement key : accessKeys(source, "/apps/" + encoded(app))) {
+            if (text(key, "enabled").equals("true")) {
+                data.addAccessKey(environment, app, text(key, "id"), text(key, "secret"));
+            } else {
+                inventory.mention("access keys that are disabled", app, "they stay invalid");
+            }
+        }
+    }
+
+    private void readNamespaces(JsonServer source, String app, ApolloData data, Inventory inventory)
+            throws IOException {
+        String path = "/apps/" + encoded(app);
+        for (JsonElement each : list(source.get(path + "/appnamespaces", Map.of()), "namespaces")) {
+            if (text(each, "public").equals("true") || text(each, "isPublic").equals("true")) {
+                data.addPublic(environment, app, text(each, "name"));
+            }
+        }
+        for (JsonElement listed : list(source.get(path + "/clusters", Map.of()), "clusters")) {
+            String cluster = text(listed, "name");
+            String namespaces = path + "/clusters/" + encoded(cluster) + "/namespaces";
+            for (JsonElement each : list(source.get(namespaces, Map.of()), "namespaces")) {
+                String name = text(each, "namespaceName");
+                String shown = String.join("/", app, cluster, name);
+                JsonElement release = source.get(namespaces + "/" + encoded(name) + "/releases/latest", Map.of());
+                if (release.isJsonNull()) {
+                    inventory.omit("namespaces without a release", shown, "clients read nothing from them");
+                } else if (JsonParser.parseString(text(release, "configurations")) instanceof JsonObject items) {
+                    data.addNamespace(environment, app, cluster, name, JsonServer.texts(items));
+                } else {
+                    throw new IOException("the release of " + shown + " has no items");
+                }
+                if (!source.get(namespaces + "/" + encoded(name) + "/branches", Map.of())
+                        .isJsonNull()) {
+                    inventory.omit("gray releases", shown, "merge or abandon them before the move");
+                }
+            }
+        }
+    }
+
+    /// Returns the access keys of an application. The list is empty for Apollo before 1.6, which
+    /// has no access keys.
+    private static List<JsonElement> accessKeys(JsonServer source, String app) throws IOException {
+        try {
+            return list(source.get(app + "/accesskeys", Map.of()), "access keys");
+        } catch (JsonServer.Refused e) {
+            if (e.status() == 404) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package io.althing.cli.migrate.consul;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import io.althing.cli.migrate.Inventory;
+import io.althing.cli.migrate.JsonServer;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.DateTimeException;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.zip.GZIPInputStream;
+
+/// Reads the files of `consul snapshot save` and of `consul kv export`.
+final class ConsulFiles {
+    private static final int GZIP_FIRST_BYTE = 0x1F;
+    private static final int BLOCK_BYTES = 512;
+    private static final int SIZE_AT = 124;
+    private static final int SIZE_DIGITS = 11;
+
+    private ConsulFiles() {}
+
+    /// Reads a snapshot or an export, and detects which of the two the file is.
+    ///
+    /// @param ifExport is called if the file is an export, which does not show the sessions that
+    ///     hold keys
+    /// @throws IOException if the file is damaged or does not come from Consul
+    static ConsulData read(Path file, Inventory inventory, Runnable ifExport) throws IOException {
+        try (var in = new BufferedInputStream(Files.newInputStream(file))) {
+            in.mark(1);
+            boolean isSnapshot = in.read() == GZIP_FIRST_BYTE;
+            in.reset();
+            if (isSnapshot) {
+                return snapshot(archive(new GZIPInputStream(in)), inventory);
+            }
+            ConsulData data = export(in, inventory);
+            ifExport.run();
+            return data;
+        } catch (IOException
+                | JsonParseException
+                | IllegalStateException
+                | IllegalArgumentException
+                | UnsupportedOperationException
+                | DateTimeException
+                | BufferUnderflowException e) {
+            String reason = Objects.toString(e.getMessage(), "it ends too early")
+                    .lines()
+                    .findFirst()
+                    .orElse("");
+            throw new IOException(
+                    file + " is damaged, or no file of `consul snapshot save` or `consul kv export`: " + reason, e);
+        }
+    }
+
+    private static ConsulData export(InputStream in, Inventory inventory) throws IOException {
+        var data = new ConsulData();
+        var reader = new JsonReader(new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()));
+        reader.setStrictness(Strictness.STRICT);
+        if (!(JsonParser.parseReader(reader) instanceof JsonArray all) || reader.peek() != JsonToken.END_DOCUMENT) {
+            throw new IOException("it is not one list");
+        }
+        for (JsonObject entry : ConsulData.objects(all)) {
+            if (JsonServer.text(entry, "key").isEmpty()
+                    || !entry.has("value")
+                    || !JsonServer.text(entry, "flags").matches("\\d{1,20}")) {
+                throw new IOException("an entry lacks key, flags or value");
+            }
+            var key = new JsonObject();
+            key.add("Key", entry.get("key"));
+            key.add("Flags", entry.get("flags"));
+            key.addProperty(
+                    "Value",
+                    Base64.getEncoder().encodeToString(Base64.getDecoder().decode(JsonServer.text(entry, "value"))));
+            data.keys().add(key);
+        }
+        inventory.mention(
+                "tokens, policies, queries and the catalog", "an export has only keys: use a snapshot or --from");
+        return data;
+    }
+
+    /// Returns the files of a tar archive by name.
+    private static Map<String, byte[]> archive(InputStream in) throws IOException {
+        Map<String, byte[]> files = new TreeMap<>();
+        for (byte[] header = in.readNBytes(BLOCK_BYTES);
+                header.length == BLOCK_BYTES && header[0] != 0;
+                header = in.readNBytes(BLOCK_BYTES)) {
+            String text = new String(header, StandardCharsets.ISO_8859_1);
+            int size = Integer.parseInt(
+                    text.substring(SIZE_AT, SIZE_AT + SIZE_DIGITS).strip(), 8);
+            files.put(text.split("\0", 2)[0], in.readNBytes(size));
+            in.skipNBytes(Math.floorMod(-size, BLOCK_BYTES));
+        }
+        // Read to the end, so that gzip verifies its checksum.
+        in.transferTo(OutputStream.nullOutputStream());
+        return files;
+    }
+
+    private static ConsulData snapshot(Map<String, byte[]> files, Inventory inventory) throws IOException {
+        byte[] state = files.get("state.bin");
+        String sums = new String(files.getOrDefault("SHA256SUMS", new byte[0]), StandardCharsets.UTF_8);
+        if (state == null || !sums.contains(sha256(state) + "  state.bin")) {
+            throw new IOException("it has no state.bin with a matching hash");
+        }
+        var data = new ConsulData();
+        ByteBuffer bytes = ByteBuffer.wrap(state);
+        var values = new MessagePack(bytes);
+        // Skip the header.
+        values.next();
+        while (bytes.hasRemaining()) {
+            int type = bytes.get() & 0x7F;
+            if (values.next() instanceof JsonObject record) {
+                add(type, record, data, inventory);
+            }
+        }
+        return data;
+    }
+
+    /// Adds one record of a snapshot to the data.
+    ///
+    /// @param type the number of the record's message type in Consul's log. The types that are
+    ///     ignored include indexes, deleted keys, coordinates, server settings and certificates of
+    ///     the service mesh.
+    private static void add(int type, JsonObject record, ConsulData data, Inventory inventory) {
+        switch (type) {
+            case 0 -> data.registrations().add(record);
+            case 2 -> data.keys().add(record);
+            case 3 -> data.sessions().add(record);
+            case 4, 17 -> data.tokens().add(record);
+            case 7 -> data.queries().add(record);
+            case 19 -> data.policies().add(record);
+            case 23 -> data.roles().add(record);
+            case 27 -> ConsulMigration.omitAuthMethod(record, inventory);
+            default -> {}
+        }
+    }
+
+    private static String sha256(byte[] bytes) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+}

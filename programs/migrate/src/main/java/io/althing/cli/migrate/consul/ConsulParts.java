@@ -1,0 +1,137 @@
+package io.althing.cli.migrate.consul;
+
+import static io.althing.cli.migrate.JsonServer.text;
+import static io.althing.cli.migrate.consul.ConsulData.pick;
+
+import com.google.gson.JsonObject;
+import io.althing.cli.migrate.engine.Part;
+import io.althing.cli.migrate.engine.Part.Match;
+import io.althing.cli.migrate.engine.Waits;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/// The parts of a Consul migration for keys, prepared queries and the catalog. [#key], [#query] and
+/// [#registration] reduce an item to the fields that must be equal in the source and the cluster.
+final class ConsulParts {
+    private ConsulParts() {}
+
+    static JsonObject key(JsonObject key) {
+        return pick(key, "Key", "Flags", "Value");
+    }
+
+    static Part<JsonObject> keys(List<JsonObject> keys, ConsulHttp target) {
+        return Part.of(
+                        "keys",
+                        keys,
+                        (JsonObject key) -> text(key, "Key"),
+                        batch -> {
+                            // Compare as strings, because Gson may compare numbers as doubles, which cannot hold 64-bit
+                            // flags.
+                            List<Callable<Match>> reads = batch.stream()
+                                    .<Callable<Match>>map(key ->
+                                            () -> target.list("kv/" + ConsulHttp.encoded(text(key, "Key"))).stream()
+                                                    .map(found -> Match.of(
+                                                            true,
+                                                            key(found)
+                                                                    .toString()
+                                                                    .equals(key.toString())))
+                                                    .findFirst()
+                                                    .orElse(Match.MISSING))
+                                    .toList();
+                            return Waits.all(reads, ConsulHttp.REQUESTS_MAX);
+                        },
+                        batch -> {
+                            List<JsonObject> sets =
+                                    batch.stream().map(JsonObject::deepCopy).toList();
+                            sets.forEach(set -> set.addProperty("Verb", "set"));
+                            if (target.transact(sets).errors() instanceof Map<Integer, String> errors
+                                    && !errors.isEmpty()) {
+                                throw new IOException("the cluster has refused keys: " + errors.values());
+                            }
+                        })
+                .inBatchesOf(
+                        ConsulHttp.OPERATIONS_MAX,
+                        key -> (long) text(key, "Key").length()
+                                + text(key, "Value").length());
+    }
+
+    static JsonObject query(JsonObject query) {
+        return pick(query, "Name", "Template", "Service", "DNS");
+    }
+
+    /// Returns whether a query can be identified by its name. A template counts even with an empty
+    /// name, which Consul allows for one template.
+    static boolean isNamed(JsonObject query) {
+        return query(query).has("Name") || query(query).has("Template");
+    }
+
+    private static Optional<JsonObject> namesake(JsonObject query, ConsulHttp target) throws IOException {
+        return target.list("query").stream()
+                .filter(each -> isNamed(each) && text(each, "Name").equalsIgnoreCase(text(query, "Name")))
+                .findFirst();
+    }
+
+    static Part<JsonObject> queries(List<JsonObject> queries, ConsulHttp target) {
+        return Part.single(
+                "prepared queries",
+                queries,
+                query -> text(query, "Name"),
+                query -> namesake(query, target)
+                        .map(found -> Match.of(true, query(found).equals(query)))
+                        .orElse(Match.MISSING),
+                query -> {
+                    String id = namesake(query, target)
+                            .map(found -> "/" + text(found, "ID"))
+                            .orElse("");
+                    target.send(id.isEmpty() ? "POST" : "PUT", "query" + id, query);
+                });
+    }
+
+    static JsonObject registration(JsonObject registration) {
+        JsonObject essence = pick(registration, "Node", "Address", "TaggedAddresses", "NodeMeta");
+        if (registration.get("Service") instanceof JsonObject service) {
+            essence.add(
+                    "Service",
+                    pick(
+                            service,
+                            "ID",
+                            "Service",
+                            "Tags",
+                            "Address",
+                            "Port",
+                            "Meta",
+                            "Weights",
+                            "TaggedAddresses",
+                            "EnableTagOverride"));
+        } else if (registration.get("Check") instanceof JsonObject check) {
+            essence.add("Check", pick(check, "CheckID", "Name", "Status", "Notes", "ServiceID"));
+        }
+        return essence;
+    }
+
+    private static String nameOf(JsonObject item) {
+        return text(item, "Node")
+                + (item.get("Service") instanceof JsonObject service ? " service " + text(service, "ID") : "")
+                + (item.get("Check") instanceof JsonObject check ? " check " + text(check, "CheckID") : "");
+    }
+
+    /// Returns the part for the external nodes, which have no agent.
+    ///
+    /// @param items each has a node and at most one service or check. Services come before checks
+    static Part<JsonObject> registrations(List<JsonObject> items, ConsulHttp target) {
+        return Part.single(
+                "external nodes, services, checks",
+                items,
+                ConsulParts::nameOf,
+                item -> target.registrationsOf(text(item, "Node")).stream()
+                        .map(ConsulParts::registration)
+                        .filter(each -> nameOf(each).equals(nameOf(item)))
+                        .map(found -> Match.of(true, found.equals(item)))
+                        .findFirst()
+                        .orElse(Match.MISSING),
+                item -> target.send("PUT", "catalog/register", item));
+    }
+}

@@ -1,0 +1,77 @@
+package io.althing.cli.migrate.consul;
+
+import static io.althing.cli.migrate.JsonServer.text;
+
+import com.google.protobuf.ByteString;
+import io.althing.cli.migrate.JsonServer;
+import io.althing.cli.migrate.engine.NameFeed;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// The changes of Consul's keys. Consul has no stream of changes. So whenever its index has moved,
+/// the feed lists all keys, and compares their indexes with the last list. That takes longer with
+/// more keys, and so do the lag and the pause of a switch.
+final class KeyFeed implements NameFeed {
+    private final ConsulHttp consul;
+    private final String prefix;
+    private Map<String, Long> indexes = new HashMap<>();
+    private long listedIndex;
+
+    KeyFeed(ConsulHttp consul, String prefix) throws IOException {
+        this.consul = consul;
+        this.prefix = prefix;
+        list(consul.lastChange(), _ -> {});
+    }
+
+    /// Notes that the follower has read or written a key. If the key is deleted before a list has
+    /// had it, only this shows the deletion.
+    void expect(String key) {
+        indexes.putIfAbsent(key, 0L);
+    }
+
+    private void list(long index, Consumer<String> changed) throws IOException {
+        Map<String, Long> now = new HashMap<>();
+        consul.eachKey(
+                prefix,
+                "recurse",
+                entry -> now.put(
+                        text(entry, "Key"),
+                        JsonServer.field(entry, "ModifyIndex").getAsLong()));
+        now.forEach((key, modified) -> {
+            if (!modified.equals(indexes.remove(key))) {
+                changed.accept(key);
+            }
+        });
+        indexes.keySet().forEach(changed);
+        indexes = now;
+        listedIndex = index;
+    }
+
+    @Override
+    public boolean isResumed() {
+        return false;
+    }
+
+    @Override
+    public Set<ByteString> take(boolean isComplete) throws IOException {
+        Set<ByteString> names = new HashSet<>();
+        long index = isComplete ? consul.lastChange() : listedIndex;
+        if (index != listedIndex) {
+            list(index, key -> {
+                if (ConsulSource.isCopied(key)) {
+                    names.add(ByteString.copyFromUtf8(key));
+                }
+            });
+        }
+        return names;
+    }
+
+    @Override
+    public long position() {
+        return listedIndex;
+    }
+}

@@ -1,0 +1,305 @@
+package io.althing.cli.migrate.consul;
+
+import static io.althing.cli.migrate.JsonServer.text;
+import static io.althing.cli.migrate.consul.ConsulHttp.operation;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
+import io.althing.api.v1.MigrationItem;
+import io.althing.cli.migrate.engine.Items;
+import io.althing.cli.migrate.engine.MigrationSource;
+import io.althing.cli.migrate.engine.Waits;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/// Writes keys back to Consul. Each transaction checks the index of the key with the marks. The
+/// stand-ins are locked by a session without a TTL, on a node of their own without checks.
+final class KeyWrites {
+    /// A key with a larger value does not fit into a transaction.
+    private static final int TRANSACTION_BYTES_MAX = 300 << 10;
+
+    /// How often one write locks and unlocks a key to raise its `LockIndex`. The rest is deferred.
+    private static final int LOCK_STEPS_MAX = 20;
+
+    /// A `LockIndex` that is further behind is raised only by the steps of one write.
+    private static final int LOCK_GAP_MAX = 100_000;
+
+    private static final String NO_MARK = "Consul no longer has this follower's mark";
+
+    private final ConsulHttp servers;
+    private final String node;
+    private final String markKey;
+    private long fills = System.currentTimeMillis();
+
+    /// The index of the marks, when this follower has last read or written them.
+    private long markIndex;
+
+    private String marks = "";
+
+    KeyWrites(ConsulHttp servers, String migration) {
+        this.servers = servers;
+        this.node = MigrationSource.OWN_NAME + "-" + migration;
+        this.markKey = MigrationSource.OWN_NAME + "/" + migration + "/mark";
+    }
+
+    /// Returns whether an item fits into a transaction, in which its `LockIndex` can be raised.
+    static boolean canRaiseLockIndex(MigrationItem item) {
+        return item.getSerializedSize() <= TRANSACTION_BYTES_MAX && item.getHold() != MigrationItem.Hold.STAND_IN;
+    }
+
+    /// Returns whether the operations for an item may leave its `LockIndex` behind.
+    private static boolean needsMoreSteps(MigrationItem item, @Nullable JsonObject old, List<JsonObject> operations) {
+        boolean beginsAnew = text(operations.getFirst(), "Verb").equals("delete");
+        long gap = item.getLockIndex() - (beginsAnew ? 0 : number(old, "LockIndex"));
+        return canRaiseLockIndex(item) && gap > LOCK_STEPS_MAX && gap <= LOCK_GAP_MAX;
+    }
+
+    private static long number(@Nullable JsonObject entry, String field) {
+        return entry == null ? 0 : entry.get(field).getAsLong();
+    }
+
+    private static JsonObject at(String verb, String key, long index) {
+        JsonObject operation = operation(verb, key);
+        operation.addProperty("Index", index);
+        return operation;
+    }
+
+    String mark() throws IOException {
+        servers.forgetIndex();
+        JsonObject stored = servers.entries(List.of(markKey)).get(markKey);
+        markIndex = number(stored, "ModifyIndex");
+        marks = stored == null
+                ? ""
+                : new String(Base64.getDecoder().decode(text(stored, "Value")), StandardCharsets.UTF_8);
+        return marks;
+    }
+
+    void replaceMark(String expected, String next) throws IOException {
+        JsonObject write = at("cas", markKey, markIndex);
+        write.addProperty("Value", Base64.getEncoder().encodeToString(next.getBytes(StandardCharsets.UTF_8)));
+        List<JsonObject> results =
+                expected.equals(marks) ? servers.transact(List.of(write)).results() : List.of();
+        if (results.isEmpty()) {
+            throw new IOException(NO_MARK);
+        }
+        markIndex = number(results.getFirst(), "ModifyIndex");
+        marks = next;
+    }
+
+    /// Raises Consul's index with writes that serve no other purpose.
+    long advancePast(long number) throws IOException {
+        long gap = number - servers.index();
+        if (gap > 0 && gap <= MigrationSource.GAP_MAX) {
+            // The deletion of a missing key uses up an index like any write, but changes nothing in Consul's store.
+            Callable<JsonElement> deletion = () -> servers.send("DELETE", "kv/" + markKey + "/missing", "");
+            Waits.all(
+                    Collections.nCopies((int) Math.min(gap, MigrationSource.ADVANCE_MAX) - 1, deletion),
+                    4 * ConsulHttp.REQUESTS_MAX);
+            fill();
+        }
+        return Math.max(0, number - servers.index());
+    }
+
+    /// Writes in a transaction, because only the response to a transaction has the index.
+    void fill() throws IOException {
+        JsonObject set = operation("set", markKey + "/filler");
+        // Consul skips a write that changes nothing, and would return the key's old index.
+        set.addProperty("Flags", ++fills);
+        servers.transact(List.of(set));
+    }
+
+    /// Returns false if an operation has failed, for example because of a lock delay.
+    private boolean commit(List<JsonObject> operations) throws IOException {
+        List<JsonObject> all = new ArrayList<>(List.of(at("check-index", markKey, markIndex)));
+        all.addAll(operations);
+        Map<Integer, String> errors = servers.transact(all).errors();
+        if (errors.containsKey(0)) {
+            throw new IOException(NO_MARK);
+        }
+        return errors.isEmpty();
+    }
+
+    /// Returns the id of the session that holds the stand-ins; empty if there is none.
+    String session() throws IOException {
+        return ConsulData.objects(servers.get("session/node/" + node + "?consistent")).stream()
+                .map(each -> text(each, "ID"))
+                .sorted()
+                .findFirst()
+                .orElse("");
+    }
+
+    private String createdSession() throws IOException {
+        if (session().isEmpty()) {
+            servers.send("PUT", "catalog/register", "{\"Node\":\"" + node + "\",\"Address\":\"127.0.0.1\"}");
+            servers.send(
+                    "PUT",
+                    "session/create",
+                    "{\"Name\":\"" + node + "\",\"Node\":\"" + node
+                            + "\",\"Checks\":[],\"NodeChecks\":[],\"LockDelay\":\"1ms\"}");
+        }
+        return session();
+    }
+
+    List<ByteString> write(List<MigrationItem> items, long numberMax) throws IOException {
+
+        Map<String, JsonObject> before = servers.entries(items.stream()
+                .filter(item -> !item.getAbsent())
+                .map(item -> item.getName().toStringUtf8())
+                .toList());
+        boolean hasLocks =
+                items.stream().anyMatch(item -> item.getHold() == MigrationItem.Hold.OWNED || item.getLockIndex() > 0)
+                        || before.values().stream()
+                                .anyMatch(entry -> !text(entry, "Session").isEmpty());
+        String session = hasLocks ? createdSession() : "";
+        // Each write returns whether it has ended the work for its items.
+        Map<List<MigrationItem>, Callable<Boolean>> writes = new LinkedHashMap<>();
+        List<MigrationItem> plain = new ArrayList<>();
+        for (MigrationItem item : items) {
+            JsonObject old = before.get(item.getName().toStringUtf8());
+            List<JsonObject> operations = operations(item, old, session);
+            if (operations.isEmpty()) {
+                continue;
+            }
+            if (item.getSerializedSize() > TRANSACTION_BYTES_MAX) {
+                writes.put(List.of(item), () -> writeLarge(item, old, session));
+            } else if (operations.size() == 1 && item.getHold() != MigrationItem.Hold.OWNED) {
+                plain.add(item);
+            } else {
+                boolean isLast = !needsMoreSteps(item, old, operations);
+                writes.put(List.of(item), () -> commit(operations) && isLast);
+            }
+        }
+        for (List<MigrationItem> part : Items.split(plain, ConsulHttp.OPERATIONS_MAX - 1, TRANSACTION_BYTES_MAX)) {
+            List<JsonObject> operations = part.stream()
+                    .flatMap(item -> operations(item, before.get(item.getName().toStringUtf8()), session).stream())
+                    .toList();
+            writes.put(part, () -> commit(operations));
+        }
+        // A write uses up two indexes at most.
+        Iterator<Boolean> done = Waits.all(
+                        writes.values().stream()
+                                .limit(Math.max(0, numberMax - servers.index()) / 2)
+                                .toList(),
+                        ConsulHttp.REQUESTS_MAX)
+                .iterator();
+        writes.keySet().removeIf(_ -> done.hasNext() && done.next());
+        return Items.names(writes.keySet().stream().flatMap(List::stream).toList());
+    }
+
+    private static JsonObject with(String verb, MigrationItem item, String session) {
+        JsonObject operation = operation(verb, item.getName().toStringUtf8());
+        operation.addProperty(
+                "Value", Base64.getEncoder().encodeToString(item.getValue().toByteArray()));
+        operation.addProperty("Flags", new BigInteger(Long.toUnsignedString(item.getFlags())));
+        if (!session.isEmpty()) {
+            operation.addProperty("Session", session);
+        }
+        return operation;
+    }
+
+    private static List<JsonObject> operations(MigrationItem item, @Nullable JsonObject old, String session) {
+        String key = item.getName().toStringUtf8();
+        if (item.getAbsent()) {
+            return List.of(operation("delete", key));
+        }
+        if (item.getHold() == MigrationItem.Hold.STAND_IN) {
+            return List.of(with("set", item, ""));
+        }
+        String holder = old == null ? "" : text(old, "Session");
+        MigrationItem empty = item.toBuilder().clearValue().build();
+        List<JsonObject> operations = new ArrayList<>();
+        long lockIndex = number(old, "LockIndex");
+        boolean isOwned = item.getHold() == MigrationItem.Hold.OWNED;
+        // A plain write resets the LockIndex. A key that has one was last written by a lock or an unlock.
+        boolean endsWithLock = isOwned || item.getLockIndex() > 0;
+        boolean isReached = endsWithLock && holder.isEmpty() && lockIndex == item.getLockIndex();
+        if (isReached && !isOwned && old != null && hasSameContent(item, old)) {
+            return List.of();
+        }
+        boolean isAhead = item.getLockIndex() > 0
+                && item.getLockIndex() <= LOCK_GAP_MAX
+                && (isReached || lockIndex > item.getLockIndex());
+        if (!holder.isEmpty() && !holder.equals(session) || isAhead) {
+            // A client in the cluster has deleted the key. That breaks the lock, and resets the LockIndex.
+            operations.add(operation("delete", key));
+            lockIndex = 0;
+        } else if (!holder.isEmpty() && isOwned && lockIndex >= item.getLockIndex()) {
+            return List.of(with("lock", item, session));
+        } else if (!holder.isEmpty()) {
+            operations.add(with("unlock", empty, session));
+        }
+        if (!isOwned && item.getLockIndex() > 0 && holder.equals(session) && lockIndex >= item.getLockIndex()) {
+            return List.of(with("unlock", item, session));
+        }
+        for (long i = 1; endsWithLock && i < Math.min(item.getLockIndex() - lockIndex, LOCK_STEPS_MAX); i++) {
+            operations.addAll(List.of(with("lock", empty, session), with("unlock", empty, session)));
+        }
+        if (endsWithLock && !isOwned) {
+            operations.add(with("lock", empty, session));
+        }
+        operations.add(
+                isOwned
+                        ? with("lock", item, session)
+                        : endsWithLock ? with("unlock", item, session) : with("set", item, ""));
+        return operations;
+    }
+
+    private static boolean hasSameContent(MigrationItem item, JsonObject entry) {
+        return text(entry, "Value")
+                        .equals(Base64.getEncoder()
+                                .encodeToString(item.getValue().toByteArray()))
+                && text(entry, "Flags").equals(Long.toUnsignedString(item.getFlags()));
+    }
+
+    /// Writes a value outside a transaction. The key's own index then takes the place of the marks.
+    private boolean writeLarge(MigrationItem item, @Nullable JsonObject old, String session) throws IOException {
+        String key = item.getName().toStringUtf8();
+        boolean isLocked = old != null && !text(old, "Session").isEmpty();
+        String condition = item.getHold() == MigrationItem.Hold.OWNED
+                ? "acquire=" + session
+                : item.getHold() == MigrationItem.Hold.FREE && isLocked
+                        ? "release=" + session
+                        : "cas=" + number(old, "ModifyIndex");
+        return commit(List.of())
+                && servers.put(
+                                "kv/" + ConsulHttp.encoded(key) + "?flags=" + Long.toUnsignedString(item.getFlags())
+                                        + "&" + condition,
+                                item.getValue())
+                        .getAsBoolean();
+    }
+
+    void release(List<MigrationItem> items) throws IOException {
+
+        String session = session();
+        Map<String, JsonObject> now = servers.entries(
+                items.stream().map(item -> item.getName().toStringUtf8()).toList());
+        for (MigrationItem item : items) {
+            String key = item.getName().toStringUtf8();
+            JsonObject entry = now.get(key);
+            if (entry != null && !session.isEmpty() && text(entry, "Session").equals(session)) {
+                JsonObject unlock = ConsulData.pick(entry, "Key", "Value", "Flags", "Session");
+                unlock.addProperty("Verb", "unlock");
+                // If this fails, the key has changed, and that change causes another attempt.
+                commit(List.of(
+                        at("check-index", key, number(entry, "ModifyIndex")),
+                        item.getAbsent() ? operation("delete", key) : unlock));
+            }
+        }
+    }
+
+    void leave() throws IOException {
+        servers.send("PUT", "catalog/deregister", "{\"Node\":\"" + node + "\"}");
+        servers.transact(List.of(operation("delete-tree", markKey)));
+    }
+}

@@ -1,0 +1,119 @@
+package io.althing.cli.migrate.engine;
+
+import com.google.protobuf.ByteString;
+import io.althing.api.v1.MigrationProgress;
+import java.io.IOException;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// The feeds of both sides, and the names that they have reported and that are not handled yet.
+///
+/// The passive side is watched once the migration has switched. Sessions there may still hold
+/// locks, whose stand-ins on the active side must end with them.
+final class Feeds implements AutoCloseable {
+    /// The names that must be copied.
+    final Set<ByteString> dirty = new TreeSet<>(Items.NAME_ORDER);
+
+    /// The names that may have changed on the passive side.
+    final Set<ByteString> suspects = new TreeSet<>(Items.NAME_ORDER);
+
+    /// Whether only a comparison of all items can find out what the active side has changed.
+    boolean needsCatchUp;
+
+    /// Whether only a comparison of all items can find out what the passive side has changed.
+    boolean needsComparison;
+
+    private final ClusterSide cluster;
+    private final NameFeed ofSource;
+    private NameFeed ofCluster;
+    private boolean isForward;
+    private boolean watchesPassive;
+    private long activePosition;
+    private long passivePosition;
+
+    /// The position of the cluster's feed at the last mark.
+    private long markedPosition;
+
+    /// Opens the feeds at the positions of a progress.
+    Feeds(Sides sides, MigrationProgress.Builder progress, boolean hasSwitched) throws IOException {
+        this.cluster = sides.cluster();
+        this.isForward = sides.isForward();
+        this.watchesPassive = hasSwitched;
+        this.ofCluster = cluster.changes(progress.getClusterPosition());
+        this.ofSource = sides.source().changes(progress.getSourcePosition());
+        this.markedPosition = ofCluster.position();
+        this.needsCatchUp = !active().isResumed();
+        this.needsComparison = hasSwitched && !passive().isResumed();
+        this.activePosition = needsCatchUp ? 0 : active().position();
+        this.passivePosition = passive().isResumed() ? passive().position() : 0;
+    }
+
+    boolean isForward() {
+        return isForward;
+    }
+
+    private NameFeed active() {
+        return isForward ? ofSource : ofCluster;
+    }
+
+    private NameFeed passive() {
+        return isForward ? ofCluster : ofSource;
+    }
+
+    void takeActive(boolean isComplete) throws IOException {
+        dirty.addAll(active().take(isComplete));
+    }
+
+    void takePassive(boolean isComplete) throws IOException {
+        if (watchesPassive) {
+            suspects.addAll(passive().take(isComplete));
+        }
+    }
+
+    /// Notes the positions up to which all changes are handled.
+    void advance() {
+        activePosition = dirty.isEmpty() && !needsCatchUp ? Math.max(1, active().position()) : activePosition;
+        passivePosition = suspects.isEmpty() && !needsComparison && watchesPassive
+                ? passive().position()
+                : passivePosition;
+    }
+
+    /// Puts the positions into a progress. A new mark must cover them, because they mean nothing in
+    /// another history.
+    void writePositions(MigrationProgress.Builder progress) {
+        progress.setSourcePosition(isForward ? activePosition : passivePosition)
+                .setClusterPosition(isForward ? passivePosition : activePosition);
+    }
+
+    /// Returns whether a successor would need to compare all items, although a position is known.
+    boolean hasFirstPosition(MigrationProgress.Builder progress) {
+        return activePosition > 0 && (isForward ? progress.getSourcePosition() : progress.getClusterPosition()) == 0;
+    }
+
+    /// Notes that the cluster has stored a new mark.
+    void marked() {
+        markedPosition = ofCluster.position();
+    }
+
+    /// Reads the cluster's changes since the last mark again. A restore may have replaced them.
+    void rewindCluster() {
+        ofCluster = cluster.changes(markedPosition);
+    }
+
+    /// Turns the direction round, after all changes are copied.
+    ///
+    /// @param clusterPosition where the cluster's feed continues
+    void reverse(long clusterPosition) {
+        isForward = !isForward;
+        watchesPassive = true;
+        ofCluster = cluster.changes(clusterPosition);
+        markedPosition = clusterPosition;
+        activePosition = 0;
+        passivePosition = 0;
+    }
+
+    @Override
+    public void close() {
+        ofSource.close();
+    }
+}

@@ -1,0 +1,226 @@
+package io.althing.cli.migrate.engine;
+
+import com.google.protobuf.ByteString;
+import io.althing.api.v1.MigrationItem;
+import io.althing.cli.migrate.engine.SideComparison.Difference;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// Makes the passive side's items equal to the active side's, and ends stand-ins whose holders are
+/// gone. Each write follows a new mark of the [History].
+final class ItemCopier {
+    private static final int BATCH_NAMES = 1_000;
+    private static final int EXAMPLES_MAX = 10;
+    private static final int REMEMBERED_MAX = 10_000;
+    private static final Duration MARK_PERIOD = Duration.ofSeconds(5);
+
+    final Feeds feeds;
+
+    private final MigrationSource source;
+    private final ClusterSide cluster;
+    private final Ledger ledger;
+    private final History history;
+    private final SourceNumbers numbers;
+
+    /// The names whose passive item may be more than an old copy. It is kept before it is replaced.
+    private final Set<ByteString> doubtful = new HashSet<>();
+
+    private final Set<String> strays = new HashSet<>();
+    private long markedNanos;
+
+    ItemCopier(Sides sides, Feeds feeds, Ledger ledger, History history, SourceNumbers numbers) {
+        this.source = sides.source();
+        this.cluster = sides.cluster();
+        this.feeds = feeds;
+        this.ledger = ledger;
+        this.history = history;
+        this.numbers = numbers;
+    }
+
+    Sides sides() {
+        return new Sides(source, cluster, feeds.isForward());
+    }
+
+    /// Marks both sides. After this, a side that loses what has been read from it is noticed.
+    void mark() throws IOException {
+        history.stamp();
+        feeds.writePositions(ledger.progress());
+        ledger.report();
+        feeds.marked();
+        markedNanos = ledger.around.nanos();
+    }
+
+    void markIfDue() throws IOException {
+        if (ledger.around.hasPassed(MARK_PERIOD, markedNanos) || feeds.hasFirstPosition(ledger.progress())) {
+            mark();
+        }
+    }
+
+    private void beforeWrite() throws IOException {
+        mark();
+        if (!feeds.isForward()) {
+            // The source must learn that the cluster has stored the mark, or the cluster could forget it.
+            history.stamp();
+        }
+    }
+
+    /// Makes a new reservation of [SourceNumbers], and compacts the cluster's history up to its
+    /// end.
+    void reserve(boolean isSmall) throws IOException {
+        long last = numbers.reserve(isSmall);
+        ledger.report();
+        // The compaction would take these changes from the feed.
+        feeds.takeActive(true);
+        mark();
+        cluster.compact(last);
+    }
+
+    /// Copies the dirty names.
+    ///
+    /// @param counts whether to count only the writes of clients, and not all changes
+    int copyDirty(boolean counts) throws IOException {
+        int changes = 0;
+        for (List<ByteString> names : Items.split(List.copyOf(feeds.dirty), BATCH_NAMES)) {
+            if (!mayWrite()) {
+                return changes + names.size();
+            }
+            List<MigrationItem> items = sides().active().read(names);
+            changes += counts ? writesAmong(items) : items.size();
+            List<ByteString> deferred = copy(
+                    items,
+                    sides().compare(names.stream().filter(doubtful::contains).toList()));
+            names.forEach(feeds.dirty::remove);
+            feeds.dirty.addAll(deferred);
+        }
+        return changes;
+    }
+
+    /// Copies what a comparison of all items has found.
+    void copyFound(List<Difference> found) throws IOException {
+        Map<ByteString, MigrationItem> items = new TreeMap<>(Items.NAME_ORDER);
+        found.forEach(each -> items.put(each.active().getName(), each.active()));
+        if (mayWrite()) {
+            feeds.dirty.addAll(copy(List.copyOf(items.values()), found));
+        } else {
+            items.keySet().forEach(this::doubt);
+        }
+    }
+
+    private void doubt(ByteString name) {
+        feeds.dirty.add(name);
+        doubtful.add(name);
+    }
+
+    private boolean mayWrite() throws IOException {
+        if (feeds.isForward() || !numbers.usesReservations()) {
+            return true;
+        }
+        if (numbers.isUsedUp()) {
+            reserve(false);
+        }
+        return numbers.raise(false);
+    }
+
+    /// The end of a session is no write: it goes on while the source is read-only.
+    private int writesAmong(List<MigrationItem> items) throws IOException {
+        return (int) sides().differences(items, sides().passive().read(Items.names(items))).stream()
+                .filter(each -> !Items.isReleased(each.passive(), each.active()))
+                .count();
+    }
+
+    /// Writes items of the active side to the passive side, and returns the names to copy later.
+    private List<ByteString> copy(List<MigrationItem> items, List<Difference> toKeep) throws IOException {
+        var byHold = items.stream()
+                .collect(Collectors.partitioningBy(item -> item.getHold() == MigrationItem.Hold.STAND_IN));
+        List<MigrationItem> due = new ArrayList<>(byHold.getOrDefault(false, List.of()));
+        release(sides().compare(Items.names(byHold.getOrDefault(true, List.of()))))
+                .forEach(each -> due.add(each.active()));
+        if (due.isEmpty()) {
+            return List.of();
+        }
+        due.sort(Items.WRITE_ORDER);
+        beforeWrite();
+        List<MigrationItem> replaced = toKeep.stream()
+                .map(Difference::passive)
+                .filter(item -> !item.getAbsent() && item.getHold() != MigrationItem.Hold.STAND_IN)
+                .toList();
+        if (!replaced.isEmpty()) {
+            ledger.around.keep(replaced);
+        }
+        Items.names(items).forEach(doubtful::remove);
+        return feeds.isForward()
+                ? cluster.write(due, raisesSource() ? 0 : source.number())
+                : source.write(due, numbers.copyNumberMax());
+    }
+
+    /// Returns whether the source's numbers follow the cluster's, and not the other way round.
+    boolean raisesSource() {
+        return !feeds.isForward() || ledger.migration().getSwitches() > 0 && source.staysAhead();
+    }
+
+    /// Ends the stand-ins whose holders are gone, and returns the other differences.
+    private List<Difference> release(List<Difference> differences) throws IOException {
+        var byRelease = differences.stream()
+                .collect(Collectors.partitioningBy(each -> Items.isReleased(each.active(), each.passive())));
+        List<MigrationItem> ended = byRelease.getOrDefault(true, List.of()).stream()
+                .map(Difference::passive)
+                .toList();
+        if (!ended.isEmpty()) {
+            beforeWrite();
+            sides().active().release(ended);
+        }
+        return byRelease.getOrDefault(false, List.of());
+    }
+
+    /// Handles the changes of the passive side. After the switch, a change of the source that is
+    /// neither a copy nor the end of a session is a *stray write*. It is reported, and left as it
+    /// is.
+    void inspectSuspects() throws IOException {
+        for (List<ByteString> names : Items.split(List.copyOf(feeds.suspects), BATCH_NAMES)) {
+            List<Difference> differences = release(sides().compare(names));
+            if (feeds.isForward()) {
+                differences.forEach(each -> doubt(each.active().getName()));
+            } else if (!differences.isEmpty()) {
+                feeds.takeActive(true);
+                List<Difference> found = differences.stream()
+                        .filter(each -> !feeds.dirty.contains(each.active().getName()))
+                        .toList();
+                if (!found.isEmpty()) {
+                    mark();
+                    found.forEach(this::recordStray);
+                }
+            }
+            names.forEach(feeds.suspects::remove);
+            ledger.heartbeat();
+        }
+    }
+
+    private void recordStray(Difference stray) {
+        String text = Items.shown(stray.active().getName()) + ": " + stray.text();
+        var known = ledger.progress().getStrayWritesBuilder();
+        doubtful.add(stray.active().getName());
+        if (strays.size() >= REMEMBERED_MAX) {
+            strays.clear();
+        }
+        if (strays.add(text) && !known.getExamplesList().contains(text)) {
+            known.setCount(known.getCount() + 1).setTimeMillis(ledger.around.millis());
+            if (known.getExamplesCount() < EXAMPLES_MAX) {
+                known.addExamples(text);
+            }
+            ledger.around.log(
+                    "WARNING: the source was changed after the switch, and the cluster lacks this change: " + text);
+        }
+    }
+
+    void forgetStrays() {
+        strays.clear();
+        ledger.progress().clearStrayWrites();
+    }
+}

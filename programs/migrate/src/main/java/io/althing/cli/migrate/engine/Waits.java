@@ -1,0 +1,68 @@
+package io.althing.cli.migrate.engine;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
+
+/// Waits for the follower and its sources, in which an interrupt becomes an [IOException].
+public final class Waits {
+    private Waits() {}
+
+    public static InterruptedIOException interrupted() {
+        Thread.currentThread().interrupt();
+        return new InterruptedIOException("interrupted");
+    }
+
+    public static void pause(Duration time) throws InterruptedIOException {
+        LockSupport.parkNanos(time.toNanos());
+        if (Thread.currentThread().isInterrupted()) {
+            throw interrupted();
+        }
+    }
+
+    /// Returns the result of a future, or throws its failure.
+    public static <T> T result(Future<T> future) throws IOException {
+        try {
+            return future.get();
+        } catch (InterruptedException _) {
+            throw interrupted();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RuntimeException unchecked) {
+                throw unchecked;
+            }
+            throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+        }
+    }
+
+    /// Runs tasks on at most `threads` threads, and returns their results in order.
+    public static <T> List<T> all(List<Callable<T>> tasks, int threads) throws IOException {
+        try (ExecutorService pool =
+                Executors.newFixedThreadPool(threads, Thread.ofVirtual().factory())) {
+            try {
+                List<T> results = new ArrayList<>();
+                for (Future<T> each : tasks.stream().map(pool::submit).toList()) {
+                    results.add(result(each));
+                }
+                return results;
+            } finally {
+                pool.shutdownNow();
+            }
+        }
+    }
+
+    static Duration since(long nanos) {
+        return Duration.ofNanos(System.nanoTime() - nanos);
+    }
+
+    public static boolean hasPassed(Duration time, long sinceNanos) {
+        return since(sinceNanos).compareTo(time) >= 0;
+    }
+}

@@ -1,0 +1,395 @@
+package io.althing.cli.migrate.etcd;
+
+import com.google.protobuf.ByteString;
+import io.althing.api.v1.MigrationItem;
+import io.althing.cli.migrate.engine.Findings;
+import io.althing.cli.migrate.engine.Findings.Level;
+import io.althing.cli.migrate.engine.Items;
+import io.althing.cli.migrate.engine.MigrationSource;
+import io.althing.cli.migrate.engine.NameFeed;
+import io.althing.cli.migrate.live.SourceSystem;
+import io.althing.client.Althing;
+import io.althing.client.error.AlthingException;
+import io.althing.client.kv.Bytes;
+import io.althing.client.kv.Condition;
+import io.althing.client.kv.Delete;
+import io.althing.client.kv.Get;
+import io.althing.client.kv.KeyValue;
+import io.althing.client.kv.Keys;
+import io.althing.client.kv.Operation;
+import io.althing.client.kv.Put;
+import io.althing.client.kv.Result;
+import io.althing.client.kv.Transaction;
+import io.althing.client.rpc.Answer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
+
+/// A running etcd 3.4 to 3.7. The follower keeps its marks in a key of etcd, and every write is a
+/// transaction that compares this key. The stand-ins in etcd share one lease.
+final class EtcdSource implements MigrationSource {
+    static final int RESPONSE_BYTES_MAX = 256 << 20;
+
+    /// The default limits of etcd and of the cluster are 128 operations and 1.5 MiB.
+    private static final int OPERATIONS_MAX = 120;
+
+    private static final int REQUEST_BYTES_MAX = 1_536 << 10;
+
+    private static final Bytes OWN_KEYS = Bytes.of(OWN_NAME + "/");
+    private static final Duration LEASE_TTL = Duration.ofDays(3_650);
+
+    private static final int RESERVATION = 1_000;
+
+    private final Althing etcd;
+    private final EtcdRoles roles;
+    private final SourceSystem.Location location;
+    private final BooleanSupplier hasAuthentication;
+    private final Keys keys;
+    private final Bytes markKey;
+    private final Bytes leaseKey;
+    private final Bytes fillerKey;
+    private final AtomicLong revision = new AtomicLong();
+
+    /// The revision at which this follower wrote its marks.
+    private long markRevision;
+
+    private interface Call<T> {
+        T run() throws IOException;
+    }
+
+    /// Creates a source.
+    ///
+    /// @param hasAuthentication finds out whether etcd enforces the permissions of its roles
+    EtcdSource(Althing etcd, SourceSystem.Location location, BooleanSupplier hasAuthentication) {
+        this.hasAuthentication = hasAuthentication;
+        this.etcd = etcd;
+        this.roles = new EtcdRoles(etcd);
+        this.location = location;
+        this.keys = Keys.prefix(location.prefix());
+        Bytes own = OWN_KEYS.plus(location.migration());
+        this.markKey = own.plus("/mark");
+        this.leaseKey = own.plus("/lease");
+        this.fillerKey = own.plus("/filler");
+    }
+
+    private <T> T call(Call<T> call) throws IOException {
+        try {
+            return call.run();
+        } catch (AlthingException e) {
+            throw new IOException("etcd at " + location.address() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private long seen(long next) {
+        revision.accumulateAndGet(next, Math::max);
+        return next;
+    }
+
+    private boolean isCopied(Bytes key) {
+        return keys.contains(key) && !key.startsWith(OWN_KEYS);
+    }
+
+    /// Returns the lease of the stand-ins, or 0. It is read after the keys that may have it.
+    private long standInLease() {
+        return etcd.kv().get(leaseKey).await().map(KeyValue::lease).orElse(0L);
+    }
+
+    private List<MigrationItem> items(List<KeyValue> pairs) {
+        long own = pairs.stream().anyMatch(pair -> pair.lease() != 0) ? standInLease() : 0;
+        return pairs.stream()
+                .map(pair -> MigrationItem.newBuilder()
+                        .setName(pair.key().toByteString())
+                        .setValue(pair.value().toByteString())
+                        .setVersion(pair.version())
+                        .setHold(
+                                pair.lease() == 0
+                                        ? MigrationItem.Hold.FREE
+                                        : pair.lease() == own ? MigrationItem.Hold.STAND_IN : MigrationItem.Hold.OWNED)
+                        .build())
+                .toList();
+    }
+
+    @Override
+    public Scan scan() {
+        var pages = new EtcdPages(etcd, keys, page -> {
+            seen(page.revision());
+            return items(
+                    page.entries().stream().filter(pair -> isCopied(pair.key())).toList());
+        });
+        return () -> call(pages::next);
+    }
+
+    /// A key that is no longer held must be closed before the follower acts on that. Otherwise a
+    /// client could take the lock in etcd again, after its stand-in has ended.
+    @Override
+    public List<MigrationItem> read(List<ByteString> names) throws IOException {
+        List<MigrationItem> items = current(names);
+        List<ByteString> ended = Items.names(items.stream()
+                .filter(item -> item.getHold() != MigrationItem.Hold.OWNED)
+                .toList());
+        return call(() -> roles.closeHeld(ended)) ? read(names) : items;
+    }
+
+    private List<MigrationItem> current(List<ByteString> names) throws IOException {
+        return call(() -> {
+            List<KeyValue> pairs = new ArrayList<>();
+            for (List<ByteString> part : Items.split(names, OPERATIONS_MAX)) {
+                var done = etcd.kv()
+                        .commit(Transaction.of(part.stream()
+                                .map(name -> Get.key(Bytes.of(name)))
+                                .toArray(Operation[]::new)))
+                        .await();
+                seen(done.revision());
+                done.results().forEach(result -> pairs.addAll(((Result.Found) result).entries()));
+            }
+            Map<ByteString, MigrationItem> found = new HashMap<>();
+            items(pairs).forEach(item -> found.put(item.getName(), item));
+            return names.stream()
+                    .map(name -> found.getOrDefault(name, Items.absent(name)))
+                    .toList();
+        });
+    }
+
+    @Override
+    public String mark() throws IOException {
+        return call(() -> {
+            Result.Found found = etcd.kv().get(Get.key(markKey)).await();
+            // A restored etcd has a lower revision than this object has seen.
+            revision.set(found.revision());
+            return found.entries().stream()
+                    .map(pair -> pair.value().utf8())
+                    .findFirst()
+                    .orElse("");
+        });
+    }
+
+    @Override
+    public void replaceMark(String expected, String next) throws IOException {
+        Condition unchanged =
+                expected.isEmpty() ? Condition.absent(markKey) : Condition.valueIs(markKey, Bytes.of(expected));
+        long before = revision.get();
+        markRevision = call(() -> commit(unchanged, List.of(Put.of(markKey, Bytes.of(next)))));
+        if (markRevision <= before) {
+            throw new IOException("the revision of etcd has gone back");
+        }
+    }
+
+    @Override
+    public int reservationSize() {
+        return RESERVATION;
+    }
+
+    private Condition fenced() {
+        return Condition.unchangedSince(markKey, markRevision);
+    }
+
+    private long commit(Condition condition, List<Operation> operations) throws IOException {
+        return committed(etcd.kv().commit(Transaction.when(condition).then(operations)));
+    }
+
+    private long committed(Answer<Result.Committed> answer) throws IOException {
+        Result.Committed done = answer.await();
+        if (!done.isHeld()) {
+            throw new IOException("etcd no longer has this follower's mark");
+        }
+        return seen(done.revision());
+    }
+
+    @Override
+    public List<ByteString> write(List<MigrationItem> items, long numberMax) throws IOException {
+        return call(() -> {
+            roles.closeHeld(Items.names(items.stream()
+                    .filter(item -> item.getHold() != MigrationItem.Hold.STAND_IN)
+                    .toList()));
+            long lease =
+                    items.stream().anyMatch(item -> item.getHold() == MigrationItem.Hold.OWNED) ? grantedLease() : 0;
+            List<ByteString> deferred = new ArrayList<>();
+            for (List<MigrationItem> part : Items.split(items, OPERATIONS_MAX, 512 << 10)) {
+                deferred.addAll(revision.get() < numberMax ? write(part, lease, numberMax) : Items.names(part));
+            }
+            return deferred;
+        });
+    }
+
+    /// Gives each key the cluster's version, with one put for each step. A key whose version is too
+    /// high was deleted and created again in the cluster, so it is deleted here too.
+    private List<ByteString> write(List<MigrationItem> items, long lease, long numberMax) throws IOException {
+        List<MigrationItem> before = current(Items.names(items));
+        List<Operation> deletions = new ArrayList<>();
+        Map<MigrationItem, Long> steps = new LinkedHashMap<>();
+        for (int i = 0; i < items.size(); i++) {
+            MigrationItem item = items.get(i);
+            MigrationItem old = before.get(i);
+            long gap = item.getVersion() - old.getVersion();
+            if (item.getHold() == MigrationItem.Hold.STAND_IN) {
+                steps.put(item, 1L);
+            } else if (gap > 0) {
+                steps.put(item, gap);
+            } else if (!Items.difference(this, false, item, old).isEmpty()) {
+                deletions.add(Delete.key(Bytes.of(item.getName())));
+                steps.put(item, item.getVersion());
+            }
+        }
+        if (!deletions.isEmpty()) {
+            commit(fenced(), deletions);
+        }
+        long limit = Math.clamp(numberMax - revision.get(), 1, ADVANCE_MAX);
+        // The puts of a key are equal, so their order does not matter.
+        List<Answer<Result.Committed>> answers = new ArrayList<>();
+        for (long step = 1; step <= Math.min(limit, steps.values().stream().reduce(0L, Math::max)); step++) {
+            long wanted = step;
+            answers.add(etcd.kv()
+                    .commit(Transaction.when(fenced())
+                            .then(steps.entrySet().stream()
+                                    .filter(each -> each.getValue() >= wanted)
+                                    .map(each -> operation(each.getKey(), lease))
+                                    .toList())));
+        }
+        for (Answer<Result.Committed> answer : answers) {
+            committed(answer);
+        }
+        steps.values().removeIf(count -> count <= limit);
+        return Items.names(List.copyOf(steps.keySet()));
+    }
+
+    private long grantedLease() throws IOException {
+        long lease = standInLease();
+        if (lease == 0) {
+            lease = etcd.leases().grant(LEASE_TTL).await().id();
+            commit(fenced(), List.of(Put.of(leaseKey, Bytes.EMPTY).withLease(lease)));
+        }
+        return lease;
+    }
+
+    private Operation operation(MigrationItem item, long standIns) {
+        Bytes key = Bytes.of(item.getName());
+        Put put = Put.of(key, Bytes.of(item.getValue()));
+
+        return switch (item.getHold()) {
+            case OWNED -> put.withLease(standIns);
+            case STAND_IN -> {
+                long lease = etcd.kv().get(key).await().map(KeyValue::lease).orElse(0L);
+                yield lease == 0
+                        ? Get.key(key)
+                        : Transaction.when(Condition.leaseIs(key, lease)).then(put.withLease(lease));
+            }
+            case FREE, UNRECOGNIZED -> put;
+        };
+    }
+
+    @Override
+    public void release(List<MigrationItem> items) throws IOException {
+        call(() -> {
+            long lease = standInLease();
+            for (List<ByteString> part : Items.split(lease == 0 ? List.of() : Items.names(items), OPERATIONS_MAX)) {
+                commit(
+                        fenced(),
+                        part.stream()
+                                .map(Bytes::of)
+                                .<Operation>map(key -> Transaction.when(Condition.leaseIs(key, lease))
+                                        .then(Delete.key(key)))
+                                .toList());
+            }
+            return lease;
+        });
+    }
+
+    @Override
+    public long number() {
+        return revision.get();
+    }
+
+    @Override
+    public long advancePast(long number) throws IOException {
+        return call(() -> {
+            long gap = number - revision.get();
+            LongStream.range(0, gap > GAP_MAX ? 0 : Math.min(gap, ADVANCE_MAX))
+                    .mapToObj(_ -> etcd.kv().put(fillerKey, Bytes.EMPTY))
+                    .toList()
+                    .forEach(written -> seen(written.await().revision()));
+            return Math.max(0, number - revision.get());
+        });
+    }
+
+    @Override
+    public NameFeed changes(long position) throws IOException {
+        return new EtcdFeed(
+                etcd,
+                this::isCopied,
+                () -> call(() -> seen(etcd.kv().get(Get.key(markKey)).await().revision())),
+                position);
+    }
+
+    @Override
+    public ByteString planLock() throws IOException {
+        return call(() -> hasAuthentication.getAsBoolean() ? roles.plan(keys) : ByteString.EMPTY);
+    }
+
+    @Override
+    public void lock(ByteString plan, boolean isRepeated) throws IOException {
+        // The read closes the keys whose leases have ended meanwhile.
+        read(call(() -> roles.close(plan, this::isCopied, isRepeated)));
+    }
+
+    @Override
+    public void unlock(ByteString plan) throws IOException {
+        call(() -> {
+            roles.open(plan);
+            return plan;
+        });
+    }
+
+    /// Compacts the history, so that a watch that continues from a revision of the cluster must
+    /// read again. Its client would otherwise keep the cluster's `mod_revision` of each key, with
+    /// which no conditional write succeeds here.
+    @Override
+    public void prepareRollback() throws IOException {
+        call(() -> etcd.kv()
+                .compact(commit(fenced(), List.of(Put.of(fillerKey, Bytes.EMPTY))))
+                .await());
+    }
+
+    @Override
+    public void check(Findings findings) throws IOException {
+        call(() -> {
+            EtcdCheck.run(etcd, location.address(), findings);
+            return findings;
+        });
+    }
+
+    @Override
+    public void inspect(MigrationItem item, Findings findings) {
+        if (item.getSerializedSize() > REQUEST_BYTES_MAX - 1_024) {
+            findings.add(
+                    Level.WARNING,
+                    "keys of about 1.5 MiB or more need a higher --max-request-bytes on the members",
+                    Items.shown(item.getName()));
+        }
+    }
+
+    @Override
+    public void leave() throws IOException {
+        call(() -> {
+            roles.closeAllHeld();
+            long lease = standInLease();
+            if (lease != 0) {
+                etcd.leases().revoke(lease).await();
+            }
+            return etcd.kv()
+                    .commit(Transaction.of(Delete.key(markKey), Delete.key(fillerKey)))
+                    .await();
+        });
+    }
+
+    @Override
+    public void close() {
+        etcd.close();
+    }
+}

@@ -1,0 +1,102 @@
+package io.althing.cli.migrate.live;
+
+import io.althing.api.v1.FinishMigrationRequest;
+import io.althing.api.v1.Migration;
+import io.althing.cli.command.Arguments;
+import io.althing.cli.command.ClusterCommand;
+import io.althing.cli.command.CommandFailure;
+import io.althing.cli.terminal.Terminal;
+import io.althing.client.Althing;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// The command `migrate finish`.
+final class FinishCommand extends ClusterCommand {
+    private String name = "";
+    private boolean isForced;
+    private boolean mayLeaveSourceClosed;
+
+    FinishCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    public void declare(Arguments arguments) {
+        super.declare(arguments);
+        arguments.name("finish", "End a migration: changes no longer flow back, and the follower exits.");
+        arguments
+                .parameter("NAME", "the migration; not needed if there is only one", value -> name = value)
+                .arity("0..1");
+        arguments.flag(
+                "--force",
+                "also before the switch, with stand-ins, or after writes to the source that the cluster lacks",
+                value -> isForced = value);
+        arguments.flag(
+                "--leave-source-closed",
+                "with --force: also after an interrupted switch, although nothing will make the source writable again",
+                value -> mayLeaveSourceClosed = value);
+    }
+
+    /// Returns why the migration cannot end without `--force`, as far as the follower's last report
+    /// shows it; otherwise null.
+    static @Nullable String obstacle(Migration migration) {
+        long strays = migration.getProgress().getStrayWrites().getCount();
+        boolean isOfServices = MigrationStatus.isOfServices(migration);
+        if (strays > 0) {
+            return isOfServices
+                    ? "instances are registered only in the source: move those that `ctl migrate status` names,"
+                            + " or give --force"
+                    : strays + " items were changed in the source after the switch: `ctl migrate verify` names them;"
+                            + " copy them by hand, and give --force";
+        }
+        // Only a follower that can read the source finds stray writes.
+        boolean needsWatching = !isOfServices && migration.getPhase() == Migration.Phase.SWITCHED;
+        if (MigrationStatus.isSilent(migration) && (isOfServices || needsWatching)) {
+            return "no follower runs that could " + (isOfServices ? "remove the copies" : "find writes to the source")
+                    + ": start `ctl migrate follow " + migration.getKind() + "`, or give --force";
+        }
+        if (needsWatching && migration.getMove() == Migration.Move.ROLLBACK) {
+            return "a rollback is waiting: try again when `ctl migrate rollback` has ended";
+        }
+        return needsWatching
+                        && (!migration.getProgress().getProblem().isEmpty()
+                                || migration.getProgress().getComparing())
+                ? "the follower may have missed writes to the source: solve the problem that `ctl migrate status`"
+                        + " shows, or give --force"
+                : null;
+    }
+
+    @Override
+    protected void execute(Althing althing) throws IOException {
+        Migration migration = MigrationStatus.awaitEndOf(
+                althing.migrations(),
+                MoveCommand.select(althing.migrations(), name),
+                current -> !isForced
+                        && current.getProgress().getComparing()
+                        && current.getMove() != Migration.Move.ROLLBACK,
+                () -> commonOptions.printNote("waiting until the follower has compared both sides"));
+        boolean isOfServices = MigrationStatus.isOfServices(migration);
+        if (MigrationStatus.isClosedOnBothSides(migration) && !(isForced && mayLeaveSourceClosed)) {
+            throw CommandFailure.failed("the source is closed for a switch that has not ended, and only a follower can"
+                    + " open it again: run `ctl migrate follow " + migration.getKind() + "`. If the source is gone for"
+                    + " good, give --force --leave-source-closed, and risk the loss of its last changes");
+        }
+        if (!isForced && obstacle(migration) instanceof String obstacle) {
+            throw CommandFailure.failed(obstacle);
+        }
+        Migration last = althing.migrations()
+                .finish(FinishMigrationRequest.newBuilder()
+                        .setName(migration.getName())
+                        .setForced(isForced)
+                        .build())
+                .await();
+        String state = last.getProgress().getSourceLock().isEmpty() ? "" : "; the source stays read-only";
+        commonOptions.print(
+                "finished " + last.getName()
+                        + (isOfServices
+                                ? ": the follower removes the copies on both sides"
+                                : ": the names are writable here" + state),
+                "name",
+                last.getName());
+    }
+}

@@ -1,0 +1,48 @@
+package io.althing.cli.migrate.live;
+
+import io.althing.api.v1.Migration;
+import io.althing.api.v1.MigrationItem;
+import io.althing.cli.command.CommonOptions;
+import io.althing.cli.migrate.engine.Surroundings;
+import io.althing.cli.migrate.engine.Waits;
+import io.althing.cli.terminal.EscapedText;
+import io.althing.client.kv.Bytes;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+
+/// The real surroundings of a follower.
+record FollowerProcess(CommonOptions options, Migration migration) implements Surroundings {
+    @Override
+    public long nanos() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public long millis() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public void pause(Duration time) throws IOException {
+        Waits.pause(time);
+    }
+
+    @Override
+    public String token() {
+        return Long.toHexString(UUID.randomUUID().getLeastSignificantBits());
+    }
+
+    @Override
+    public void log(String text) {
+        text.lines().forEach(line -> options.print(EscapedText.escaped(Bytes.of(line)), "event", line));
+        options.terminal().out().flush();
+    }
+
+    @Override
+    public void keep(List<MigrationItem> replaced) throws IOException {
+        log("keeping " + replaced.size() + " replaced items in "
+                + ReplacedItems.append(options.terminal(), migration, replaced));
+    }
+}

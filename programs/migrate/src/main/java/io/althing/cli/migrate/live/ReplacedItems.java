@@ -1,0 +1,153 @@
+package io.althing.cli.migrate.live;
+
+import com.google.protobuf.ByteString;
+import io.althing.api.v1.BeginMigrationRequest;
+import io.althing.api.v1.FinishMigrationRequest;
+import io.althing.api.v1.Migration;
+import io.althing.api.v1.MigrationItem;
+import io.althing.api.v1.ReadMigrationItemsRequest;
+import io.althing.api.v1.ReadMigrationItemsResponse;
+import io.althing.cli.command.Arguments;
+import io.althing.cli.command.ClusterCommand;
+import io.althing.cli.command.CommandFailure;
+import io.althing.cli.migrate.engine.ClusterCalls;
+import io.althing.cli.migrate.engine.ClusterSide;
+import io.althing.cli.migrate.engine.Items;
+import io.althing.cli.terminal.Terminal;
+import io.althing.client.Althing;
+import io.althing.client.migration.Migrations;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+
+/// The command `migrate recover`, and the files from which it reads. A follower appends an item to
+/// such a file before it replaces that item because of a comparison. Each record is a
+/// `ReadMigrationItemsRequest` with the kind and the prefix, followed by a
+/// `ReadMigrationItemsResponse` with the items, each after its length.
+final class ReplacedItems extends ClusterCommand {
+    private static final Duration KEPT = Duration.ofDays(30);
+    private static final DateTimeFormatter MINUTE =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmm'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private Path input = Path.of("");
+    private boolean isWriting;
+
+    ReplacedItems(Terminal terminal) {
+        super(terminal);
+    }
+
+    /// Appends items durably to the file of the current minute, and deletes the expired files.
+    static Path append(Terminal terminal, Migration migration, List<MigrationItem> items) throws IOException {
+        String home = terminal.variable("XDG_STATE_HOME");
+        Path state = home.isEmpty() ? Path.of(System.getProperty("user.home"), ".local", "state") : Path.of(home);
+        Path folder = Files.createDirectories(
+                state.resolve("althing").resolve("replaced"),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        // Each process has its own file, so that no record follows one that a kill has cut off.
+        Path file = folder.resolve(migration.getName() + "-" + MINUTE.format(Instant.now()) + "-"
+                + ProcessHandle.current().pid() + ".items");
+        if (!Files.exists(file)) {
+            try (var all = Files.newDirectoryStream(folder, "*.items")) {
+                for (Path each : all) {
+                    if (Files.getLastModifiedTime(each)
+                            .toInstant()
+                            .isBefore(Instant.now().minus(KEPT))) {
+                        Files.deleteIfExists(each);
+                    }
+                }
+            }
+        }
+        try (var out = new FileOutputStream(file.toFile(), true)) {
+            long length = Files.size(file);
+            try {
+                ReadMigrationItemsRequest.newBuilder()
+                        .setKind(migration.getKind())
+                        .setPrefix(migration.getPrefix())
+                        .build()
+                        .writeDelimitedTo(out);
+                ReadMigrationItemsResponse.newBuilder()
+                        .addAllItems(items)
+                        .build()
+                        .writeDelimitedTo(out);
+                out.getFD().sync();
+            } catch (IOException e) {
+                out.getChannel().truncate(length);
+                throw e;
+            }
+        }
+        return file;
+    }
+
+    @Override
+    public void declare(Arguments arguments) {
+        super.declare(arguments);
+        arguments.name(
+                "recover",
+                "List the items that a follower has replaced, or write them into the cluster.",
+                "The follower keeps them for 30 days in ~/.local/state/althing/replaced, or below $XDG_STATE_HOME.");
+        arguments.parameter(
+                "FILE", "a file that the follower has named in its output", Path.class, value -> input = value);
+        arguments.flag(
+                "--write",
+                "write the items into the cluster; the migration must be finished",
+                value -> isWriting = value);
+    }
+
+    @Override
+    protected void execute(Althing althing) throws IOException {
+        try (InputStream in = Files.newInputStream(input)) {
+            while (ReadMigrationItemsRequest.parseDelimitedFrom(in) instanceof ReadMigrationItemsRequest subject) {
+                if (!(ReadMigrationItemsResponse.parseDelimitedFrom(in) instanceof ReadMigrationItemsResponse record)) {
+                    throw CommandFailure.failed(input + " ends with items that were never replaced");
+                }
+                if (isWriting) {
+                    write(althing.migrations(), subject, record.getItemsList());
+                }
+                record.getItemsList()
+                        .forEach(item -> commonOptions.print(
+                                (isWriting ? "wrote " : "") + Items.shown(item.getName()),
+                                "name",
+                                Items.shown(item.getName())));
+            }
+        }
+    }
+
+    /// Writes through a migration of its own, because only that can write every kind of item.
+    private static void write(Migrations calls, ReadMigrationItemsRequest subject, List<MigrationItem> items) {
+        Migration own = calls.begin(BeginMigrationRequest.newBuilder()
+                        .setName("recover")
+                        .setKind(subject.getKind())
+                        .setPrefix(subject.getPrefix())
+                        .build())
+                .await();
+        try {
+            List<ByteString> left = new ClusterSide(ClusterCalls.of(calls), () -> own)
+                    .write(
+                            items.stream()
+                                    .filter(item -> item.getHold() == MigrationItem.Hold.FREE)
+                                    .map(item -> item.toBuilder().clearVersion().build())
+                                    .sorted(Items.WRITE_ORDER)
+                                    .toList(),
+                            0);
+            if (!left.isEmpty()) {
+                throw CommandFailure.failed(
+                        Items.shown(left.getFirst()) + " cannot be written: create its parent first");
+            }
+        } finally {
+            calls.finish(FinishMigrationRequest.newBuilder()
+                            .setName(own.getName())
+                            .setForced(true)
+                            .build())
+                    .await();
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.althing.cli.migrate.live;
+
+import io.althing.api.v1.Migration;
+import io.althing.cli.command.Arguments;
+import io.althing.cli.command.CommonOptions;
+import io.althing.cli.command.HasArguments;
+import io.althing.cli.migrate.engine.Findings;
+import io.althing.cli.migrate.engine.Ledger;
+import io.althing.cli.migrate.engine.Transfer;
+import io.althing.cli.migrate.live.SourceSystem.Location;
+import io.althing.client.Althing;
+import java.io.IOException;
+import java.util.Map;
+
+/// A kind of source, with its own command-line options. Each command has its own instance.
+public interface SourceKind extends HasArguments {
+    /// An open connection to both sides.
+    interface Link extends AutoCloseable {
+        /// Reports what would not work in the cluster.
+        void check(Findings findings, boolean hasBegun) throws IOException;
+
+        /// Throws if a new migration cannot begin, for example because of a wrong password.
+        void requireBeginning(boolean isReplacing) throws IOException;
+
+        Transfer transfer(Ledger ledger);
+
+        /// Compares both sides. Returns a line for each difference, by a key that stays the same
+        /// while the difference lasts. A later call need only look at the differences of the last
+        /// one.
+        Map<String, String> differences(Migration migration) throws IOException;
+
+        /// Returns how many items or instances the comparison has seen.
+        long compared();
+
+        @Override
+        void close();
+    }
+
+    /// Returns the name of the subcommand, which is also the kind of the `MigrationTarget`.
+    String kind();
+
+    /// Returns the placeholder for the value of `--from` in the help text.
+    String addressLabel();
+
+    /// Declares the options that only `migrate follow` has.
+    default void declareForFollower(Arguments arguments) {}
+
+    /// Throws a `CommandFailure` if a new migration needs an option that was not given.
+    default void requireConsent() {}
+
+    Link link(Location location, Althing althing, CommonOptions options) throws IOException;
+}

@@ -1,0 +1,73 @@
+package io.althing.cli.migrate.services;
+
+import io.althing.cli.migrate.engine.Items;
+import io.althing.cli.migrate.engine.Waits;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+
+/// What one migration of services copies, and how it marks its copies.
+///
+/// @param mark the value of [#MARK] in the copies of this migration
+/// @param prefix the beginning of the names of the services that are copied
+/// @param keep how long a copy outlives its last renewal
+record BridgeScope(String mark, String prefix, Duration keep) {
+    /// The name of the metadata that every copy has.
+    static final String MARK = "althing-migration";
+
+    /// The maximum number of concurrent requests to one registry.
+    static final int REQUESTS_MAX = 8;
+
+    /// The maximum number of instances on one side, including copies.
+    static final int INSTANCES_MAX = 100_000;
+
+    private static final int READABLE_LENGTH_MAX = 100;
+
+    /// Reads the instances of one service.
+    interface ServiceReader<S> {
+        List<Registration> read(S service) throws IOException;
+    }
+
+    /// The service `consul` lists the servers of its own side, so it is never copied.
+    boolean includes(String service) {
+        return service.startsWith(prefix) && !service.equals("consul");
+    }
+
+    /// Returns the id for the copy of an instance.
+    ///
+    /// @param name how people know the instance; it need not be unique
+    /// @param identity what distinguishes the instance from others with that name
+    String copyId(String name, String identity) {
+        String readable = name.replaceAll("[^A-Za-z0-9_.:-]", "-");
+        UUID hash = UUID.nameUUIDFromBytes((mark + "\n" + name + "\n" + identity).getBytes(StandardCharsets.UTF_8));
+        return readable.substring(0, Math.min(readable.length(), READABLE_LENGTH_MAX)) + "-copy-"
+                + Long.toHexString(hash.getMostSignificantBits());
+    }
+
+    /// Reads services concurrently, and stops if they have too many instances.
+    static <S> List<Registration> readAll(Collection<S> services, ServiceReader<S> reader) throws IOException {
+        List<Registration> all = new ArrayList<>();
+        for (List<S> part : Items.split(List.copyOf(services), 4 * REQUESTS_MAX)) {
+            Waits.all(
+                            part.stream()
+                                    .<Callable<List<Registration>>>map(each -> () -> reader.read(each))
+                                    .toList(),
+                            REQUESTS_MAX)
+                    .forEach(all::addAll);
+            requireFew(all.size());
+        }
+        return all;
+    }
+
+    static void requireFew(int instances) throws IOException {
+        if (instances > INSTANCES_MAX) {
+            throw new IOException("a registry has more than " + INSTANCES_MAX
+                    + " instances: divide its services among several migrations with --prefix and --name");
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.althing.cli.migrate.zookeeper;
+
+import io.althing.client.admin.Znode;
+import io.althing.client.kv.Bytes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.server.DataNode;
+import org.apache.zookeeper.server.DataTree;
+import org.apache.zookeeper.server.EphemeralType;
+import org.apache.zookeeper.server.persistence.FileSnap;
+import org.apache.zookeeper.server.persistence.FileTxnLog;
+import org.apache.zookeeper.server.persistence.TxnLog;
+import org.apache.zookeeper.txn.TxnHeader;
+
+/// Reads the tree from the data directory of a ZooKeeper server, using ZooKeeper's own classes. It
+/// loads the newest valid snapshot and replays the transactions after it, without writing to the
+/// directory. The tree must fit into memory, as it does in ZooKeeper.
+final class ZooKeeperDataDirectory {
+    /// The subfolder of a data directory in which ZooKeeper keeps its files. Its name is the
+    /// version of the file format.
+    private static final String FILES = "version-2";
+
+    static {
+        // Without this property, ZooKeeper mistakes TTL nodes for ephemeral nodes.
+        System.setProperty("zookeeper.extendedTypesEnabled", "true");
+        // The digest is not needed here. It only detects differences between servers.
+        System.setProperty("zookeeper.digest.enabled", "false");
+        // In a snapshot, this zxid follows the digest. With the digest disabled, ZooKeeper would misread the digest
+        // as the zxid and report the snapshot as damaged. The tree itself has its own checksum.
+        System.setProperty("zookeeper.serializeLastProcessedZxid.enabled", "false");
+    }
+
+    private final Path directory;
+    private final DataTree tree;
+    private final long zxid;
+
+    /// Wraps a tree that has been loaded.
+    ///
+    /// @param zxid the id of the last transaction in the tree
+    private ZooKeeperDataDirectory(Path directory, DataTree tree, long zxid) {
+        this.directory = directory;
+        this.tree = tree;
+        this.zxid = zxid;
+    }
+
+    /// Loads the tree from the files of a ZooKeeper server.
+    ///
+    /// @param data the data directory, or its subfolder `version-2`
+    /// @param logs the directory of the transaction logs, which is usually the same directory
+    /// @throws IOException if a directory cannot be read or has damaged files; the message says
+    ///     which
+    static ZooKeeperDataDirectory read(Path data, Path logs) throws IOException {
+        Path snapshots = files(data);
+        DataTree tree = new DataTree();
+        Map<Long, Integer> sessions = new ConcurrentHashMap<>();
+        long snapshotZxid = new FileSnap(snapshots.toFile()).deserialize(tree, sessions);
+        if (snapshotZxid < 0) {
+            throw new IOException("there is no snapshot in " + snapshots);
+        }
+        return new ZooKeeperDataDirectory(data, tree, applyLogs(tree, files(logs), snapshotZxid));
+    }
+
+    private static Path files(Path directory) throws IOException {
+        Path inner = directory.resolve(FILES);
+        Path files = Files.isDirectory(inner) ? inner : directory;
+        if (!Files.isDirectory(files) || !Files.isReadable(files)) {
+            throw new IOException("there is no directory " + directory + " that you may read");
+        }
+        return files;
+    }
+
+    /// Applies the transactions after the snapshot, and returns the zxid of the last one. A log
+    /// that ends in the middle of a transaction is not an error, because ZooKeeper never confirmed
+    /// that transaction.
+    private static long applyLogs(DataTree tree, Path logs, long snapshotZxid) throws IOException {
+        long zxid = snapshotZxid;
+        try (FileTxnLog log = new FileTxnLog(logs.toFile());
+                TxnLog.TxnIterator transactions = log.read(snapshotZxid + 1)) {
+            TxnHeader header = transactions.getHeader();
+            while (header != null) {
+                // The snapshot may contain some of these transactions. To apply them again is harmless.
+                tree.processTxn(header, transactions.getTxn());
+                zxid = header.getZxid();
+                header = transactions.next() ? transactions.getHeader() : null;
+            }
+        } catch (IOException e) {
+            throw new IOException(
+                    "a transaction log in " + logs + " is damaged after zxid 0x" + Long.toHexString(zxid) + ": "
+                            + e.getMessage(),
+                    e);
+        }
+        return zxid;
+    }
+
+    String description() {
+        return "data directory " + directory + " up to zxid 0x" + Long.toHexString(zxid);
+    }
+
+    /// Returns all nodes, with parents before their children.
+    List<Znode> nodes() {
+        List<Znode> nodes = new ArrayList<>(List.of(znode("/", tree.getNode("/"))));
+        for (int i = 0; i < nodes.size(); i++) {
+            String parent = nodes.get(i).path();
+            tree.getNode(parent).getChildren().stream()
+                    .sorted()
+                    .map(name -> (parent.equals("/") ? "" : parent) + "/" + name)
+                    .forEach(path -> nodes.add(znode(path, tree.getNode(path))));
+        }
+        return nodes;
+    }
+
+    private Znode znode(String path, DataNode node) {
+        long owner = node.stat.getEphemeralOwner();
+        EphemeralType type = EphemeralType.get(owner);
+        Stat stat = new Stat();
+        node.copyStat(stat);
+        return new Znode(
+                path,
+                Optional.ofNullable(node.getData()).map(Bytes::of),
+                tree.getACL(node).stream()
+                        .map(each -> new Znode.Acl(
+                                each.getPerms(),
+                                each.getId().getScheme(),
+                                each.getId().getId()))
+                        .toList(),
+                switch (type) {
+                    case VOID -> Znode.Kind.PERSISTENT;
+                    case NORMAL -> Znode.Kind.EPHEMERAL;
+                    case CONTAINER -> Znode.Kind.CONTAINER;
+                    case TTL -> Znode.Kind.TTL;
+                },
+                type == EphemeralType.TTL ? Duration.ofMillis(type.getValue(owner)) : Duration.ZERO,
+                stat(stat));
+    }
+
+    static Znode.Stat stat(Stat stat) {
+        return new Znode.Stat(
+                stat.getCzxid(),
+                stat.getMzxid(),
+                Instant.ofEpochMilli(stat.getCtime()),
+                Instant.ofEpochMilli(stat.getMtime()),
+                stat.getVersion(),
+                stat.getCversion(),
+                stat.getAversion(),
+                stat.getEphemeralOwner(),
+                stat.getDataLength(),
+                stat.getNumChildren(),
+                stat.getPzxid());
+    }
+}

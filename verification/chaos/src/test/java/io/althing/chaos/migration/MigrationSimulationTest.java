@@ -1,0 +1,92 @@
+package io.althing.chaos.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.simulation.patch.Patch;
+import io.althing.simulation.patch.PatchCompiler;
+import io.althing.simulation.patch.PatchFile;
+import java.lang.reflect.InvocationTargetException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Runs seeds of [MigrationSimulation]. `-Dalthing.seed=N` repeats one of them.
+class MigrationSimulationTest {
+    private static final int EFFORT = Integer.getInteger("althing.effort", 1);
+    private static final int MUTANT_SEEDS_MAX = 400;
+
+    private static SortedMap<String, Integer> run(int seeds) {
+        SortedMap<String, Integer> counts = new TreeMap<>();
+        Long only = Long.getLong("althing.seed");
+        (only == null ? LongStream.rangeClosed(1, seeds) : LongStream.of(only))
+                .forEach(seed -> MigrationSimulation.run(seed)
+                        .forEach((event, count) -> counts.merge(event, count, Integer::sum)));
+        return counts;
+    }
+
+    @Test
+    void noClientIsMisledAndNoWriteIsLost() {
+        assertThat(run(8 * EFFORT)).containsKeys("follower phase: switched", "follower phase: rolling-back");
+    }
+
+    @Test
+    void aSeedAlwaysGivesTheSameRun() {
+        assertThat(MigrationSimulation.run(3)).isEqualTo(MigrationSimulation.run(3));
+    }
+
+    @Test
+    @Tag("thorough")
+    void manySeedsReachEachKindOfLoss() {
+        SortedMap<String, Integer> counts = run(500 * EFFORT);
+        for (String side : List.of("the source", "the cluster")) {
+            for (String loss : List.of("older", "empty", "as another")) {
+                for (String phase : List.of("FOLLOWING", "SWITCHED")) {
+                    assertThat(counts).containsKey(side + " comes back " + loss + " in the phase " + phase);
+                }
+            }
+        }
+        assertThat(counts)
+                .containsKeys(
+                        "the source comes back older in the phase COPYING",
+                        "the source comes back older in the phase SWITCHING",
+                        "the source comes back older in the phase ROLLING_BACK",
+                        "follower ends: REPLACED");
+    }
+
+    @Test
+    @Tag("thorough")
+    void eachMutantIsFound() throws ReflectiveOperationException {
+        var compiler = new PatchCompiler(Path.of("../.."));
+        List<Patch> mutants = PatchFile.read("/io/althing/chaos/migration/mutants.txt");
+        assertThat(mutants).isNotEmpty();
+        List<String> survivors = new ArrayList<>();
+        for (Patch mutant : mutants) {
+            if (!isFound(mutant, compiler.runner(mutant).getClass().getClassLoader())) {
+                survivors.add(mutant.name());
+            }
+        }
+        assertThat(survivors).isEmpty();
+    }
+
+    private static boolean isFound(Patch mutant, ClassLoader classes) throws ReflectiveOperationException {
+        var run = classes.loadClass(MigrationSimulation.class.getName()).getDeclaredMethod("run", long.class);
+        run.setAccessible(true);
+        for (long seed = 1; seed <= MUTANT_SEEDS_MAX; seed++) {
+            try {
+                run.invoke(null, seed);
+            } catch (InvocationTargetException e) {
+                if (String.valueOf(e.getCause().getMessage())
+                        .startsWith(mutant.description().split(":", -1)[0])) {
+                    System.out.println(mutant.name() + " is found by the seed " + seed);
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+}
