@@ -82,10 +82,24 @@ public final class QuorumLossRecovery {
             }
         } catch (JournalException e) {
             throw new MemberStartException(String.valueOf(e.getMessage()), e);
+        } catch (EngineFailure e) {
+            if (!e.isDamage()) {
+                throw e;
+            }
+            // The damage of a large store appears only when its data is read.
+            throw unrecoverable(e);
         } finally {
             DataDirectory.release(lock);
             disk.deleteTree(work);
         }
+    }
+
+    private MemberStartException unrecoverable(EngineFailure damage) {
+        return new MemberStartException(
+                "no consistent state can be recovered from " + options.directory() + ": the store is damaged, and it"
+                        + " could not be rebuilt from the journal. Restore a backup or a snapshot: see `althing ctl"
+                        + " snapshot restore --help`",
+                damage);
     }
 
     private static @Nullable EngineFailure damageOf(RocksDbDirectory store) {
@@ -107,11 +121,7 @@ public final class QuorumLossRecovery {
         try (var journal = JournalSalvage.read(disk, options.journalDirectory(), options.journal(), position)) {
             long next = applied.index() + 1;
             if (storeDamage != null && journal.entry(next) == null) {
-                throw new MemberStartException(
-                        "no consistent state can be recovered from " + options.directory() + ": the store is damaged,"
-                                + " and the journal does not reach back to the first entry. Restore a backup or a"
-                                + " snapshot: see `althing ctl snapshot restore --help`",
-                        storeDamage);
+                throw unrecoverable(storeDamage);
             }
             SkippedCommands skipped = skip(journal, applied.index());
             while (journal.entry(next++) instanceof LogEntry entry) {

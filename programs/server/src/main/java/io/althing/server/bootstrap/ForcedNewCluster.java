@@ -1,5 +1,6 @@
 package io.althing.server.bootstrap;
 
+import io.althing.journal.Journal;
 import io.althing.journal.disk.Disk;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.BootstrapInfo;
@@ -60,7 +61,8 @@ public final class ForcedNewCluster {
     public static void create(ServerConfig config) throws MemberStartException {
         StoredIdentity storedIdentity;
         try {
-            storedIdentity = storedIdentity(config, "--force-new-cluster");
+            storedIdentity = MemberStartup.storedIdentity(config.dataDirectory())
+                    .orElseThrow(() -> noData(config, "--force-new-cluster"));
         } catch (CorruptDataException e) {
             throw damaged(e);
         }
@@ -82,12 +84,18 @@ public final class ForcedNewCluster {
     ///
     /// @throws MemberStartException if the directory is not damaged, or has no consistent state
     public static void acceptDataLoss(ServerConfig config) throws MemberStartException {
-        ClusterBootstrap old;
+        // If the identity file is lost, assume that the flags still describe how the cluster was founded.
+        ClusterBootstrap old = ClusterBootstrap.founding(config);
         try {
-            old = ClusterBootstrap.of(storedIdentity(config, "--accept-data-loss"));
+            if (MemberStartup.storedIdentity(config.dataDirectory()).orElse(null) instanceof StoredIdentity stored) {
+                old = ClusterBootstrap.of(stored);
+            } else if (!Journal.exists(new LocalDisk(), config.journalDirectory())) {
+                throw noData(config, "--accept-data-loss");
+            }
         } catch (CorruptDataException _) {
-            // The identity file is lost, so assume that the flags still describe how the cluster was founded.
-            old = ClusterBootstrap.founding(config);
+            // The check below reports this damage.
+        } catch (IOException e) {
+            throw new MemberStartException("cannot read " + config.journalDirectory() + ": " + e.getMessage(), e);
         }
         var forced = new ForcedNewCluster(config, old);
         CorruptDataException damage = forced.recovery.findDamage(forced.random);
@@ -98,11 +106,9 @@ public final class ForcedNewCluster {
         forced.rebuild(damage);
     }
 
-    private static StoredIdentity storedIdentity(ServerConfig config, String flag) throws MemberStartException {
-        return MemberStartup.storedIdentity(config.dataDirectory())
-                .orElseThrow(() ->
-                        new MemberStartException(flag + " needs the data of a member, but " + config.dataDirectory()
-                                + " has none: set --data-dir to the directory of the surviving member"));
+    private static MemberStartException noData(ServerConfig config, String flag) {
+        return new MemberStartException(flag + " needs the data of a member, but " + config.dataDirectory()
+                + " has none: set --data-dir to the directory of the surviving member");
     }
 
     private static MemberStartException damaged(CorruptDataException damage) {

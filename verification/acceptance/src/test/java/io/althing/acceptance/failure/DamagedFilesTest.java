@@ -40,6 +40,18 @@ class DamagedFilesTest {
 
     @Test
     @Tag("thorough")
+    void aStoreThatTheJournalCannotRebuildNeedsABackup() throws Exception {
+        try (var run = new DamagedFileRun(root, 1)) {
+            String[] names = run.files().stream()
+                    .filter(name -> name.matches(".*\\.(sst|journal)") && !name.equals(run.newestSegment()))
+                    .toArray(String[]::new);
+            assertThat(run.start(Damage.DELETION, names)).isEqualTo(Outcome.REFUSES);
+            assertThat(run.acceptLoss(false)).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    @Tag("thorough")
     void everyFileOfASingleMember() throws Exception {
         damageEveryFile(1);
     }
