@@ -125,9 +125,15 @@ public final class QuorumLossRecovery {
             }
             SkippedCommands skipped = skip(journal, applied.index());
             while (journal.entry(next++) instanceof LogEntry entry) {
+                if (replay.store().sites().standby().hasCompleteCopy()) {
+                    // A running member would now replace its store. The later entries do not fit the old store.
+                    throw new MemberStartException("cannot apply the journal from entry " + entry.index()
+                            + " on, because this member installed a primary's full copy there. Use another member, or"
+                            + " restore a backup or a snapshot: see `althing ctl snapshot restore --help`");
+                }
                 replay.apply(skipped.mark(entry));
+                replay.publish();
             }
-            replay.publish();
             return journal.highestIndex();
         }
     }
