@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.althing.acceptance.failure.DamagedFileRun.Damage;
 import io.althing.acceptance.failure.DamagedFileRun.Outcome;
 import io.althing.server.bootstrap.ForcedNewCluster;
+import io.althing.server.config.ServerConfig;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.FileTrees;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +50,23 @@ class DamagedFilesTest {
                     .toArray(String[]::new);
             assertThat(run.start(Damage.DELETION, names)).isEqualTo(Outcome.REFUSES);
             assertThat(run.acceptLoss(false)).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aStoreIsNotRebuiltAcrossTheFullCopyOfAStandby() throws Exception {
+        try (var primary = TestCluster.inJvm(1).startAll();
+                var standby =
+                        TestCluster.inJvm(1, "--standby-of=" + primary.url(0)).startAll()) {
+            try (var client = standby.connect()) {
+                client.standbys().switchOver().await();
+            }
+            standby.stop(0);
+            FileTrees.delete(standby.directory(0).resolve("store"));
+
+            assertThatThrownBy(() -> ForcedNewCluster.acceptDataLoss(ServerConfig.of(standby.flags(0))))
+                    .hasMessageContaining("installed a primary's full copy");
         }
     }
 
