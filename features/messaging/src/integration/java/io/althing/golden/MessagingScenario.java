@@ -78,6 +78,7 @@ record MessagingScenario(Recording log) {
         write(new SaveTopic(Topic.of("steps", TopicType.ANY), true));
         writeNumbered(1, new Publish("steps", messages("first"), "", 0, 0));
         writeNumbered(2, new Publish("steps", messages("later"), "", 0, dueMillis));
+        write(new Publish("steps", messages("delayed"), "", 0, 0).after(Publish.DELAY_MILLIS_MAX));
         var delivery =
                 Objects.requireNonNull(take("steps", GROUP, log.grantLease()).delivery());
         writeNumbered(

@@ -21,12 +21,12 @@ import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledMessage
 import io.althing.feature.messaging.state.entry.MessagingTables.TaskTimer;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.Topic;
-import io.althing.platform.state.Slice;
 import io.althing.platform.state.Table;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Executes [MessagingOperation.RunDue]: runs a bounded number of the timers that are due, and
@@ -65,12 +65,7 @@ final class DueMessages {
                 break;
             }
         }
-        boolean hasSent = keys.time().isSteady()
-                && sendScheduled(SCHEDULED.all().through(ScheduledKey.DELAYS + keys.timeMillis()));
-        // One operation sends only one batch. The controller proposes another operation for the rest.
-        if (!hasSent) {
-            sendScheduled(SCHEDULED.all().from(0L).through(keys.dateMillis()));
-        }
+        sendScheduled();
     }
 
     /// Runs one task. Does nothing if the task's topic or group was deleted meanwhile.
@@ -137,9 +132,7 @@ final class DueMessages {
     }
 
     /// Moves the delayed messages that are due into their topics, in the order of their due times.
-    ///
-    /// @return whether any message was due
-    private boolean sendScheduled(Slice<ScheduledKey, ScheduledMessage> due) {
+    private void sendScheduled() {
         Topic topic = null;
         long knownRevision = Long.MAX_VALUE;
         var messages = new ArrayList<Message>();
@@ -147,7 +140,16 @@ final class DueMessages {
         Integer queue = null;
         int bytes = 0;
         boolean isFirst = true;
-        for (var row : due.scan(keys).limit(MESSAGES_MAX).toList()) {
+        var due = SCHEDULED.all().from(0L).through(keys.dateMillis()).scan(keys);
+        if (keys.time().isSteady()) {
+            due = Stream.concat(
+                    SCHEDULED
+                            .all()
+                            .through(ScheduledKey.DELAYS + keys.timeMillis())
+                            .scan(keys),
+                    due);
+        }
+        for (var row : due.limit(MESSAGES_MAX).toList()) {
             if (bytes > BYTES_MAX || !isFirst && keys.budget().isSpent()) {
                 break;
             }
@@ -176,7 +178,6 @@ final class DueMessages {
             bytes += next.message().sizeBytes();
         }
         send(topic, queue, messages, account);
-        return !isFirst;
     }
 
     /// Appends messages to a topic, and clears the list. The messages still count towards the

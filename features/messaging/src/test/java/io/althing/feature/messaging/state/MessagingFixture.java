@@ -20,6 +20,8 @@ import io.althing.store.command.CommandResult;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.module.ApplySupervisor;
+import io.althing.store.module.EntryTime;
 import io.althing.store.module.StateMachineModules;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -51,6 +53,16 @@ final class MessagingFixture {
 
     void raiseFeatureLevel() {
         apply(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST));
+    }
+
+    /// Applies the due work in an entry of feature level 2.
+    ///
+    /// @param jumpMillis by how much more the date advances than the time that has passed
+    void runDueAfter(long passedMillis, long jumpMillis) {
+        nowMillis += passedMillis + jumpMillis;
+        Command runDue = module.command(MessagingRequest.of(new MessagingOperation.RunDue()));
+        store.apply(1, ++index, new EntryTime(nowMillis, 0, 0, passedMillis), List.of(runDue), ApplySupervisor.STRICT);
+        store.publish();
     }
 
     CommandResult apply(Command command) {

@@ -79,6 +79,27 @@ final class PublishTest {
     }
 
     @Test
+    void aJumpOfTheClocksDeliversMessagesWithADateButShortensNoDelay() {
+        messaging.raiseFeatureLevel();
+        messaging.runDueAfter(1, 0);
+        long now = messaging.nowMillis;
+        publish(new Publish(TOPIC, List.of(message("delay", "")), "", 0, 0).after(2_000));
+        publish(new Publish(TOPIC, List.of(message("first date", "")), "", 0, now + 3_000));
+        publish(new Publish(TOPIC, List.of(message("second date", "")), "", 0, now + 62_000));
+
+        messaging.runDueAfter(1_999, 60_000);
+        assertThat(messaging.reader().nextDueMillis()).isLessThanOrEqualTo(now + 2_000);
+        assertThat(scheduled()).isEqualTo(2);
+
+        messaging.runDueAfter(1, 0);
+        assertThat(scheduled()).isZero();
+    }
+
+    private int scheduled() {
+        return MessagingTables.SCHEDULED.all().count(messaging.store.keys(MessagingModule.NUMBER));
+    }
+
+    @Test
     void messagesForLaterComeInTheOrderOfTheirTimes() {
         long now = messaging.nowMillis;
         publish(new Publish(TOPIC, List.of(message("late", "")), "", 0, now + 2_000));

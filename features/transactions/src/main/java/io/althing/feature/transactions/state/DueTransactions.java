@@ -77,7 +77,8 @@ final class DueTransactions {
         boolean isUndecided = transaction.state == TransactionState.ACTIVE
                 || transaction.isSaga() && transaction.state == TransactionState.COMMITTING;
         // If no branch waits for a visit, the timer that is due can only be that of the timeout.
-        boolean isLate = transaction.next == 0 || log.timeoutEndMillis(stored) <= log.nowMillis();
+        boolean isLate =
+                (log.time().isSteady() && transaction.next == 0) || log.timeoutEndMillis(stored) <= log.nowMillis();
         if (isUndecided && stored.deadlineMillis() != 0 && isLate) {
             long timeoutMillis = stored.deadlineMillis() - stored.beganMillis();
             scheduler.decide(transaction, false, "it was not finished after " + timeoutMillis + " ms");
