@@ -196,8 +196,9 @@ public interface Member {
     /// whether it succeeded.
     void transferLeadership(long memberId);
 
-    /// Returns the clock of the cluster's date (see [io.althing.store.module.Workspace#dateMillis]).
-    /// It is exact on the leader, and an estimate on other members. For deadlines, use [#time].
+    /// Returns the clock of the cluster's date (see
+    /// [io.althing.store.module.Workspace#dateMillis]). It is exact on the leader, and an estimate
+    /// on other members. For deadlines, use [#time].
     InstantSource clusterClock();
 
     /// Returns the current time as state machines would see it. Its steady time lags a little.

@@ -62,8 +62,8 @@ public final class HistoryRetention {
 
     /// Starts the retention.
     ///
-    /// @param wallClock dates the saved samples. Pass the steady time, so that no jump of the clocks
-    ///     during a restart makes them older
+    /// @param wallClock dates the saved samples. Pass the steady time, so that no jump of the
+    ///     clocks during a restart makes them older
     public static void start(
             Member member, SerialScheduler scheduler, MonotonicClock clock, WallClock wallClock, SavedSamples saved) {
         var retention = new HistoryRetention(member, scheduler, clock, wallClock, saved);

@@ -50,7 +50,8 @@ public record ClusterTime(long millis, EntryTime dates, List<Mark> marks) {
         return isSteady() ? millis + delayMillis : dates.after(delayMillis);
     }
 
-    /// Returns the steady time to store as the start of a long period, whose length is not known yet.
+    /// Returns the steady time to store as the start of a long period, whose length is not known
+    /// yet.
     public long startMillis() {
         return isSteady() ? millis : dates.calendarMillis();
     }
@@ -99,7 +100,8 @@ public record ClusterTime(long millis, EntryTime dates, List<Mark> marks) {
         return plus(deadlineMillis, lagMillis());
     }
 
-    /// Reverses [#dateOf], for a deadline that comes back from an export, possibly of another cluster.
+    /// Reverses [#dateOf], for a deadline that comes back from an export, possibly of another
+    /// cluster.
     public long deadlineOf(long dateMillis) {
         return !isSteady() || dateMillis == 0 ? dateMillis : Math.max(1, plus(dateMillis, -lagMillis()));
     }

@@ -20,9 +20,9 @@ public interface Workspace extends KeyspaceView {
     /// most one request for each module.
     long nextRevision();
 
-    /// Returns the *steady time* of this log entry, in milliseconds. It is the same on every member,
-    /// never goes back, and counts only time that has provably passed: see [ClusterTime]. It is not
-    /// the date, although it usually is close to it.
+    /// Returns the *steady time* of this log entry, in milliseconds. It is the same on every
+    /// member, never goes back, and counts only time that has provably passed: see [ClusterTime].
+    /// It is not the date, although it usually is close to it.
     ///
     /// Compare deadlines with this time, but compute them with [#timeAfter]. The time is 0 only in
     /// tests that apply commands without a time.

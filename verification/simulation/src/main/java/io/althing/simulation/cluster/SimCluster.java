@@ -173,7 +173,8 @@ public final class SimCluster {
                 .max(Comparator.comparingLong(each -> each.member().status().term()));
     }
 
-    /// Returns the latest steady time that any running member has applied, or 0 if there is none yet.
+    /// Returns the latest steady time that any running member has applied, or 0 if there is none
+    /// yet.
     public long steadyMillis() {
         return up().stream()
                 .mapToLong(each -> each.member().store().time().millis())

@@ -22,7 +22,8 @@ final class Delays {
         return keys.timeAfter(Math.clamp(delayMillis, 0, delayMillisMax));
     }
 
-    /// Returns the steady time at which the retention of messages ends that were stored at a timestamp.
+    /// Returns the steady time at which the retention of messages ends that were stored at a
+    /// timestamp.
     static long retentionEnd(Workspace keys, long storedMillis, Topic topic) {
         return keys.time().endOf(storedMillis, Math.clamp(topic.retentionMillis(), 0, RETENTION_MAX));
     }

@@ -128,7 +128,8 @@ public sealed interface MessagingOperation extends Validated
             return new Publish(topic, messages, producer, sequence, deliverAtMillis, account, chosen, delayMillis);
         }
 
-        /// Returns this operation with a delay instead of a delivery time. It needs feature level 2.
+        /// Returns this operation with a delay instead of a delivery time. It needs feature level
+        /// 2.
         public Publish after(long millis) {
             return new Publish(topic, messages, producer, sequence, 0, account, queue, millis);
         }

@@ -32,8 +32,8 @@ record NodeRecord(
     ///
     /// @param inline the data; null if the node has no data, or if the data is stored in a separate
     ///     row
-    /// @param ttlStartMillis the steady time at which the TTL of a TTL node began; 0 for other nodes,
-    ///     and at feature level 1, where the TTL begins at `mtimeMillis`
+    /// @param ttlStartMillis the steady time at which the TTL of a TTL node began; 0 for other
+    ///     nodes, and at feature level 1, where the TTL begins at `mtimeMillis`
     record Content(
             long mzxid,
             long mtimeMillis,
