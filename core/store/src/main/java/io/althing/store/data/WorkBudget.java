@@ -44,6 +44,11 @@ public final class WorkBudget {
     private static final int DELETE_STEPS = 10;
     private static final int KEY_BYTES_PER_STEP = 128;
 
+    /// For a longer key, encoding and decoding it takes more time than finding it.
+    private static final int LONG_KEY_BYTES = 4 << 10;
+
+    private static final int ENCODED_BYTES_PER_STEP = 32;
+
     /// The budget of a read, as a multiple of a command's budget. A read may do more work because
     /// it does not block the writes of other clients.
     private static final int COMMANDS_PER_READ = 4;
@@ -172,6 +177,9 @@ public final class WorkBudget {
     /// Charges for looking up or listing one key.
     public void lookUp(int keyBytes) {
         step(LOOKUP_STEPS + keyBytes / KEY_BYTES_PER_STEP);
+        if (keyBytes > LONG_KEY_BYTES) {
+            stepSinceLevel2(keyBytes / ENCODED_BYTES_PER_STEP);
+        }
     }
 
     /// Charges for loading one value. The charge is the same whether or not the value is cached.
