@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks which command, or part of a command (a *step*), the apply thread is working on. It logs
-/// advice for the operator if a step throws an exception, stops the member, or makes no progress. [#tick]
-/// and [#blockedAt] run on the core thread, and all other methods run on the apply thread.
+/// advice for the operator if a step throws an exception, stops the member, or makes no progress.
+/// [#tick] and [#blockedAt] run on the core thread, and all other methods run on the apply thread.
 final class ApplyMonitor implements ApplySupervisor {
     private static final System.Logger LOG = System.getLogger(ApplyMonitor.class.getName());
     private static final int FRAMES_MAX = 12;

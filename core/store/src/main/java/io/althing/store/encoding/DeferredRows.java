@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// Writes the rows of large deletions in small steps, after their revisions are published. Writing
 /// them at once would block all other writers for seconds. Thread-safe.
 ///
-/// The batch of the revision has only a *note* with the range. The last step removes the note. Until
-/// then the index takes no checkpoint, so after a crash the start finds the deleted keys again: they
-/// are the keys of that range when the replay of the changes reaches the note.
+/// The batch of the revision has only a *note* with the range. The last step removes the note.
+/// Until then the index takes no checkpoint, so after a crash the start finds the deleted keys
+/// again: they are the keys of that range when the replay of the changes reaches the note.
 ///
-/// No reader sees that rows are missing. A scan of the revision's changes first writes the remaining
-/// rows, and a read of the past looks at the [#deletions] themselves.
+/// No reader sees that rows are missing. A scan of the revision's changes first writes the
+/// remaining rows, and a read of the past looks at the [#deletions] themselves.
 public final class DeferredRows {
     /// Further large deletions write their rows at once, which bounds the memory.
     public static final int DELETIONS_MAX = 4;

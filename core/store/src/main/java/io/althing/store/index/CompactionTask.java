@@ -34,7 +34,8 @@ public final class CompactionTask {
     private static final int CHANGES_PER_REVISION = 10;
 
     /// @param row the first row that is not yet processed
-    /// @param compactedRevision the target of the interrupted step, which holds for its continuation
+    /// @param compactedRevision the target of the interrupted step, which holds for its
+    ///     continuation
     private record Interruption(byte[] row, long compactedRevision) {}
 
     private final Engine engine;

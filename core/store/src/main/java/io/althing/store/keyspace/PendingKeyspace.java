@@ -185,8 +185,8 @@ public final class PendingKeyspace {
         entries.forEach(old -> current.delete(old, at));
     }
 
-    /// Works like [#deleteAll] for all keys of a range of clients, but leaves it to [DeferredRows] to
-    /// write the rows of the changes.
+    /// Works like [#deleteAll] for all keys of a range of clients, but leaves it to [DeferredRows]
+    /// to write the rows of the changes.
     public void deleteMany(KeyRange range, List<KeyEntry> entries, long at) {
         remove(entries);
         current.deleteMany(range, entries, at);
@@ -292,7 +292,8 @@ public final class PendingKeyspace {
         return change;
     }
 
-    /// Returns the row that an unpublished put of a client's key will have, except for its position.
+    /// Returns the row that an unpublished put of a client's key will have, except for its
+    /// position.
     public byte[] pendingRow(Bytes key, long modRevision) {
         KeyChange put = pendingChange(key, modRevision);
         long milestone = milestones.getOrDefault(put.pair(), 0L);

@@ -13,8 +13,8 @@ public interface ApplySupervisor {
     /// @param position the position of the command in its log entry, counted from 0
     default void commandBegins(int position) {}
 
-    /// Called whenever the current command has done a piece of work, which can be millions of times.
-    /// A command that causes such calls will end.
+    /// Called whenever the current command has done a piece of work, which can be millions of
+    /// times. A command that causes such calls will end.
     default void commandAdvances() {}
 
     /// Returns whether a command must not be applied before the previous command of its entry,

@@ -23,7 +23,8 @@ record PastVersionReader(HistoryRows rows, WorkBudget budget) {
     /// Passes the pairs of a range at a past revision to the visitor, in key order and without
     /// values.
     ///
-    /// @param keys the index at a later revision. The rows must have all changes up to that revision
+    /// @param keys the index at a later revision. The rows must have all changes up to that
+    ///     revision
     void at(Tree<KeyEntry> keys, KeyRange range, long revision, RangeReader.Visitor visitor) {
         if (range.isEmpty()) {
             return;

@@ -4,8 +4,8 @@ import java.util.List;
 
 /// The changes of one revision, in the order in which they were made.
 public record RevisionChanges(long revision, List<KeyChange> keyChanges) {
-    /// Returns a change for a short look. In contrast to the list, this does not keep the change of a
-    /// [LargeDeletion] in memory.
+    /// Returns a change for a short look. In contrast to the list, this does not keep the change of
+    /// a [LargeDeletion] in memory.
     public KeyChange peek(int place) {
         return keyChanges instanceof LargeRevision large ? large.peek(place) : keyChanges.get(place);
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// | system property | effect |
 /// |---|---|
-/// | `althing.fuzz.scenarios` | runs only the scenarios whose names contain this regular expression |
+/// | `althing.fuzz.scenarios` | a regular expression that selects scenarios by name |
 /// | `althing.fuzz.keys` | the number of keys in [KeyScenarios] |
 /// | `althing.fuzz.runs` | how often a scenario must show a finding; 3 by default |
 @Tag("thorough")

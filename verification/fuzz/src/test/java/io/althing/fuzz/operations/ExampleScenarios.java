@@ -17,9 +17,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Enlarges one operation of the golden log in every way: each of its lists and texts, all its lists
-/// together, and the number of things that it has created. The other operations of its feature then
-/// meet the large data.
+/// Enlarges one operation of the golden log in every way: each of its lists and texts, all its
+/// lists together, and the number of things that it has created. The other operations of its
+/// feature then meet the large data.
 record ExampleScenarios(GoldenLog log, GoldenLog.Example example) {
     /// The sizes to try, until the store accepts one.
     private static final List<Integer> ELEMENTS = List.of(6_000, 990, 120, 15);
