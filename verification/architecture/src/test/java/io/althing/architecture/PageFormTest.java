@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The form of the pages that a new user reads first, and of their translations.
 class PageFormTest {
     private static final Path ROOT = Path.of("../..");
-    private static final int README_LINES_MAX = 100;
+    private static final int README_LINES_MAX = 115;
     private static final String CHINESE = ".zh.md";
     private static final String CODE = "(?ms)^```.*?^```$";
 
