@@ -172,10 +172,16 @@ class GoldenBackupTest {
         }
         try (Store store = PackedDirectory.openStore(folder.resolve("data"))) {
             List<String> tables = tablesWithRows(store);
-            assertThat(tables)
-                    .hasSize(StoredVersion.machines().stream()
-                            .mapToInt(each -> each.tables().size())
-                            .sum());
+            // A table that a later level no longer writes has its rows in the backup of an earlier level.
+            List<String> covered = new ArrayList<>(tables);
+            for (int level = FeatureLevel.FIRST; level < FeatureLevel.NEWEST; level++) {
+                Path earlier = folder.resolve("level-" + level);
+                GoldenFiles.backup(level).unpack(earlier);
+                covered.addAll(Files.readAllLines(earlier.resolve(TABLES)));
+            }
+            for (var machine : StoredVersion.machines()) {
+                machine.tables().forEach(table -> assertThat(covered).contains(machine.name() + " " + table));
+            }
             Files.write(packed.resolve(TABLES), tables);
             GoldenFiles.backup(FeatureLevel.NEWEST).write(HEAD, State.of(store), PackedDirectory.pack(packed));
         }
