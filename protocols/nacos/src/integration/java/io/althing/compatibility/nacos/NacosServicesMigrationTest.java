@@ -250,7 +250,7 @@ class NacosServicesMigrationTest {
                 LIMIT,
                 () -> instances(old, "web").toString().contains("\"preserved.ip.delete.timeout\":\"1000\""));
         isCut = true;
-        brief.awaitOutput("has the status 503");
+        brief.awaitOutput("responds with 503");
         await(old, "web", "1 up");
         await(here, "web", "2 up");
         await(here, "db", "4 up");
