@@ -30,7 +30,7 @@ import org.rocksdb.Status;
 final class RocksDbMerges {
     /// The file manager would also fail flushes above its limit. So the limit is higher by this
     /// amount, and merges must leave the same amount unused.
-    private static final long FLUSH_ALLOWANCE_BYTES = Long.MAX_VALUE / 4;
+    private static final long FLUSH_MARGIN_BYTES = Long.MAX_VALUE / 4;
 
     private enum Mode {
         /// The disk has space for any merge. Writes wait if the merges fall behind.
@@ -60,7 +60,7 @@ final class RocksDbMerges {
         this.files = options.files;
         this.space = space;
         this.mode = options.isStopped ? Mode.STOPPED : Mode.AMPLE;
-        files.setCompactionBufferSize(FLUSH_ALLOWANCE_BYTES);
+        files.setCompactionBufferSize(FLUSH_MARGIN_BYTES);
         adapt();
     }
 
@@ -92,7 +92,7 @@ final class RocksDbMerges {
     }
 
     private void allow(long spaceBytes) {
-        files.setMaxAllowedSpaceUsage(FLUSH_ALLOWANCE_BYTES + files.getTotalSize() + spaceBytes);
+        files.setMaxAllowedSpaceUsage(FLUSH_MARGIN_BYTES + files.getTotalSize() + spaceBytes);
     }
 
     private synchronized void setReclaiming(boolean isOn) {
