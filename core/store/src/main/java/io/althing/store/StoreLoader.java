@@ -34,6 +34,12 @@ public final class StoreLoader {
         return MembershipRows.loadFeatureLevel(engine);
     }
 
+    /// Returns the index of the last entry that the store in this engine has applied, without
+    /// loading the store.
+    public static long appliedIndex(Engine engine) {
+        return loadPosition(engine).index();
+    }
+
     /// Reads the position of the state in the engine. Call it first, because it checks the format.
     static MetaRows.State loadPosition(Engine engine) {
         byte[] stateRow = engine.get(Column.META, MetaRows.stateKey());

@@ -24,6 +24,7 @@ import io.althing.store.StoreLoader;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.EngineDirectory;
 import io.althing.store.engine.EngineFailure;
+import io.althing.store.engine.ReadOnlyEngineException;
 import io.althing.store.module.EntryTime;
 import io.althing.store.module.StateMachineModules;
 import java.io.IOException;
@@ -58,12 +59,8 @@ public final class StartupRecovery {
             throws MemberStartException {
         try {
             boolean hasJournal = Journal.exists(disk, directory.journal());
-            long appliedIndex = 0;
-            if (hasJournal || !engines.isEmpty()) {
-                try (Store store = openStore(engines::inspect, modules, directory, options)) {
-                    appliedIndex = store.applied().index();
-                }
-            }
+            long appliedIndex =
+                    hasJournal || !engines.isEmpty() ? checkStore(engines, modules, directory, options) : 0;
             SkippedCommands.open(disk, directory.root(), appliedIndex);
             JournalEnd synced = JournalEndFile.read(disk, directory);
             if (hasJournal) {
@@ -82,6 +79,20 @@ public final class StartupRecovery {
             throw refusal(e);
         } catch (IOException e) {
             throw new MemberStartException("cannot read data directory " + directory.root() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /// Loads the store as far as that is possible without a write, and returns its applied index.
+    private static long checkStore(
+            EngineDirectory engines, StateMachineModules modules, DataDirectory directory, MemberOptions options)
+            throws MemberStartException {
+        try (Store store = openStore(engines::inspect, modules, directory, options)) {
+            return store.applied().index();
+        } catch (ReadOnlyEngineException _) {
+            // The index has changed more pages since its checkpoint than fit into the heap, so it must write some.
+            try (Engine engine = engines.inspect()) {
+                return StoreLoader.appliedIndex(engine);
+            }
         }
     }
 

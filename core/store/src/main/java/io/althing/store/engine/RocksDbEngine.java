@@ -49,6 +49,7 @@ final class RocksDbEngine implements Engine {
     private final Path checkpoints;
     private final RocksDbOptions options;
     private final EngineSpace space;
+    private final boolean isReadOnly;
     private final RocksDbMerges merges;
     private final RocksDB database;
     private final List<ColumnFamilyHandle> families;
@@ -78,6 +79,7 @@ final class RocksDbEngine implements Engine {
         this.directory = directory;
         this.checkpoints = checkpoints;
         this.space = space;
+        this.isReadOnly = isReadOnly;
         space.freeUp(OPEN_BYTES);
         this.options = new RocksDbOptions(space);
         var descriptors = new ArrayList<ColumnFamilyDescriptor>();
@@ -213,6 +215,9 @@ final class RocksDbEngine implements Engine {
     public void write(Batch batch) {
         closeLock.enter();
         try (var changes = ((RocksDbBatch) batch).changes()) {
+            if (isReadOnly) {
+                throw new ReadOnlyEngineException();
+            }
             long sizeBytes = changes.getDataSize();
             unflushedBytes.addAndGet(sizeBytes);
             uncheckedBytes += sizeBytes;
