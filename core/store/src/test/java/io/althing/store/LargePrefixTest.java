@@ -16,6 +16,9 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.encoding.DeferredRows;
 import io.althing.store.engine.Column;
+import io.althing.store.index.StoreOptions;
+import io.althing.store.module.StateMachineModules;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -78,6 +81,32 @@ class LargePrefixTest {
         assertThat(fixture.store.hash(0)).isEqualTo(atOnce.store.hash(0));
         assertThat(rows(fixture.store, Column.DELETIONS)).isEqualTo(KEYS);
         assertThat(new DeferredRows(fixture.store.engine(), 1).readNotes()).isEmpty();
+    }
+
+    @Test
+    void aCrashBetweenTwoOverlappingDeletionsOfOneRevisionKeepsAllItsChanges() throws IOException {
+        var versions = new ArrayList<List<String>>();
+        for (int level : List.of(FeatureLevel.FIRST, FeatureLevel.SECOND)) {
+            var fixture = new StoreFixture();
+            fixture.store = Store.open(fixture.home.open(), StateMachineModules.NONE, StoreOptions.TINY);
+            fixture.apply(new Command.RaiseFeatureLevel(level));
+            List.of("a1", "a2", "b1", "b2").forEach(key -> fixture.put(key, ""));
+            fixture.apply(always(
+                    new Command.DeleteRange(KeyRange.prefix(Bytes.utf8("b")), false),
+                    new Command.DeleteRange(new KeyRange(Bytes.utf8("a"), Bytes.utf8("c")), false),
+                    putOf("c", "")));
+            while (rows(fixture.store, Column.DELETIONS) < 2) {
+                fixture.store.maintainIndex(false);
+            }
+            crash(fixture);
+
+            var seen = new ArrayList<String>();
+            try (StoreSnapshot snapshot = fixture.store.snapshot()) {
+                snapshot.versions((pair, isDelete) -> seen.add((isDelete ? "delete " : "put ") + pair.key()));
+            }
+            versions.add(seen);
+        }
+        assertThat(versions.getLast()).isEqualTo(versions.getFirst()).hasSize(9);
     }
 
     @Test

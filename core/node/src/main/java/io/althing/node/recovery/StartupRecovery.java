@@ -59,8 +59,7 @@ public final class StartupRecovery {
             throws MemberStartException {
         try {
             boolean hasJournal = Journal.exists(disk, directory.journal());
-            long appliedIndex =
-                    hasJournal || !engines.isEmpty() ? checkStore(engines, modules, directory, options) : 0;
+            long appliedIndex = hasJournal || !engines.isEmpty() ? checkStore(engines, modules, directory, options) : 0;
             SkippedCommands.open(disk, directory.root(), appliedIndex);
             JournalEnd synced = JournalEndFile.read(disk, directory);
             if (hasJournal) {

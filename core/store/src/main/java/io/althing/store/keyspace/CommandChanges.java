@@ -102,11 +102,11 @@ final class CommandChanges {
 
     /// Returns the changes of the revision: those of clients in the order in which they were made,
     /// and those of a module in key order. A large deletion becomes ordinary changes if the command
-    /// may have changed a key twice.
+    /// may have changed a key twice, or has changed other keys in its range.
     List<KeyChange> finish() {
         if (!largeDeletions.isEmpty()) {
             var all = new LargeRevision(changes, largeDeletions);
-            if (!hasRepeats && largeDeletions.stream().noneMatch(each -> hasChangeIn(each.range()))) {
+            if (!hasRepeats && largeDeletions.stream().noneMatch(this::hasOtherChangeInRange)) {
                 return all;
             }
             largeDeletions = List.of();
@@ -121,8 +121,14 @@ final class CommandChanges {
         return kept;
     }
 
-    private boolean hasChangeIn(KeyRange range) {
-        return changes.stream().anyMatch(change -> range.contains(change.pair().key()));
+    /// After a crash, all keys in the range of an unfinished deletion are taken to be its own. So no
+    /// other change of the revision may be in that range, not even one of another large deletion.
+    private boolean hasOtherChangeInRange(LargeDeletion deletion) {
+        KeyRange range = deletion.range();
+        return changes.stream().anyMatch(change -> range.contains(change.pair().key()))
+                || largeDeletions.stream()
+                        .anyMatch(
+                                other -> other.firstPlace() != deletion.firstPlace() && range.overlaps(other.range()));
     }
 
     /// Keeps only the last change of each key, because a key has only one version in a revision.
