@@ -100,6 +100,19 @@ class CtlSnapshotTest {
                 .contains(" |      201 |        206 |      70 kB |   3.6.0 |");
     }
 
+    /// That store lacks the writes that are only in the journal, and opening it deletes files that
+    /// the member may be using.
+    @Test
+    void theCurrentStoreOfAMemberIsRefused() throws IOException {
+        restore("m0");
+        file = root.resolve("m0/store");
+        Path beingSent = Files.createDirectory(file.resolve("checkpoint-1"));
+        assertThatThrownBy(() -> restore("m1"))
+                .isInstanceOf(CommandFailure.class)
+                .hasMessageContaining("--force-new-cluster");
+        assertThat(beingSent).exists();
+    }
+
     /// Replaces the file by an encrypted one, and returns the flag with its key.
     private String encrypt(Path folder) throws IOException {
         String keys = "file:" + Files.writeString(folder.resolve("keys"), "2020-01-01 " + "A".repeat(43) + "=");

@@ -166,6 +166,11 @@ public final class SnapshotRestoreCommand {
 
     /// Writes a snapshot of a store that a standby has replaced into the directory `work`.
     private Path snapshotOf(Path replaced, Path work) throws IOException {
+        if (Files.exists(replaced.toRealPath().resolveSibling("identity"))) {
+            throw CommandFailure.misused(replaced + " is the store of a member, and may lack the writes in that"
+                    + " member's journal: restore a file from `althing ctl snapshot save`, or start the member with"
+                    + " --force-new-cluster");
+        }
         delete(work);
         createDirectory(work);
         try (Store store = Store.open(new RocksDbDirectory(replaced).open(), Features.stateMachines())) {
