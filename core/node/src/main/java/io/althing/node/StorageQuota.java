@@ -44,6 +44,14 @@ public record StorageQuota(long bytesMax, Map<String, Long> featureBytes, long s
         return ownBytes < leftShare * bytesMax / 2;
     }
 
+    /// Returns whether a user may add to the audit log. In addition to [#hasSpace], a user with less
+    /// than a hundredth of the quota goes on up to twice the quota. Nobody can delete records, so one
+    /// burst of concurrent requests would otherwise lock out all users for months.
+    boolean hasAuditSpace(long usedBytes, long ownBytes) {
+        long quotaBytes = auditBytesMax();
+        return hasSpace(quotaBytes, usedBytes, ownBytes) || ownBytes < quotaBytes / 100 && usedBytes / 2 < quotaBytes;
+    }
+
     /// Returns the quota of the audit log in bytes, or 0 if it has none.
     public long auditBytesMax() {
         return Math.max(0, featureBytes.getOrDefault(AUDIT, AUDIT_BYTES_DEFAULT));

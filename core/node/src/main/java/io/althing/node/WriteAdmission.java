@@ -96,7 +96,7 @@ public record WriteAdmission(StorageQuota quota, MemoryPool leases, StoreView st
         }
         var usage = store.usage().ofAudit(user, action);
         // Expired records are deleted by the next record, so they must not keep it out.
-        return !usage.hasExpired() && !StorageQuota.hasSpace(quota.auditBytesMax(), usage.bytes(), usage.ownBytes());
+        return !usage.hasExpired() && !quota.hasAuditSpace(usage.bytes(), usage.ownBytes());
     }
 
     /// Returns whether an administrator may need a command to keep the cluster running or secure.

@@ -197,6 +197,59 @@ class WriteAdmissionTest {
         assertThat(admission.isAuditLogFull(release.apply("ann"))).isFalse();
     }
 
+    private static Command audited(String user, Command command) {
+        var caller = Caller.of(user).withOrigin(new RequestOrigin(1, SELF, ""));
+        return command.onBehalfOf(caller, new AuditAction("change", "a", ""));
+    }
+
+    @Test
+    void auditRecordsCountAgainstTheirUserEvenIfAnotherTeamPaysForThatUser() {
+        apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        addUsers();
+        for (String team : List.of("bank", "shop")) {
+            apply(new AuthChange.PutTeam(team, true, List.of(), List.of(), List.of()).onBehalfOf(Caller.of("root")));
+            apply(new AuthChange.GrantRole("ann", team + ":admin").onBehalfOf(Caller.of("root")));
+        }
+        assertThat(store.auth().payerOf("ann")).startsWith("bank");
+        var quota = new StorageQuota(0, Map.of(StorageQuota.AUDIT, 10_000L));
+        var admission = new WriteAdmission(quota, leases, store, SELF);
+        Command add = audited("ann", new AuthChange.AddRole("shop:extra"));
+        for (int i = 0; i < 100 && !admission.isAuditLogFull(add); i++) {
+            apply(add);
+            apply(new AuthChange.DeleteRole("shop:extra").onBehalfOf(Caller.of("root")));
+        }
+        assertThat(store.usage().auditBytes()).isBetween(10_000L, 10_250L);
+    }
+
+    @Test
+    void aBurstThatOverfillsTheAuditLogDoesNotLockOutSmallUsers() {
+        apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        addUsers();
+        var quota = new StorageQuota(0, Map.of(StorageQuota.AUDIT, 100_000L));
+        var admission = new WriteAdmission(quota, leases, store, SELF);
+        Command ofAnn = audited("ann", FIRST.request("put a 1"));
+        Command ofBob = audited("bob", FIRST.request("put b 1"));
+        // A member admits all concurrent requests before it applies the first one.
+        for (int i = 0; i < 800; i++) {
+            apply(ofAnn);
+        }
+        long burstBytes = store.usage().auditBytes();
+        assertThat(burstBytes).isGreaterThan(105_000);
+        assertThat(admission.isAuditLogFull(ofAnn)).isTrue();
+
+        for (int i = 0; i < 100 && !admission.isAuditLogFull(ofBob); i++) {
+            apply(ofBob);
+        }
+        assertThat(store.usage().auditBytes() - burstBytes).isBetween(1_000L, 1_250L);
+
+        for (int i = 0; i < 800; i++) {
+            apply(ofAnn);
+        }
+        assertThat(admission.isAuditLogFull(audited("root", FIRST.request("put c 1"))))
+                .as("beyond twice the quota")
+                .isTrue();
+    }
+
     @Test
     void aFullFeatureLimitsOnlyItsOwnRequests() {
         apply(FIRST.request("put a " + "x".repeat(5_000)));

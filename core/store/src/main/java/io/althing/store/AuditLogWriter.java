@@ -30,7 +30,14 @@ final class AuditLogWriter {
     /// The records of one user or team, the oldest first. There is at least one.
     private static final class Share {
         final ArrayDeque<Entry> entries = new ArrayDeque<>(2);
+        /// The results of [#shareName] for those against whom the records count.
+        final List<String> names;
+
         long bytes;
+
+        Share(List<String> names) {
+            this.names = names;
+        }
     }
 
     private static final Comparator<Share> OLDEST = Comparator.comparingLong(share -> share.entries.getFirst().place);
@@ -38,7 +45,7 @@ final class AuditLogWriter {
     private static final Comparator<Share> MOST_THEN_OLDEST =
             Comparator.<Share>comparingInt(share -> -share.entries.size()).thenComparing(OLDEST);
 
-    /// The shares, by the result of [#shareName].
+    /// The shares, by their names.
     private final TreeMap<String, Share> shares = new TreeMap<>();
 
     private int count;
@@ -72,8 +79,11 @@ final class AuditLogWriter {
         boolean isOfTeam = !record.team().isEmpty() && !record.user().equals(User.ROOT);
         String owner = isOfTeam ? new Team(record.team()).ownRole() : record.user();
         var entry = new Entry(place, record.storedMillis(), encodedBytes + OVERHEAD_BYTES);
-        var share =
-                shares.computeIfAbsent(shareName(owner, record.action(), entry.storedMillis != 0), _ -> new Share());
+        // A team's record counts against its user too, because another team may pay for that user.
+        List<String> names = entry.storedMillis == 0
+                ? List.of(shareName(owner, record.action(), false))
+                : List.of(shareName(owner, record.action(), true), shareName(record.user(), record.action(), true));
+        var share = shares.computeIfAbsent(String.join("\n", names), _ -> new Share(names));
         share.entries.addLast(entry);
         share.bytes += entry.bytes;
         bytes += entry.bytes;
@@ -128,10 +138,10 @@ final class AuditLogWriter {
     ///
     /// @param owners a user, and its team
     synchronized AuditLogReader.Usage usage(List<String> owners, AuditAction action, long nowMillis) {
-        long ownBytes = owners.stream()
-                .map(owner -> shareName(owner, action, true))
-                .distinct()
-                .mapToLong(name -> shares.get(name) instanceof Share share ? share.bytes : 0)
+        var names = owners.stream().map(owner -> shareName(owner, action, true)).toList();
+        long ownBytes = shares.values().stream()
+                .filter(share -> !Collections.disjoint(share.names, names))
+                .mapToLong(share -> share.bytes)
                 .sum();
         return new AuditLogReader.Usage(bytes, ownBytes, hasExpired(nowMillis));
     }
