@@ -185,6 +185,10 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
 
     @Override
     protected boolean takesSpace(MessagingRequest request) {
+        if (request.operations().isEmpty()) {
+            // The request only adds a receipt, and needs no permission for that.
+            return request.identity() != null;
+        }
         return request.operations().stream()
                 .anyMatch(each -> each instanceof MessagingOperation.Publish
                         || each instanceof MessagingOperation.Prepare

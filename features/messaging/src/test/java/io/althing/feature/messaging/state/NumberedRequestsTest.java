@@ -10,6 +10,7 @@ import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.platform.state.Refusal;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.GrowthLimit;
 import io.althing.store.command.ModuleResponse;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -75,6 +76,18 @@ class NumberedRequestsTest {
         assertThat(receipts()).isOne();
         assertThat(((Refusal) send(3, 3)).reason()).isEqualTo(Refusal.Kind.OUT_OF_RANGE);
         assertThat(messaging.drain()).hasSize(5);
+    }
+
+    @Test
+    void aReceiptAloneCannotUseTheReserveOfConsumers() {
+        messaging.raiseFeatureLevel();
+        // Such a request needs no permission for any topic or group.
+        var identity = new RequestIdentity(1, List.of(new RequestIdentity.Sequence("p", 1, 0)));
+        var command = messaging.module.command(new MessagingRequest(List.of(), identity));
+
+        assertThat(messaging.apply(command.limitedBy(GrowthLimit.FEATURE_FULL)))
+                .isInstanceOf(CommandResult.Failed.class);
+        assertThat(receipts()).isZero();
     }
 
     @Test
