@@ -146,7 +146,7 @@ public final class SoloMember implements Member, AutoCloseable {
         List<CommandResult> commandResults =
                 store.apply(TERM, index, clusterClock().millis(), commands);
         store.publish();
-        while (!isCompactionHeld && store.compactStep()) {
+        while (!isCompactionHeld && store.maintenance().compactStep()) {
             // A step at a time.
         }
         return commandResults;

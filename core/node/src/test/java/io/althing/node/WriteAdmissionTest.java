@@ -124,7 +124,7 @@ class WriteAdmissionTest {
 
     private void compact() {
         apply(new Command.Compact(store.revision()));
-        assertThat(store.compactStep()).isFalse();
+        assertThat(store.maintenance().compactStep()).isFalse();
     }
 
     private GrowthLimit limitFor(StorageQuota quota, Command command) {

@@ -263,7 +263,7 @@ final class CommandApplier {
 
     @Nullable
     Failure checkLease(Command.Put put) {
-        if (put.lease() != 0 && !pendingState.hasClientLease(put.lease())) {
+        if (put.lease() != 0 && !pendingState.leases().hasClientLease(put.lease())) {
             return Failure.LEASE_NOT_FOUND;
         }
         return null;
@@ -309,7 +309,7 @@ final class CommandApplier {
             returned.add(entry.withoutValue());
         }
         List<KeyValue> previous = answers.isExceeded() ? List.of() : clients().withValues(returned);
-        pendingState.deleteRange(delete.range(), entries);
+        pendingState.deleter.delete(delete.range(), entries, pendingState.nextRevision());
         return new CommandResult.Deleted(pendingState.readRevision(), entries.size(), previous);
     }
 

@@ -5,6 +5,7 @@ import io.althing.store.cluster.MemberRecord.VotingStatus;
 import io.althing.store.cluster.MembershipState;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.MembershipChange;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -97,5 +98,11 @@ final class MembershipApplier {
         }
         VotingStatus votingStatus = add.isLearner() ? VotingStatus.LEARNER : VotingStatus.VOTER;
         return done(now.with(MemberRecord.notStarted(add.id(), add.peerUrls(), votingStatus)));
+    }
+
+    /// Forgets the members that have left the Raft configuration, and their alarms.
+    static void configured(PendingState pendingState, Set<Long> takingPart) {
+        pendingState.membership(pendingState.membership().afterConfigurationChange(takingPart));
+        AlarmPolicy.clearForRemovedMembers(pendingState);
     }
 }

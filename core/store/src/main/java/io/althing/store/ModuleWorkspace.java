@@ -80,7 +80,7 @@ final class ModuleWorkspace implements Workspace {
 
     @Override
     public boolean hasClientLease(long id) {
-        return pendingState.hasClientLease(id) && moduleApplier.mayUse(id);
+        return pendingState.leases().hasClientLease(id) && moduleApplier.mayUse(id);
     }
 
     @Override

@@ -11,30 +11,28 @@ import io.althing.store.cluster.SiteRole;
 import io.althing.store.cluster.Sites;
 import io.althing.store.cluster.StandbyState;
 import io.althing.store.data.ByteWriter;
-import io.althing.store.data.KeyRange;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.AuthRows;
 import io.althing.store.encoding.DeferredRows;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.encoding.MetaRows;
 import io.althing.store.encoding.SiteRows;
-import io.althing.store.encoding.TimeRows;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import io.althing.store.index.StoreIndex;
 import io.althing.store.keyspace.CompactedRevisions;
-import io.althing.store.keyspace.KeyEntry;
 import io.althing.store.keyspace.KeyspaceState;
 import io.althing.store.keyspace.LeaseEntry;
 import io.althing.store.keyspace.PendingKeyspace;
 import io.althing.store.keyspace.PendingLeases;
+import io.althing.store.keyspace.RangeDeleter;
 import io.althing.store.keyspace.VersionReader;
 import io.althing.store.module.ClusterTime;
 import io.althing.store.module.EntryTime;
 import io.althing.store.query.PendingSource;
 import io.althing.store.site.PendingLog;
+import io.althing.store.site.PendingTime;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -52,7 +50,7 @@ final class PendingState {
     private final PendingAccounts accounts;
     private final OldVersions oldVersions;
     private final DeferredRows deferredRows;
-    private final int largeDeletionKeys;
+    final RangeDeleter deleter;
     private final PendingKeyspace clients;
     private final List<PendingKeyspace> modules;
     private final PendingSource source;
@@ -62,8 +60,7 @@ final class PendingState {
     /// The log whose entry is being applied: the cluster's own, or that of its primary.
     private PendingLog log;
 
-    private ClusterTime time;
-    private ClusterTime publishedTime;
+    private final PendingTime time;
     private StandbyState standby;
     private boolean hasJumped;
     private long revision;
@@ -92,7 +89,6 @@ final class PendingState {
         this.accounts = storeIndex.accounts();
         this.oldVersions = storeIndex.oldVersions();
         this.deferredRows = storeIndex.deferredRows();
-        this.largeDeletionKeys = storeIndex.options().largeDeletionKeys();
         this.leases = new PendingLeases(start.leases(), storeIndex.attachments(), accounts, budget);
         Function<KeyspaceState, PendingKeyspace> pending = state -> new PendingKeyspace(
                 storeIndex.keyspace(state.number()),
@@ -103,14 +99,15 @@ final class PendingState {
                 budget,
                 applied.revision());
         this.clients = pending.apply(start.clients());
+        this.deleter = new RangeDeleter(
+                clients, deferredRows, budget, storeIndex.options().largeDeletionKeys());
         this.modules = start.modules().stream().map(pending).toList();
         this.publishedModules = start.modules();
         this.source = new PendingSource(clients, engine, deferredRows, this::readRevision, this::compactedRevision);
         this.audit = AuditLogWriter.load(engine);
         this.authState = start.authState();
         this.log = new PendingLog(start.logState(), this::writeRow);
-        this.time = start.time();
-        this.publishedTime = time;
+        this.time = new PendingTime(start.time());
         this.standby = start.sites().standby();
         this.revision = applied.revision();
         this.configuration = applied.configuration();
@@ -164,22 +161,12 @@ final class PendingState {
     }
 
     ClusterTime time() {
-        return time.isSteady() ? time : ClusterTime.of(log.time());
+        return time.now(log);
     }
 
-    /// Advances the time to that of the entry which is being applied. Only the entries of a primary
-    /// advance the steady time, because it belongs to the data.
+    /// Advances the time to that of the entry which is being applied.
     void advanceTime(EntryTime entry) {
-        ClusterTime before = time();
-        log.advanceTime(entry);
-        if (log.site().role() != SiteRole.PRIMARY) {
-            return;
-        }
-        // A restored cluster has a new log, whose date can be before that of its data.
-        time = before.next(log.time().atLeast(before.dates().millis()));
-        if (time.isSteady()) {
-            log.hash().add(time.millis());
-        }
+        time.advance(log, entry);
     }
 
     /// Ends the current command. If it has changed keys, its changes become one new revision.
@@ -323,26 +310,6 @@ final class PendingState {
         return leases.get(id);
     }
 
-    /// Returns whether the lease exists and was not granted by a module for itself. See
-    /// [io.althing.store.module.KeyspaceView#hasClientLease].
-    boolean hasClientLease(long id) {
-        var lease = leases.get(id);
-        return lease != null && !lease.isOfModule;
-    }
-
-    /// Deletes all keys of clients in a range. Members may differ in when they write the rows,
-    /// because neither results nor charges depend on it.
-    void deleteRange(KeyRange range, List<KeyEntry> entries) {
-        // Version 1.0 could not open a store with an unfinished deletion.
-        if (entries.size() >= largeDeletionKeys
-                && !budget.isOfFirstLevel()
-                && clients.largeDeletionCount() + deferredRows.deletions().size() < DeferredRows.DELETIONS_MAX) {
-            clients.deleteMany(range, entries, nextRevision());
-        } else {
-            clients.deleteAll(entries, nextRevision());
-        }
-    }
-
     /// Ends an existing lease, and deletes the keys of clients that are attached to it.
     ///
     /// @param isByModule whether a state machine module ends the lease
@@ -371,12 +338,6 @@ final class PendingState {
 
     void membership(MembershipState next) {
         log.membership(next);
-    }
-
-    /// Forgets the members that have left the Raft configuration, and their alarms.
-    void configured(Set<Long> takingPart) {
-        membership(membership().afterConfigurationChange(takingPart));
-        AlarmPolicy.clearForRemovedMembers(this);
     }
 
     private void writeMeta(byte[] key, byte @Nullable [] row) {
@@ -435,8 +396,7 @@ final class PendingState {
         var state =
                 new MetaRows.State(term(), index(), revision, compactedRevision(), own.stateHash(), own.timeMillis());
         oldVersions.writeTo(batch());
-        TimeRows.differences(publishedTime, time, this::writeRow);
-        publishedTime = time;
+        time.publish(this::writeRow);
         var out = batch();
         out.put(Column.META, MetaRows.stateKey(), state.encode(scratch));
         engine.write(out);

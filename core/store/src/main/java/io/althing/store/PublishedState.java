@@ -9,6 +9,7 @@ import io.althing.store.cluster.Sites;
 import io.althing.store.data.StoreSize;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.encoding.MetaRows;
+import io.althing.store.index.StoreMaintenance;
 import io.althing.store.keyspace.CompactedRevisions;
 import io.althing.store.keyspace.KeyEntry;
 import io.althing.store.keyspace.KeyspaceState;
@@ -93,5 +94,9 @@ record PublishedState(
                     cursor.entry().id, Duration.ofMillis(cursor.entry().ttlMillis), cursor.entry().owner));
         }
         return all;
+    }
+
+    StoreMaintenance.Progress progress() {
+        return new StoreMaintenance.Progress(applied.revision(), applied.timeMillis(), compacted);
     }
 }

@@ -264,7 +264,7 @@ public final class SiteApplier {
             heldBytes += commands.heldBytes();
             lastTimed = entry.time().millis() == 0 ? lastTimed : entries.get(i);
             if (entry.configuration() instanceof Set<Long> members) {
-                pendingState.configured(members);
+                MembershipApplier.configured(pendingState, members);
             }
         }
         return true;

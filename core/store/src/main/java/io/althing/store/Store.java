@@ -30,6 +30,7 @@ import io.althing.store.index.CacheUsage;
 import io.althing.store.index.CompactionTask;
 import io.althing.store.index.MissingPageException;
 import io.althing.store.index.StoreIndex;
+import io.althing.store.index.StoreMaintenance;
 import io.althing.store.index.StoreOptions;
 import io.althing.store.keyspace.LeaseAttachment;
 import io.althing.store.keyspace.VersionCache;
@@ -69,6 +70,7 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
     private final StoreIndex storeIndex;
     private final VersionCache versionCache;
     private final CompactionTask compactionTask;
+    private final StoreMaintenance maintenance;
     private final ReadOnlyKeys readOnlyKeys = new ReadOnlyKeys();
     private volatile PublishedState publishedState;
     private boolean hasUnpublished;
@@ -92,6 +94,8 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
                 engine, storeIndex, number -> keyspaces.get(number).versionReader(), publishedState);
         this.commandApplier = new CommandApplier(pendingState, modules);
         this.compactionTask = new CompactionTask(engine, storeIndex.oldVersions(), modules.numbers());
+        this.maintenance = new StoreMaintenance(
+                storeIndex, compactionTask, () -> publishedState.progress(), this::checkpointIndex);
     }
 
     /// Opens the store in this engine, without state machine modules.
@@ -191,7 +195,7 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
     /// @param takingPart the ids of all voters and learners in the configuration
     public void configuration(byte[] encoded, Set<Long> takingPart) {
         pendingState.configuration(encoded);
-        pendingState.configured(takingPart);
+        MembershipApplier.configured(pendingState, takingPart);
         hasUnpublished = true;
     }
 
@@ -239,45 +243,9 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
         return CompactionTask.completedRevision(engine, KeyspaceId.CLIENTS) >= compactedRevision();
     }
 
-    /// Deletes a bounded number of compacted versions, and returns whether more are left. Call it
-    /// on the apply thread, when all applied entries are published.
-    public boolean compactStep() {
-        if (storeIndex.deferredRows().step()) {
-            return true;
-        }
-        long compactedRevision = compactionTask.highestRevision(publishedState.compacted());
-        if (storeIndex.checkpointRevision() < compactedRevision) {
-            // A start reads the changes after the last checkpoint, so none of them may be deleted.
-            checkpointIndex();
-        }
-        return compactionTask.step(publishedState.compacted(), revision());
-    }
-
-    /// Returns whether [#compactStep] has work. Call it on the apply thread.
-    public boolean isCompactionDue() {
-        return compactionTask.hasWork(publishedState.compacted());
-    }
-
-    /// Returns whether [#maintainIndex] has work. A checkpoint is due sooner if the member is idle.
-    /// Call it on the apply thread.
-    public boolean isIndexMaintenanceDue(boolean isIdle) {
-        return !storeIndex.deferredRows().deletions().isEmpty()
-                || storeIndex.isCheckpointDue(isIdle)
-                || storeIndex.hasPagesToDelete(applied().timeMillis());
-    }
-
-    /// Does the first that is due: writes some rows of a large deletion, writes a checkpoint of the
-    /// index, or deletes some of its unused pages. Call it on the apply thread, when all applied
-    /// entries are published.
-    public void maintainIndex(boolean isIdle) {
-        if (storeIndex.deferredRows().step()) {
-            return;
-        }
-        if (storeIndex.isCheckpointDue(isIdle)) {
-            checkpointIndex();
-        } else {
-            storeIndex.deleteSomePages(applied().timeMillis());
-        }
+    /// Returns the work that the apply thread does between entries.
+    public StoreMaintenance maintenance() {
+        return maintenance;
     }
 
     /// Writes the changed pages of the index now. Call it on the apply thread, when all applied

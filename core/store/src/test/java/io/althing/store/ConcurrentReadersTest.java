@@ -71,7 +71,7 @@ class ConcurrentReadersTest {
                     store.apply(1, ++i, List.of(new Command.Compact(store.revision())));
                 }
                 store.publish();
-                store.compactStep();
+                store.maintenance().compactStep();
             }
             store.apply(1, store.applied().index() + 1, List.of(putOf("end", "")));
             store.publish();

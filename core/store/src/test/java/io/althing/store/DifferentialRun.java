@@ -74,7 +74,7 @@ final class DifferentialRun {
                 }
             }
             publish();
-            while (store.compactStep()) {
+            while (store.maintenance().compactStep()) {
                 // To the end.
             }
             checkPublished();
@@ -118,7 +118,7 @@ final class DifferentialRun {
         store.publish();
         checkPublished();
         if (random.nextInt(5) == 0) {
-            store.compactStep();
+            store.maintenance().compactStep();
         }
         if (random.nextInt(10) == 0) {
             store.checkpointIndex();
@@ -218,7 +218,7 @@ final class DifferentialRun {
             apply(entry);
             if (random.nextInt(4) == 0) {
                 store.publish();
-                store.compactStep();
+                store.maintenance().compactStep();
             }
         }
         store.publish();

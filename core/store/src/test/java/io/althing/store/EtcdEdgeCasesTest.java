@@ -250,12 +250,12 @@ class EtcdEdgeCasesTest {
         storeFixture.delete("a");
         storeFixture.apply(new Command.Compact(storeFixture.store.revision()));
         storeFixture.store.flush();
-        assertThat(storeFixture.store.compactStep()).isTrue();
+        assertThat(storeFixture.store.maintenance().compactStep()).isTrue();
         storeFixture.store.flush();
         storeFixture.home.crash(0);
         var again = Store.open(storeFixture.home.open());
         assertThat(again.revision()).isEqualTo(3_002);
-        while (again.compactStep()) {
+        while (again.maintenance().compactStep()) {
             // To the end.
         }
         assertThat(again.range(RangeQuery.of(all()))).isEqualTo(new CommandResult.Range(3_002, List.of(), 0, false));

@@ -68,7 +68,7 @@ class LargePrefixTest {
         StoreFixture fixture = filled(FeatureLevel.SECOND);
         assertThat(fixture.apply(DELETION)).isEqualTo(new CommandResult.Deleted(3, KEYS, List.of()));
         assertThat(rows(fixture.store, Column.DELETIONS)).isZero();
-        fixture.store.maintainIndex(false);
+        fixture.store.maintenance().maintainIndex(false);
         assertThat(rows(fixture.store, Column.DELETIONS)).isBetween(1, KEYS / 5);
         fixture.put("key100000", "again");
         atOnce.put("key100000", "again");
@@ -96,7 +96,7 @@ class LargePrefixTest {
                     new Command.DeleteRange(new KeyRange(Bytes.utf8("a"), Bytes.utf8("c")), false),
                     putOf("c", "")));
             while (rows(fixture.store, Column.DELETIONS) < 2) {
-                fixture.store.maintainIndex(false);
+                fixture.store.maintenance().maintainIndex(false);
             }
             crash(fixture);
 
@@ -117,11 +117,11 @@ class LargePrefixTest {
             fixture.put("other", "");
             fixture.apply(new Command.Compact(3 + laterRevisions));
             while (fixture.store.compactedVersions() == 0) {
-                fixture.store.compactStep();
+                fixture.store.maintenance().compactStep();
             }
             assertThat(fixture.store.compactedVersions()).isLessThan(KEYS);
             crash(fixture);
-            fixture.store.compactStep();
+            fixture.store.maintenance().compactStep();
             fixture.apply(new Command.Compact(4));
             fixture.sweep();
 

@@ -64,7 +64,7 @@ class ModuleKeyspaceTest {
 
     private void compact(long revision) {
         apply(new Command.Compact(revision, Command.Compact.ALL_KEYSPACES));
-        while (store.compactStep()) {
+        while (store.maintenance().compactStep()) {
             // To the end.
         }
     }
@@ -324,7 +324,7 @@ class ModuleKeyspaceTest {
 
         apply(new Command.Compact(store.revision(), FIRST.number()));
         restart();
-        assertThat(store.compactStep()).isFalse();
+        assertThat(store.maintenance().compactStep()).isFalse();
         restart();
 
         assertThat(store.watches(FIRST.number())
@@ -338,7 +338,7 @@ class ModuleKeyspaceTest {
         assertThat(store.usage().all()).extracting(KeyspaceUsage::oldBytes).containsExactly(oldBytes, 0L, oldBytes, 0L);
 
         apply(new Command.Compact(store.revision()));
-        assertThat(store.compactStep()).isFalse();
+        assertThat(store.maintenance().compactStep()).isFalse();
         assertThat(store.usage().all()).extracting(KeyspaceUsage::oldBytes).containsExactly(0L, 0L, oldBytes, 0L);
         assertThat(store.compactedRevision(SECOND.number())).isEqualTo(-1);
     }
@@ -392,7 +392,7 @@ class ModuleKeyspaceTest {
             assertThat(copy.hash(0)).isEqualTo(store.hash(0));
             assertThat(copy.compactedRevision(FIRST.number())).isEqualTo(store.revision());
             assertThat(copy.usage().all()).isEqualTo(store.usage().all());
-            assertThat(copy.compactStep()).isFalse();
+            assertThat(copy.maintenance().compactStep()).isFalse();
             assertThat(copy.usage().of(FIRST.number()).oldBytes()).isZero();
         }
     }

@@ -58,8 +58,8 @@ class PagedIndexTest {
     private void apply(Command command) {
         store.apply(1, store.applied().index() + 1, nowMillis, List.of(command));
         store.publish();
-        while (store.isIndexMaintenanceDue(false)) {
-            store.maintainIndex(false);
+        while (store.maintenance().isIndexMaintenanceDue(false)) {
+            store.maintenance().maintainIndex(false);
         }
     }
 
@@ -127,7 +127,7 @@ class PagedIndexTest {
         apply(deleteOf("a"));
         apply(putOf("b", "2"));
         apply(new Command.Compact(store.revision()));
-        while (store.compactStep()) {
+        while (store.maintenance().compactStep()) {
             // To the end.
         }
         restart();

@@ -99,7 +99,7 @@ class PastVersionReaderTest {
         storeFixture.put("a", "2");
         storeFixture.apply(new Command.Compact(storeFixture.store.revision()));
         int steps = 0;
-        while (storeFixture.store.compactStep()) {
+        while (storeFixture.store.maintenance().compactStep()) {
             assertThat(++steps).isLessThan(10);
         }
         assertThat(storeFixture.store.compactedVersions()).isEqualTo(1);

@@ -42,7 +42,7 @@ final class StoreFixture {
     }
 
     void sweep() {
-        while (store.compactStep()) {
+        while (store.maintenance().compactStep()) {
             // To the end.
         }
     }

@@ -92,13 +92,13 @@ class StoreImporterTest {
                 referenceStore.apply(1, index, command);
                 storeFixture.apply(command);
                 if (random.nextInt(10) == 0) {
-                    storeFixture.store.compactStep();
+                    storeFixture.store.maintenance().compactStep();
                 }
             }
             Store copy = copy(storeFixture.store);
             assertSame(copy, storeFixture.store);
             storeFixture.sweep();
-            while (copy.compactStep()) {
+            while (copy.maintenance().compactStep()) {
                 // To the end.
             }
             assertSame(copy, storeFixture.store);

@@ -260,7 +260,7 @@ class StoredBytesTest {
             store.checkpointIndex();
         } else if (choice == 1) {
             apply(new Command.Compact(store.revision(), Command.Compact.ALL_KEYSPACES));
-            while (store.compactStep()) {
+            while (store.maintenance().compactStep()) {
                 // To the end.
             }
             assertThat(store.usage().all()).allMatch(usage -> usage.oldBytes() == 0);

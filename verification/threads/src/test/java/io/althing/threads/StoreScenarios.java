@@ -52,11 +52,11 @@ final class StoreScenarios {
             for (int round = 0; round < 2; round++) {
                 setAll(store, READ_KEYS);
                 apply(store, new Command.Compact(store.revision()));
-                while (store.isCompactionDue()) {
-                    store.compactStep();
+                while (store.maintenance().isCompactionDue()) {
+                    store.maintenance().compactStep();
                 }
-                while (store.isIndexMaintenanceDue(true)) {
-                    store.maintainIndex(true);
+                while (store.maintenance().isIndexMaintenanceDue(true)) {
+                    store.maintenance().maintainIndex(true);
                 }
             }
         };

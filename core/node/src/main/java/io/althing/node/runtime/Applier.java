@@ -386,7 +386,8 @@ final class Applier {
         unpublished = 0;
         unpublishedBytes = 0;
         unpublishedHeldBytes = 0;
-        if (store.isIndexMaintenanceDue(false) || store.isCompactionDue()) {
+        if (store.maintenance().isIndexMaintenanceDue(false)
+                || store.maintenance().isCompactionDue()) {
             startMaintenance();
         }
     }
@@ -416,10 +417,10 @@ final class Applier {
     private void maintain() {
         isMaintenanceScheduled = false;
         monitor.otherWorkBegins();
-        if (unpublished == 0 && store.isIndexMaintenanceDue(isIdle)) {
-            store.maintainIndex(isIdle);
+        if (unpublished == 0 && store.maintenance().isIndexMaintenanceDue(isIdle)) {
+            store.maintenance().maintainIndex(isIdle);
             startMaintenance();
-        } else if (unpublished == 0 && store.compactStep()) {
+        } else if (unpublished == 0 && store.maintenance().compactStep()) {
             startMaintenance();
         } else if (isIdle) {
             isIdle = false;

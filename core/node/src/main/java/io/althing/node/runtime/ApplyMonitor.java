@@ -75,7 +75,8 @@ final class ApplyMonitor implements ApplySupervisor {
             LOG.log(
                     Level.WARNING,
                     "event=apply_interrupted " + placeOf(step) + " note=\"the last run ended while it applied this"
-                            + " command; the member tries it again, and logs event=apply_held if that keeps happening\"");
+                            + " command; the member tries it again, and logs event=apply_held if that keeps"
+                            + " happening\"");
             trail.ended();
         }
     }

@@ -19,6 +19,7 @@ import io.althing.node.recovery.ReplayTrail;
 import io.althing.node.recovery.SkippedCommands;
 import io.althing.node.recovery.StartupRecovery;
 import io.althing.node.request.ClusterClock;
+import io.althing.node.request.EntryStamps;
 import io.althing.node.request.PendingBatch;
 import io.althing.node.request.ReadIndexQueue;
 import io.althing.node.request.SteadyClock;
@@ -33,11 +34,9 @@ import io.althing.raft.RecoveredState;
 import io.althing.raft.log.LogEntry;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.Store;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
-import io.althing.store.module.EntryTime;
 import java.util.List;
 
 /// Creates the parts of a member, connects them, and starts and stops them in the right order.
@@ -53,6 +52,7 @@ final class MemberComponents {
     private final RemovalShutdown removalShutdown;
     private final ElectionLogger elections;
     private final ClockMonitor clockMonitor;
+    private final EntryStamps stamps;
     private volatile Store store;
 
     final ClusterClock clusterClock;
@@ -93,6 +93,7 @@ final class MemberComponents {
         this.clusterClock = newClusterClock(raft);
         this.steadyClock =
                 new SteadyClock(environment.monotonicClock(), store.applied().index(), store.time());
+        this.stamps = new EntryStamps(clusterClock, steadyClock);
         this.clockMonitor = new ClockMonitor(
                 clusterClock, raft, environment.peerNetwork(), environment.monotonicClock(), incarnation);
         WriteQueue writeQueue = newWriteQueue(incarnation);
@@ -104,7 +105,7 @@ final class MemberComponents {
                 new Effects(member, raft),
                 writeQueue,
                 readIndexQueue,
-                this::stamp,
+                payload -> stamps.stamp(payload, store().membership().featureLevel()),
                 steadyClock::refused);
         JournalSyncTimes syncs = new JournalSyncTimes();
         this.journalWriter = new JournalWriter(
@@ -138,12 +139,6 @@ final class MemberComponents {
                 periodicTasks.changes,
                 environment.monotonicClock()::nanoTime,
                 member::randomId);
-    }
-
-    private byte[] stamp(byte[] payload) {
-        long passedMillis = steadyClock.takePassedMillis();
-        boolean isKnown = store.membership().featureLevel() >= FeatureLevel.SECOND;
-        return clusterClock.stamp(payload, isKnown ? passedMillis : EntryTime.NOT_MEASURED);
     }
 
     private ClusterClock newClusterClock(Raft raft) {
@@ -307,21 +302,7 @@ final class MemberComponents {
     }
 
     private void sendToLeader(PendingBatch batch) {
-        LeaderInfo leaderInfo = core.leadership();
-        String bulkUser = batch.bulkUser();
-        if (leaderInfo.isSelf()) {
-            var proposal = new RaftInput.Proposal(batch.id, batch.addressedTerm, batch.payload);
-            if (bulkUser == null) {
-                core.propose(proposal);
-            } else {
-                core.bulkAdmission.add(bulkUser.hashCode(), batch.payload, () -> core.propose(proposal));
-            }
-        } else if (leaderInfo.leader() != null) {
-            var forward = new PeerMessage.Forward(batch.addressedTerm, batch.id, batch.payload);
-            PeerMessage message =
-                    bulkUser != null ? new PeerMessage.ForwardBulk(bulkUser.hashCode(), forward) : forward;
-            environment.peerNetwork().send(leaderInfo.leader(), message);
-        }
+        core.sendToLeader(batch);
     }
 
     /// Passes the effects of consensus to the parts that execute them.
@@ -376,12 +357,9 @@ final class MemberComponents {
         @Override
         public void roleChanged(LeaderInfo leaderInfo) {
             if (leaderInfo.isSelf()) {
-                LogEntry last = raft.lastCommand();
-                clusterClock.leads(leaderInfo.term(), last == null ? null : ClusterClock.LoggedTime.of(last));
-                steadyClock.leads(last == null ? 0 : last.index());
+                stamps.leads(leaderInfo.term(), raft.lastCommand());
             } else {
-                clusterClock.follows();
-                steadyClock.follows();
+                stamps.follows();
                 if (leaderInfo.leader() instanceof MemberId leader) {
                     clockMonitor.ask(leader);
                 }

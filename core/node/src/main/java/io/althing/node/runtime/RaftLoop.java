@@ -6,6 +6,7 @@ import io.althing.node.environment.Cancellable;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.PeerMessage;
 import io.althing.node.request.BulkAdmission;
+import io.althing.node.request.PendingBatch;
 import io.althing.node.request.ReadIndexQueue;
 import io.althing.node.request.ReceivedBatches;
 import io.althing.node.request.WriteQueue;
@@ -152,6 +153,24 @@ final class RaftLoop {
 
     LeaderInfo leadership() {
         return leaderInfo;
+    }
+
+    /// Proposes a batch of this member, or forwards it to the leader. Does nothing without a leader.
+    void sendToLeader(PendingBatch batch) {
+        String bulkUser = batch.bulkUser();
+        if (leaderInfo.isSelf()) {
+            var proposal = new RaftInput.Proposal(batch.id, batch.addressedTerm, batch.payload);
+            if (bulkUser == null) {
+                propose(proposal);
+            } else {
+                bulkAdmission.add(bulkUser.hashCode(), batch.payload, () -> propose(proposal));
+            }
+        } else if (leaderInfo.leader() != null) {
+            var forward = new PeerMessage.Forward(batch.addressedTerm, batch.id, batch.payload);
+            PeerMessage message =
+                    bulkUser != null ? new PeerMessage.ForwardBulk(bulkUser.hashCode(), forward) : forward;
+            environment.peerNetwork().send(leaderInfo.leader(), message);
+        }
     }
 
     Raft.RaftStatus status() {

@@ -97,7 +97,7 @@ public final class KeyspaceIndex {
     /// @param attached receives the keys of the attachments, which the caller must remove
     private void removeKeys(List<KeyEntry> entries, List<byte[]> attached, Runnable onProgress) {
         var removed = new ArrayList<byte[]>(entries.size());
-        // Neighbours usually have the same account, which then changes only once.
+        // Adjacent keys usually have the same account, which then changes only once.
         long account = 0;
         long chargedBytes = 0;
         for (KeyEntry old : entries) {

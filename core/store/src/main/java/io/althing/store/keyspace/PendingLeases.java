@@ -194,4 +194,11 @@ public final class PendingLeases {
         changedByModules = new ArrayList<>();
         return taken;
     }
+
+    /// Returns whether the lease exists and was not granted by a module for itself. See
+    /// [io.althing.store.module.KeyspaceView#hasClientLease].
+    public boolean hasClientLease(long id) {
+        var lease = get(id);
+        return lease != null && !lease.isOfModule;
+    }
 }

@@ -116,7 +116,7 @@ public final class TreeEditor<E extends TreeEntry> {
     }
 
     /// Removes the entries with these keys, which must be in ascending order. Keys that are
-    /// neighbours in a leaf are removed together, which makes a range many times faster.
+    /// adjacent in a leaf are removed together, which makes a range many times faster.
     ///
     /// @param onProgress is called after each change of a leaf
     public void removeAll(List<byte[]> keys, Runnable onProgress) {

@@ -122,11 +122,11 @@ final class FinishedTransactions implements AutoCloseable {
             }
             compactedNext = store.revision();
         }
-        while (store.isIndexMaintenanceDue(false)) {
-            store.maintainIndex(false);
+        while (store.maintenance().isIndexMaintenanceDue(false)) {
+            store.maintenance().maintainIndex(false);
         }
-        while (store.isCompactionDue()) {
-            store.compactStep();
+        while (store.maintenance().isCompactionDue()) {
+            store.maintenance().compactStep();
         }
     }
 

@@ -169,7 +169,7 @@ class MaintenanceServiceTest {
                 .hasMessage("OUT_OF_RANGE: etcdserver: mvcc: required revision has been compacted");
         HashKVResponse compacted = maintenance.hashKV(HashKVRequest.getDefaultInstance());
         assertThat(compacted.getCompactRevision()).isEqualTo(4);
-        while (fixture.member().store().compactStep()) {
+        while (fixture.member().store().maintenance().compactStep()) {
             // The hash already ignores compacted versions before they are removed.
         }
         assertThat(maintenance.hashKV(HashKVRequest.getDefaultInstance()).getHash())

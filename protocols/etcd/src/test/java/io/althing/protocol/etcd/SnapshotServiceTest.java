@@ -131,7 +131,7 @@ class SnapshotServiceTest {
         try (Store store = restore(save(), new SnapshotReader.RestoreOptions(1000, true))) {
             assertThat(store.revision()).isEqualTo(1002);
             assertThat(store.compactedRevision()).isEqualTo(1002);
-            while (store.compactStep()) {
+            while (store.maintenance().compactStep()) {
                 // Until the compaction is finished.
             }
             assertThat(store.size().keys()).isEqualTo(1);

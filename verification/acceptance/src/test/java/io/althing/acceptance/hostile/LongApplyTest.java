@@ -124,12 +124,13 @@ class LongApplyTest {
     }
 
     private int alternateTags() throws Exception {
+        String set = """
+                {"Service":{"Verb":"set","Node":"n","Service":{"ID":"s","Service":"s","Tags":[%s]}}}""";
         String body = IntStream.range(0, 14)
                 .mapToObj(i -> IntStream.range(0, 6_000)
                         .mapToObj(tag -> "\"" + "ab".charAt(i % 2) + Integer.toString(tag, 36) + "\"")
                         .collect(Collectors.joining(",")))
-                .map("""
-                        {"Service":{"Verb":"set","Node":"n","Service":{"ID":"s","Service":"s","Tags":[%s]}}}"""::formatted)
+                .map(set::formatted)
                 .collect(Collectors.joining(
                         ",",
                         "[{\"Node\":{\"Verb\":\"set\",\"Node\":{\"Node\":\"n\",\"Address\":\"10.0.0.1\"}}},",

@@ -125,12 +125,13 @@ final class ApplyMeter implements AutoCloseable {
 
     /// Runs the maintenance that the apply thread does between entries, and measures each step.
     void maintain() {
-        while (store.isIndexMaintenanceDue(false) || store.isCompactionDue()) {
+        while (store.maintenance().isIndexMaintenanceDue(false)
+                || store.maintenance().isCompactionDue()) {
             long nanos = -THREADS.getCurrentThreadCpuTime();
-            if (store.isIndexMaintenanceDue(false)) {
-                store.maintainIndex(false);
+            if (store.maintenance().isIndexMaintenanceDue(false)) {
+                store.maintenance().maintainIndex(false);
             } else {
-                store.compactStep();
+                store.maintenance().compactStep();
             }
             costs.add(new Cost("a step of maintenance", nanos + THREADS.getCurrentThreadCpuTime(), MAINTENANCE_STEPS));
         }

@@ -100,8 +100,8 @@ final class KeyScenarios {
                     .toList();
             var transaction = new Command.Transaction(List.of(), puts, List.of());
             meter.prepare(List.of(new Command.Authenticated(FuzzRun.NARROW_USER, transaction)));
-            if (meter.store.isIndexMaintenanceDue(false)) {
-                meter.store.maintainIndex(false);
+            if (meter.store.maintenance().isIndexMaintenanceDue(false)) {
+                meter.store.maintenance().maintainIndex(false);
             }
         }
     }

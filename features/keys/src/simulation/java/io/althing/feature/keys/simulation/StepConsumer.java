@@ -147,7 +147,7 @@ final class StepConsumer {
                 .toList();
     }
 
-    /// Tries to acquire the lock for a second, in a session that nobody renews.
+    /// Tries to acquire the lock for a second, in a session that no client renews.
     private @Nullable HeldResource acquire() {
         if (session == 0) {
             session = random.nextLong(1, Long.MAX_VALUE);

@@ -101,8 +101,8 @@ final class QueueWriter {
         return keys.featureLevel() >= FeatureLevel.SECOND && topic.retentionBytes() == Topic.RETENTION_BYTES_DEFAULT;
     }
 
-    /// Returns who still needs a batch, so that the size of its topic must not delete it; null for
-    /// nobody.
+    /// Returns who still needs a batch, so that the size of its topic must not delete it; null if
+    /// no group needs it.
     static @Nullable String neededBy(Workspace keys, Topic topic, BatchKey batch) {
         if (!keepsBacklog(keys, topic)) {
             return null;
