@@ -246,7 +246,12 @@ public final class Archiver implements AutoCloseable {
         if (archivePosition != null) {
             archivePosition = archive(archivePosition, logStatus, time);
         }
-        ArchivePosition started = fullBackups.beginIfDue(archivePosition == null, logStatus.ledTerm());
+        ArchivePosition started = fullBackups.beginIfDue(archivePosition == null, ledTerm, copied -> {
+            if (archivePosition != null) {
+                archivePosition =
+                        archive(archivePosition, new CommittedLog.LogStatus(ledTerm, copied), clock.instant());
+            }
+        });
         if (archivePosition == null && started != null) {
             archivePosition = started;
             archivedUpTo(started.index());

@@ -2,6 +2,7 @@ package io.althing.backup;
 
 import io.althing.node.CommittedLog;
 import io.althing.node.metrics.ArchiveMetrics;
+import io.althing.store.Store;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -79,13 +80,20 @@ final class FullBackupScheduler {
         return isMissing;
     }
 
+    /// Uploads the log up to the entry at which the store was copied.
+    interface LogUpload {
+        void upTo(Store.Applied copied) throws IOException;
+    }
+
     /// Starts a full backup if one is due, or if archiving cannot continue without one.
     ///
     /// @param isGap whether archiving has no position to continue from
+    /// @param logUpload runs first. A full backup that is ahead of the log would look like a gap to
+    ///     a standby, which would then stop
     /// @return the log position of the new full backup, after which archiving can continue; null if
     ///     none was started
     @Nullable
-    ArchivePosition beginIfDue(boolean isGap, long ledTerm)
+    ArchivePosition beginIfDue(boolean isGap, long ledTerm, LogUpload logUpload)
             throws IOException, InterruptedException, ExecutionException {
         isMissing |= isGap;
         String masterKey = backup.cipher().currentKey();
@@ -94,6 +102,12 @@ final class FullBackupScheduler {
             return null;
         }
         CommittedLog.StoreCopy storeCopy = copyStore();
+        try {
+            logUpload.upTo(storeCopy.applied());
+        } catch (IOException | RuntimeException e) {
+            storeCopy.checkpoint().close();
+            throw e;
+        }
         lastKey = masterKey;
         // Read the time after the copy of the store was made, so that all entries in the copy were applied by this
         // time.

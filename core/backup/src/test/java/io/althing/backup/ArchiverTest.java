@@ -11,6 +11,7 @@ import io.althing.node.recovery.LogReplay;
 import io.althing.node.request.ScriptedLog;
 import io.althing.raft.log.LogEntry;
 import io.althing.store.Store;
+import io.althing.store.cluster.StandbyReport;
 import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -235,6 +236,23 @@ class ArchiverTest {
             putSome(3);
             round();
         }
+    }
+
+    @Test
+    void aFullBackupOfABusyClusterDoesNotLookLikeAGapToAStandby() throws Exception {
+        backUpSome();
+        long followed = log.end();
+        log.beforeCopy(() -> putSome(2));
+        now = now.plus(Duration.ofHours(2));
+        round();
+        assertThat(names("manifest")).hasSize(2);
+
+        var page = new BackupPrimary(storage, cipher, 1, 0, Runnable::run)
+                .read(CLUSTER, new StandbyReport(1, List.of(), followed, 0, 0))
+                .join();
+        assertThat(page.follow()).as("the entries that the standby lacks").isNotNull();
+        assertThat(page.follow().entries()).hasSize(2);
+        assertLatest();
     }
 
     /// @param lost matches the names of the objects that disappear

@@ -26,6 +26,7 @@ public final class ScriptedLog implements CommittedLog {
     private boolean isLeader = true;
     private long compactedIndex;
     private long archivedIndex;
+    private Runnable beforeCopy = () -> {};
 
     public ScriptedLog(long clusterId) {
         this(clusterId, 2);
@@ -72,6 +73,11 @@ public final class ScriptedLog implements CommittedLog {
         compactedIndex = index;
     }
 
+    /// Sets what happens between each request for a copy of the store and the copy.
+    public void beforeCopy(Runnable work) {
+        beforeCopy = work;
+    }
+
     public long end() {
         return entries.size();
     }
@@ -113,6 +119,7 @@ public final class ScriptedLog implements CommittedLog {
 
     @Override
     public CompletableFuture<StoreCopy> copyStore() {
+        beforeCopy.run();
         return CompletableFuture.completedFuture(new StoreCopy(
                 logReplay.store().applied(), logReplay.store().engine().checkpoint()));
     }
