@@ -145,11 +145,16 @@ final class PromotionSteps {
                     "the primary's last entries have not arrived within " + SWITCH_PATIENCE.toSeconds() + " s");
         }
         // Behind a backup, the primary may have granted a lock long after its last upload.
-        long heardMillis = source != null && source.showsLife()
-                ? own.sites().standby().progress().completeMillis()
-                : 0;
-        long silentMillis = heardMillis == 0 ? 0 : Math.max(0, own.millis() - heardMillis);
+        long silentMillis =
+                source != null && source.showsLife() ? silentMillis(own.sites().standby(), own.millis()) : 0;
         return own.await(this::hasEverything, POLL, lockWait.minusMillis(silentMillis));
+    }
+
+    /// Returns how long the primary has been silent. A standby that has stopped cannot tell, because
+    /// its source may still run and grant locks.
+    static long silentMillis(StandbyState standby, long nowMillis) {
+        long heardMillis = standby.progress().completeMillis();
+        return heardMillis == 0 || standby.isStopped() ? 0 : Math.max(0, nowMillis - heardMillis);
     }
 
     private CompletableFuture<StandbyControl.Promoted> write() {
