@@ -87,6 +87,7 @@ final class TeamData {
                 case RESTORE -> restore(plain);
                 case DELETE -> {
                     isErasure = true;
+                    freeze();
                     rewrite(_ -> {});
                     yield "Deleted the data of the team " + team + ": " + rows + " row(s)";
                 }
@@ -246,25 +247,36 @@ final class TeamData {
             throw CommandFailure.failed("the data is from revision " + header.revision()
                     + ", which this cluster has not reached: restore it to the cluster that it is from");
         }
-        if (!althing.teams().get(team).await().isFrozen()) {
-            keepCurrentData(plain.resolveSibling("replaced"));
+        // Freeze first, so that no write falls between the saved data and the restore.
+        boolean wasFrozen = freeze();
+        try {
+            keepCurrentData(plain.resolveSibling("replaced"), wasFrozen);
+        } catch (IOException | RuntimeException e) {
+            if (!wasFrozen) {
+                althing.access().deleteRole(frozenRole()).await();
+            }
+            throw e;
         }
         rewrite(sink -> TeamExportFile.read(plain, sink));
         return "Restored the team " + team + " to revision " + header.revision() + ": " + rows + " change(s)";
     }
 
     /// Makes the data recoverable that a restore is about to replace.
-    private void keepCurrentData(Path plain) throws IOException {
+    ///
+    /// @param wasFrozen whether an earlier command has not ended. That may have been an export,
+    ///     which saves nothing, or a restore, which has changed a part of the data
+    private void keepCurrentData(Path plain, boolean wasFrozen) throws IOException {
         long revision = revision();
+        String undo = wasFrozen ? "to undo this run, but not an interrupted one before it" : "to undo this restore";
         if (flags.flags().containsKey("from")) {
             output.printNote(
-                    "to undo this restore while the backup reaches back that far, restore with --revision " + revision);
+                    undo + ", you need this cluster's own backup: restore from it with --revision " + revision);
             return;
         }
         Path file = Path.of(flags.value("file", "") + ".replaced-" + revision).toAbsolutePath();
         TeamExportFile.write(plain, new TeamExportFile.Header(team, revision), this::readCluster);
         save(plain, file, KeyFlags.cipher(flags));
-        output.printNote("to undo this restore, restore with --file " + file);
+        output.printNote(undo + ", restore with --file " + file);
     }
 
     private void decrypt(String file, Path plain) throws IOException {
@@ -287,8 +299,10 @@ final class TeamData {
         return new Team(team).frozenRole();
     }
 
-    private void freeze() {
-        if (althing.teams().get(team).await().isFrozen()) {
+    /// Returns whether the team was frozen already.
+    private boolean freeze() {
+        boolean wasFrozen = althing.teams().get(team).await().isFrozen();
+        if (wasFrozen) {
             output.printNote("the team is already frozen: continuing");
         } else {
             althing.access().addRole(frozenRole()).await();
@@ -296,10 +310,11 @@ final class TeamData {
         if (!althing.access().status().await().isEnabled()) {
             output.printNote("authentication is off, so nothing stops the team's clients from writing meanwhile");
         }
+        return wasFrozen;
     }
 
+    /// Changes the rows of the frozen team, and ends the freeze.
     private void rewrite(TeamExportFile.RowSource wanted) throws IOException {
-        freeze();
         boolean isDone = false;
         try {
             long before = -1;
