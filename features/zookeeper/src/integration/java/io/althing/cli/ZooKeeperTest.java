@@ -95,7 +95,8 @@ class ZooKeeperTest {
             Ran different = cliRunner.run("zk", "verify", copy);
             assertThat(different.code()).isEqualTo(1);
             assertThat(different.err()).contains("other content have znodes: /locks");
-            assertThat(cliRunner.run("zk", "import", copy).err()).contains("--replace overwrites it");
+            assertThat(cliRunner.run("zk", "import", copy).err())
+                    .contains("--replace deletes the cluster's whole tree");
             assertThat(cliRunner.run("zk", "import", copy, "--replace").out()).contains("all 15 items");
             assertThat(cliRunner.run("zk", "ls", "/locks").out()).doesNotContain("n-0000000005");
         }

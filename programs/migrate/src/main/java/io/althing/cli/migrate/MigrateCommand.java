@@ -90,6 +90,11 @@ public abstract class MigrateCommand extends ClusterCommand {
         isComparing = true;
     }
 
+    /// Completes the sentence "--replace …" in the refusal of other content.
+    protected String effectOfReplace() {
+        return "overwrites it";
+    }
+
     /// Closes the resources that the read methods have opened. It is called once, when the command
     /// ends.
     protected void close() throws IOException {}
@@ -209,7 +214,7 @@ public abstract class MigrateCommand extends ClusterCommand {
     private void requireNoConflict(List<Pass<?>> runs) {
         if (!isReplacing && sum(runs, Match.DIFFERENT) > 0) {
             throw CommandFailure.failed("the cluster has other content for " + examples(runs, Match.DIFFERENT)
-                    + "; nothing was written: --replace overwrites it");
+                    + "; nothing was written: --replace " + effectOfReplace());
         }
     }
 

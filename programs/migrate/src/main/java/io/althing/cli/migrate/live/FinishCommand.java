@@ -2,6 +2,7 @@ package io.althing.cli.migrate.live;
 
 import io.althing.api.v1.FinishMigrationRequest;
 import io.althing.api.v1.Migration;
+import io.althing.api.v1.MigrationProgress;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
@@ -66,6 +67,15 @@ final class FinishCommand extends ClusterCommand {
                 : null;
     }
 
+    /// Returns the end of the command's last line. After a stop, the source may be another one than
+    /// the switch has closed.
+    static String stateOfSource(MigrationProgress progress) {
+        if (progress.getStopped()) {
+            return "; the source was left as it is, and may accept writes";
+        }
+        return progress.getSourceLock().isEmpty() ? "" : "; the source stays read-only";
+    }
+
     @Override
     protected void execute(Althing althing) throws IOException {
         Migration migration = MigrationStatus.awaitEndOf(
@@ -90,7 +100,7 @@ final class FinishCommand extends ClusterCommand {
                         .setForced(isForced)
                         .build())
                 .await();
-        String state = last.getProgress().getSourceLock().isEmpty() ? "" : "; the source stays read-only";
+        String state = stateOfSource(last.getProgress());
         commonOptions.print(
                 "finished " + last.getName()
                         + (isOfServices

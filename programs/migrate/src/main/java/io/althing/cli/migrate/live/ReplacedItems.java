@@ -112,13 +112,16 @@ final class ReplacedItems extends ClusterCommand {
                 if (isWriting) {
                     write(althing.migrations(), subject, record.getItemsList());
                 }
-                record.getItemsList()
-                        .forEach(item -> commonOptions.print(
-                                (isWriting ? "wrote " : "") + Items.shown(item.getName()),
-                                "name",
-                                Items.shown(item.getName())));
+                record.getItemsList().forEach(this::print);
             }
         }
+    }
+
+    private void print(MigrationItem item) {
+        String name = Items.shown(item.getName());
+        boolean isWritten = isWriting && item.getHold() == MigrationItem.Hold.FREE;
+        String line = isWritten ? "wrote " + name : "left out " + name + ", because a lease or a session held it";
+        commonOptions.print(isWriting ? line : name, "name", name, "written", isWritten);
     }
 
     /// Writes through a migration of its own, because only that can write every kind of item.

@@ -58,6 +58,11 @@ public final class ZooKeeperMigration extends MigrateCommand {
     }
 
     @Override
+    protected String effectOfReplace() {
+        return "deletes the cluster's whole tree, also the nodes that the source lacks, and keeps no copy";
+    }
+
+    @Override
     protected void readFile(Path file, Althing althing, Inventory inventory) throws IOException {
         var source = ZooKeeperDataDirectory.read(file, logs == null ? file : logs);
         List<Znode> nodes = new ArrayList<>();

@@ -120,9 +120,9 @@ final class DatacenterFollower {
             return report(
                     known,
                     "datacenter_copy_stopped",
-                    why + ", and may lack services that exist only here. Bring"
-                            + " back the true source, or give up the copy: restart the members with"
-                            + " --replace-datacenter-copies=" + copy);
+                    why + ", and may lack services that exist only here. "
+                            + (why.equals(WENT_BACK) ? "To go on," : "Bring back the true source, or")
+                            + " give up the copy: restart the members with --replace-datacenter-copies=" + copy);
         }
         List<RegistryOperation> entries = reading.entries();
         long tookMicros = TimeUnit.NANOSECONDS.toMicros(reading.tookNanos());

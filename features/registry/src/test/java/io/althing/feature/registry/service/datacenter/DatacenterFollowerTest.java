@@ -146,6 +146,8 @@ class DatacenterFollowerTest {
                         .step();
                 assertThat(nodes(name)).containsExactly("only");
                 assertThat(find(name).problem()).contains("--replace-datacenter-copies=" + name + "@9");
+                // Only the stop for another cluster ends when the true source returns.
+                assertThat(find(name).problem().contains("true source")).isEqualTo(name.equals("stranger"));
             }
             givenUp.add(name + "@9");
             follower(
