@@ -45,7 +45,7 @@ public record StorageQuota(long bytesMax, Map<String, Long> featureBytes, long s
     }
 
     /// Returns whether a user may add to the audit log. In addition to [#hasSpace], a user with less
-    /// than a hundredth of the quota goes on up to twice the quota. Nobody can delete records, so one
+    /// than a hundredth of the quota goes on up to twice the quota. No user can delete records, so one
     /// burst of concurrent requests would otherwise lock out all users for months.
     boolean hasAuditSpace(long usedBytes, long ownBytes) {
         long quotaBytes = auditBytesMax();

@@ -38,6 +38,7 @@ import io.althing.store.module.ApplySupervisor;
 import io.althing.store.module.ClusterTime;
 import io.althing.store.module.EntryTime;
 import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.ReadOnlyKeys;
 import io.althing.store.module.StateMachineModules;
 import io.althing.store.query.ResultSizeEstimator;
 import io.althing.store.watch.WatchHub;
@@ -71,7 +72,7 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
     private final VersionCache versionCache;
     private final CompactionTask compactionTask;
     private final StoreMaintenance maintenance;
-    private final ReadOnlyKeys readOnlyKeys = new ReadOnlyKeys();
+    private final ReadOnlyKeys readOnlyKeys = new ReadOnlyKeys(KeyspaceId.CLIENTS);
     private volatile PublishedState publishedState;
     private boolean hasUnpublished;
 
@@ -380,7 +381,7 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
 
     @Override
     public List<KeyRange> readOnlyKeys() {
-        return readOnlyKeys.at(this, modules);
+        return readOnlyKeys.at(revision(), modules, this::read);
     }
 
     @Override

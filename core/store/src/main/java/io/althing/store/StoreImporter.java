@@ -133,6 +133,13 @@ public final class StoreImporter {
         TimeRows.differences(ClusterTime.of(EntryTime.of(0)), time, this::meta);
     }
 
+    /// Sets the steady time from the result of [StoreSnapshot#encodedTime].
+    ///
+    /// @throws IllegalArgumentException if the value is damaged
+    public void encodedTime(byte[] value) {
+        time(TimeRows.decode(value));
+    }
+
     /// Adds a record to the audit log. Add the records in the order of their sequence numbers
     /// (`place`).
     public void audit(long place, AuditRecord record) {

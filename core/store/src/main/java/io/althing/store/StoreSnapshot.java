@@ -8,6 +8,7 @@ import io.althing.store.encoding.ChangeKey;
 import io.althing.store.encoding.ChangeRecord;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.encoding.MetaRows;
+import io.althing.store.encoding.TimeRows;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import io.althing.store.index.CompactionTask;
@@ -139,6 +140,11 @@ public final class StoreSnapshot implements AutoCloseable {
     /// Returns the time to which the deadlines in the data refer.
     public ClusterTime time() {
         return publishedState.time();
+    }
+
+    /// Returns the steady time as one value, for [StoreImporter#encodedTime].
+    public byte[] encodedTime() {
+        return TimeRows.encode(time());
     }
 
     public AuthState auth() {

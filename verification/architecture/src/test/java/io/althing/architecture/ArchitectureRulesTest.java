@@ -196,6 +196,8 @@ class ArchitectureRulesTest {
         uses.merge("feature.consul.simulation", " feature.registry", String::concat);
         // It runs the transactions of the SDK, with locks and sagas in their commits.
         uses.merge("feature.keys.simulation", " client feature.coordination feature.transactions", String::concat);
+        // The standbys of its simulation follow real backups.
+        uses.merge("feature.coordination.simulation", " backup", String::concat);
         // It runs the reference counting of the runtime.
         uses.merge("feature.tasks.simulation", " tasks", String::concat);
         Map<String, String> modules = new HashMap<>();
@@ -484,7 +486,10 @@ class ArchitectureRulesTest {
                         .resideOutsideOfPackages("io.althing.simulation.command..", "io.althing.simulation.patch..")
                         .and()
                         // It has a thread for each blocking client, and lets only one of them run at a time.
-                        .doNotHaveSimpleName("TurnScheduler"))
+                        .doNotHaveSimpleName("TurnScheduler")
+                        .and()
+                        // The SDK takes an Instant, which it creates from the simulated time.
+                        .doNotHaveSimpleName("StepConsumer"))
                 .because("a seed must give the same run on every machine"));
     }
 

@@ -65,9 +65,9 @@ public final class ConsumerModelTrial implements Trial {
     }
 
     /// A consumer of one kind, and what it receives.
-    private record Measured(ConsumerModel model, Receipts receipts, ConsumerModel.Running running) {
+    private record Measured(ConsumerModel model, MessageAges receipts, ConsumerModel.Running running) {
         static Measured start(ConsumerModel model, Topic topic) {
-            Receipts receipts = new Receipts();
+            MessageAges receipts = new MessageAges();
             return new Measured(model, receipts, model.start(topic, model.name(), receipts::add));
         }
 

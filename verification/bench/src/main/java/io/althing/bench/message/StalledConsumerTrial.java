@@ -65,7 +65,7 @@ public final class StalledConsumerTrial implements Trial {
         try (Althing althing = SdkMessages.open(benchCluster.endpoints())) {
             SdkMessages.createTopic(althing, TOPIC);
             Topic topic = althing.topic(TOPIC);
-            Receipts receipts = new Receipts();
+            MessageAges receipts = new MessageAges();
             topic.subscribe(ConsumerOptions.of("reading").concurrency(CONCURRENCY), each -> receipts.add(each.body()));
             try (var _ = TimedMessages.start(topic, loadProfile.valueBytes(), rate(loadProfile))) {
                 TimedWait.pause(loadProfile.warmUpSeconds());
@@ -84,7 +84,7 @@ public final class StalledConsumerTrial implements Trial {
         return measurements;
     }
 
-    private static List<Measurement> measure(String when, Receipts receipts, double seconds) throws IOException {
+    private static List<Measurement> measure(String when, MessageAges receipts, double seconds) throws IOException {
         receipts.measure();
         MeasuredTime.measure(seconds, receipts::hasResult);
         var latencies = receipts.end();

@@ -3,9 +3,9 @@ package io.althing.chaos.migration;
 import io.althing.api.v1.Migration;
 import io.althing.api.v1.MigrationItem;
 import io.althing.cli.migrate.engine.Follower;
+import io.althing.cli.migrate.engine.FollowerHost;
 import io.althing.cli.migrate.engine.Ledger;
 import io.althing.cli.migrate.engine.Replication;
-import io.althing.cli.migrate.engine.Surroundings;
 import io.althing.client.error.AlthingException;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One process that runs the real engine. It has no thread: whenever it waits for a response, the
 /// rest of the simulation runs inside that call.
-final class SimulatedFollower implements Surroundings {
+final class SimulatedFollower implements FollowerHost {
     private static final long MILLI = 1_000_000;
 
     /// Ends the process without any clean-up.

@@ -33,6 +33,8 @@ class CoordinationRequestTest {
                     new CoordinationRequest.AcquireOptions(true, true, -3, 60, 9),
                     Bytes.utf8("leader")),
             new CoordinationRequest.Release(WHO, 2, PARTS, true),
+            new CoordinationRequest.RequireHeld(
+                    List.of(new CoordinationRequest.Held(WHO, CoordinationFixture.LOCK, 9)), null),
             new CoordinationRequest.Cancel(WHO, 3, PARTS, true),
             new CoordinationRequest.Cancel(WHO, 3, PARTS, false),
             new CoordinationRequest.Proclaim(WHO, NAME, Bytes.utf8("new words")),

@@ -30,10 +30,10 @@ final class NumberedClient {
     private final String name;
     private final KeysNetwork network;
     private final RandomGenerator random;
-    private final OrderBook book;
+    private final OrderEffects book;
     private long sequence;
 
-    NumberedClient(String name, KeysNetwork network, RandomGenerator random, OrderBook book) {
+    NumberedClient(String name, KeysNetwork network, RandomGenerator random, OrderEffects book) {
         this.name = name;
         this.network = network;
         this.random = random;
@@ -54,7 +54,7 @@ final class NumberedClient {
     }
 
     private static CommitRequest.Builder forbidden(String why) {
-        return CommitRequest.newBuilder().addKeys(put(OrderBook.FORBIDDEN + why, 1));
+        return CommitRequest.newBuilder().addKeys(put(OrderEffects.FORBIDDEN + why, 1));
     }
 
     private CommitRequest numbered(CommitRequest.Builder request) {
@@ -91,7 +91,7 @@ final class NumberedClient {
     private void commitAndRepeat(CommitRequest request) {
         long revision = commit(request);
         switch (random.nextInt(6)) {
-            case 0 -> OrderBook.requireEqual("the revisions of a repeated commit", commit(request), revision);
+            case 0 -> OrderEffects.requireEqual("the revisions of a repeated commit", commit(request), revision);
             case 1 ->
                 offer(forbidden("number-used")
                         .addMessages(message("orders", "0").toBuilder()
@@ -131,19 +131,19 @@ final class NumberedClient {
     void process(ReceivedMessage message, String attempt, HeldResource lock, long dueMillis, Runnable work) {
         int order = Integer.parseInt(message.text());
         var request = CommitRequest.newBuilder()
-                .addKeys(add(OrderBook.JOURNAL, 1).clearExpectedRevision())
+                .addKeys(add(OrderEffects.JOURNAL, 1).clearExpectedRevision())
                 .addHeld(lock);
         work.run();
         request.addAcknowledge(message.acknowledgeInCommit())
-                .addKeys(add(OrderBook.counter(order), 1))
-                .addKeys(add(OrderBook.payer(order), -order))
-                .addKeys(add(OrderBook.payee(order), order))
+                .addKeys(add(OrderEffects.counter(order), 1))
+                .addKeys(add(OrderEffects.payer(order), -order))
+                .addKeys(add(OrderEffects.payee(order), order))
                 .addMessages(message("invoices", attempt))
                 .addMessages(message("reminders", attempt).toBuilder().setDeliverAtMillis(dueMillis))
-                .addSagas(OrderBook.saga(attempt).beginInCommit(SAGAS));
+                .addSagas(OrderEffects.saga(attempt).beginInCommit(SAGAS));
         commitAndRepeat(numbered(request));
         book.committed(attempt);
-        var absent = KeyComparison.newBuilder().setKey(ByteString.copyFromUtf8(OrderBook.counter(order)));
+        var absent = KeyComparison.newBuilder().setKey(ByteString.copyFromUtf8(OrderEffects.counter(order)));
         offer(numbered(
                 random.nextBoolean()
                         ? forbidden("saga-exists").addSagas(request.getSagas(0))

@@ -48,12 +48,12 @@ final class StepConsumer {
     private final MortalNetwork mortal;
     private final SimCluster cluster;
     private final RandomGenerator random;
-    private final OrderBook book;
+    private final OrderEffects book;
     private final NumberedClient client;
     private long session;
     private @Nullable HeldResource lock;
 
-    StepConsumer(String name, StepNetwork network, SimCluster cluster, RandomGenerator random, OrderBook book) {
+    StepConsumer(String name, StepNetwork network, SimCluster cluster, RandomGenerator random, OrderEffects book) {
         this.network = network;
         this.mortal = new MortalNetwork(network);
         this.cluster = cluster;
@@ -101,12 +101,12 @@ final class StepConsumer {
     private void handle(ReceivedMessage message, KeyTransaction step, String attempt) {
         int order = Integer.parseInt(message.text());
         work();
-        add(step, OrderBook.counter(order), 1);
-        add(step, OrderBook.payer(order), -order);
-        add(step, OrderBook.payee(order), order);
+        add(step, OrderEffects.counter(order), 1);
+        add(step, OrderEffects.payer(order), -order);
+        add(step, OrderEffects.payee(order), order);
         step.publish("invoices", NewMessage.of(attempt));
         step.publishAt("reminders", Instant.ofEpochMilli(dueMillis()), NewMessage.of(attempt));
-        step.start(OrderBook.saga(attempt), TransactionOptions.of("shop").timeout(Duration.ofDays(1)));
+        step.start(OrderEffects.saga(attempt), TransactionOptions.of("shop").timeout(Duration.ofDays(1)));
     }
 
     private static void add(KeyTransaction step, String key, long amount) {
@@ -130,7 +130,7 @@ final class StepConsumer {
         // On slow disks, a second is too short for a step. So the deadline is generous once the faults end.
         long expiresMillis = network.hasFaults() ? EXPIRES_MILLIS : 10 * EXPIRES_MILLIS;
         var take = new MessagingOperation.Take(
-                "orders", OrderBook.GROUP, "", 1 + random.nextInt(2), 1 << 20, expiresMillis, false, 0, false);
+                "orders", OrderEffects.GROUP, "", 1 + random.nextInt(2), 1 << 20, expiresMillis, false, 0, false);
         if (!(network.write(MessagingModule.MACHINE.command(MessagingRequest.of(take)))
                         instanceof CommandResult.ModuleResult(var _, MessagingResponse response))
                 || !(((MessagingResponse.Taken) response.results().getFirst()).delivery() instanceof Delivery taken)) {
@@ -143,7 +143,7 @@ final class StepConsumer {
                                 .setBody(ByteString.copyFrom(
                                         each.message().message().body().array())))
                         .build())
-                .map(wire -> new ReceivedMessage("orders", OrderBook.GROUP, wire))
+                .map(wire -> new ReceivedMessage("orders", OrderEffects.GROUP, wire))
                 .toList();
     }
 

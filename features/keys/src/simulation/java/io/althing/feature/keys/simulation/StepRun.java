@@ -42,7 +42,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One simulated run of atomic steps: competing consumers process the orders of an [OrderBook] on a
+/// One simulated run of atomic steps: competing consumers process the orders of an [OrderEffects] on a
 /// cluster with the real consensus and controllers. Members crash, pause and are cut off as the seed
 /// says, and the leader is killed every few seconds.
 public final class StepRun implements SimMember.Provider {
@@ -57,7 +57,7 @@ public final class StepRun implements SimMember.Provider {
     private final FaultInjector faults;
     private final RandomGenerator random;
     private final StepNetwork network;
-    private final OrderBook book = new OrderBook();
+    private final OrderEffects book = new OrderEffects();
     private int working = 1 + CONSUMERS;
     private boolean isPublished;
 
@@ -116,9 +116,9 @@ public final class StepRun implements SimMember.Provider {
 
     private void direct() {
         var setUp = new ArrayList<MessagingOperation>();
-        OrderBook.TOPICS.forEach(
+        OrderEffects.TOPICS.forEach(
                 name -> setUp.add(new MessagingOperation.SaveTopic(Topic.of(name, TopicType.ANY), false)));
-        setUp.add(new MessagingOperation.SaveGroup(new ConsumerGroup(OrderBook.GROUP, false, 1_000, 1, 1), false));
+        setUp.add(new MessagingOperation.SaveGroup(new ConsumerGroup(OrderEffects.GROUP, false, 1_000, 1, 1), false));
         while (network.write(MessagingModule.MACHINE.command(new MessagingRequest(setUp, null))) == null) {
             network.pause(SECOND);
         }
@@ -142,7 +142,7 @@ public final class StepRun implements SimMember.Provider {
 
     private void publish() {
         var producer = new NumberedClient("producer", network, random, book);
-        for (int order = 1; order <= OrderBook.ORDERS; order++) {
+        for (int order = 1; order <= OrderEffects.ORDERS; order++) {
             producer.publish(order);
             network.pause(SECOND / 5);
         }
@@ -170,10 +170,10 @@ public final class StepRun implements SimMember.Provider {
         StoreView store = cluster.leader().orElseThrow().member().store();
         var messages = new MessagingReader(store.keys(MessagingModule.NUMBER));
         var sagas = new TransactionReader(store.keys(TransactionsModule.NUMBER)).totals();
-        GroupState group = messages.state("orders", OrderBook.GROUP);
+        GroupState group = messages.state("orders", OrderEffects.GROUP);
         var left = new ArrayList<String>();
         if (group == null
-                || messages.queue("orders", 0).nextOffset() < OrderBook.ORDERS
+                || messages.queue("orders", 0).nextOffset() < OrderEffects.ORDERS
                 || group.waiting() + group.delivered() + group.retries() > 0) {
             left.add("orders in " + group);
         }

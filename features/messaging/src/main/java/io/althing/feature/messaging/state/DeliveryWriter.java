@@ -11,6 +11,7 @@ import io.althing.feature.messaging.state.entry.MessagingTables.TaskTimer;
 import io.althing.feature.messaging.state.entry.StoredDelivery;
 import io.althing.feature.messaging.state.entry.StoredDelivery.Entry;
 import io.althing.feature.messaging.state.model.Handle;
+import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.Position;
 import io.althing.platform.state.Row;
 import io.althing.store.module.Workspace;

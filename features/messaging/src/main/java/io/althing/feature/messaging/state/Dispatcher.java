@@ -19,6 +19,7 @@ import io.althing.feature.messaging.state.entry.MessagingTables.SubscriptionKey;
 import io.althing.feature.messaging.state.entry.StoredDelivery;
 import io.althing.feature.messaging.state.entry.StoredDelivery.Entry;
 import io.althing.feature.messaging.state.entry.StoredSubscription;
+import io.althing.feature.messaging.state.entry.TakenMessages;
 import io.althing.feature.messaging.state.filter.MessageFilter;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Delivery;

@@ -8,6 +8,7 @@ import io.althing.feature.messaging.state.MessagingOperation.Take;
 import io.althing.feature.messaging.state.entry.MessagingTables.SubscriptionKey;
 import io.althing.feature.messaging.state.entry.StoredSubscription;
 import io.althing.feature.messaging.state.filter.MessageFilter;
+import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.store.module.Workspace;
 
 /// Decides which filter a group uses for a topic. A group permanently skips the messages that its

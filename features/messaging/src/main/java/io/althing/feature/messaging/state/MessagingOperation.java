@@ -4,6 +4,7 @@ import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Handle;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.MessagingNames;
+import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.platform.encoding.Since;
 import io.althing.platform.encoding.Validated;
@@ -98,11 +99,6 @@ public sealed interface MessagingOperation extends Validated
         @Limit(of = "messages in one request")
         public static final int MESSAGES_MAX = 1_000;
 
-        /// The maximum length of a producer's name. It is long enough for the id of a transaction
-        /// and the name of a branch.
-        @Limit(of = "name of a producer", unit = Limit.Unit.CHARACTERS)
-        public static final int PRODUCER_LENGTH_MAX = 300;
-
         public Publish {
             messages = List.copyOf(messages);
         }
@@ -140,7 +136,7 @@ public sealed interface MessagingOperation extends Validated
                 throw new IllegalArgumentException(
                         "a request sends 1 to " + MESSAGES_MAX + " messages, not " + messages.size());
             }
-            MessagingNames.checkText("name of a producer", producer, PRODUCER_LENGTH_MAX);
+            MessagingNames.checkText("name of a producer", producer, MessagingNames.PRODUCER_LENGTH_MAX);
             if (sequence < 0 || deliverAtMillis < 0) {
                 throw new IllegalArgumentException("neither the sequence nor the time of a message can be negative");
             }

@@ -32,6 +32,7 @@ import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.feature.messaging.state.model.DueChecks;
 import io.althing.feature.messaging.state.model.GroupState;
+import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.PreparedMessage;
 import io.althing.feature.messaging.state.model.QueueState;

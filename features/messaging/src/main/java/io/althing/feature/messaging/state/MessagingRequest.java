@@ -1,6 +1,7 @@
 package io.althing.feature.messaging.state;
 
 import io.althing.feature.messaging.state.MessagingOperation.Publish;
+import io.althing.feature.messaging.state.model.RequestIdentity;
 import io.althing.platform.encoding.Since;
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Limit;

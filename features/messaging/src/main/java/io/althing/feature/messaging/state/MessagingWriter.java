@@ -23,6 +23,7 @@ import io.althing.feature.messaging.state.entry.PreparedEntry;
 import io.althing.feature.messaging.state.entry.StoredDelivery;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Message;
+import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.feature.messaging.state.model.Topic;

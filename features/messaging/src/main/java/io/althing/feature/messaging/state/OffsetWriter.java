@@ -19,6 +19,7 @@ import io.althing.feature.messaging.state.entry.MessagingTables.Seek;
 import io.althing.feature.messaging.state.entry.StoredSubscription;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.GroupMember;
+import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;

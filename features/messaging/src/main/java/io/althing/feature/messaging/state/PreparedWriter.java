@@ -5,6 +5,7 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.PREPARED;
 import io.althing.feature.messaging.state.entry.DueTask;
 import io.althing.feature.messaging.state.entry.PreparedEntry;
 import io.althing.feature.messaging.state.entry.PreparedEntry.Open;
+import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.platform.state.RefusalException;
 import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;

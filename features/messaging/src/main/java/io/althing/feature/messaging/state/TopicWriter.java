@@ -16,6 +16,7 @@ import io.althing.feature.messaging.state.entry.MessagingTables.TopicEntry;
 import io.althing.feature.messaging.state.entry.StoredSubscription;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Message;
+import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.QueueState;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;

@@ -14,6 +14,7 @@ import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.GroupState;
 import io.althing.feature.messaging.state.model.Handle;
 import io.althing.feature.messaging.state.model.Message;
+import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;

@@ -13,6 +13,7 @@ import io.althing.feature.messaging.state.MessagingOperation.Publish;
 import io.althing.feature.messaging.state.MessagingOperation.Take;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Message;
+import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
 import java.util.Collections;

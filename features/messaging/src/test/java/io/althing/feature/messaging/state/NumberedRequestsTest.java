@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.althing.feature.messaging.service.nativeapi.CommitCall;
 import io.althing.feature.messaging.state.MessagingOperation.Publish;
 import io.althing.feature.messaging.state.entry.MessagingTables;
+import io.althing.feature.messaging.state.model.RequestIdentity;
 import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.platform.state.Refusal;
 import io.althing.store.command.Command;

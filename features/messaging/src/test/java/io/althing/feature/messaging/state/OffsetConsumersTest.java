@@ -12,6 +12,7 @@ import io.althing.feature.messaging.state.OffsetOperation.LeaveGroup;
 import io.althing.feature.messaging.state.OffsetOperation.LockQueues;
 import io.althing.feature.messaging.state.entry.MessagingTables.QueueKey;
 import io.althing.feature.messaging.state.model.GroupMember;
+import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.store.command.Command;

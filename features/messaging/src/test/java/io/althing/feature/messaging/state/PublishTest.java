@@ -12,6 +12,7 @@ import io.althing.feature.messaging.state.MessagingOperation.Prepare;
 import io.althing.feature.messaging.state.MessagingOperation.Publish;
 import io.althing.feature.messaging.state.MessagingResponse.Published;
 import io.althing.feature.messaging.state.entry.MessagingTables;
+import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.store.auth.Caller;

@@ -16,7 +16,7 @@ public final class Ledger {
     private static final int TEXT_LENGTH_MAX = 2_000;
 
     final ClusterCalls calls;
-    final Surroundings around;
+    final FollowerHost around;
 
     private final ClaimMigrationRequest.Builder claim;
     private Migration migration;
@@ -30,7 +30,7 @@ public final class Ledger {
     /// Creates a ledger whose first claim takes over from any other follower.
     ///
     /// @param migration has the address that this follower uses for the source
-    public Ledger(ClusterCalls calls, Migration migration, Surroundings around, String follower) {
+    public Ledger(ClusterCalls calls, Migration migration, FollowerHost around, String follower) {
         this.calls = calls;
         this.migration = migration;
         this.around = around;
@@ -60,7 +60,7 @@ public final class Ledger {
         return progress;
     }
 
-    public Surroundings surroundings() {
+    public FollowerHost surroundings() {
         return around;
     }
 

@@ -22,7 +22,7 @@ public final class Replication implements Transfer {
     private final MigrationSource source;
     private final ClusterSide cluster;
     private final Ledger ledger;
-    private final Surroundings around;
+    private final FollowerHost around;
     private final History history;
     private final SourceNumbers numbers;
 

@@ -23,7 +23,7 @@ final class SourceNumbers {
 
     private final MigrationSource source;
     private final ClusterSide cluster;
-    private final Surroundings around;
+    private final FollowerHost around;
 
     /// The reservation begins after this number.
     private long floor;
@@ -31,7 +31,7 @@ final class SourceNumbers {
     private long ceiling;
     private long gap;
 
-    SourceNumbers(MigrationSource source, ClusterSide cluster, Surroundings around) {
+    SourceNumbers(MigrationSource source, ClusterSide cluster, FollowerHost around) {
         this.source = source;
         this.cluster = cluster;
         this.around = around;

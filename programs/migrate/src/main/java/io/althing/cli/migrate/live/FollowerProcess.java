@@ -3,7 +3,7 @@ package io.althing.cli.migrate.live;
 import io.althing.api.v1.Migration;
 import io.althing.api.v1.MigrationItem;
 import io.althing.cli.command.CommonOptions;
-import io.althing.cli.migrate.engine.Surroundings;
+import io.althing.cli.migrate.engine.FollowerHost;
 import io.althing.cli.migrate.engine.Waits;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.client.kv.Bytes;
@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.UUID;
 
 /// The real surroundings of a follower.
-record FollowerProcess(CommonOptions options, Migration migration) implements Surroundings {
+record FollowerProcess(CommonOptions options, Migration migration) implements FollowerHost {
     @Override
     public long nanos() {
         return System.nanoTime();

@@ -15,7 +15,6 @@ import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
 import io.althing.store.encoding.KeyspaceId;
-import io.althing.store.encoding.TimeRows;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -114,7 +113,7 @@ public final class SnapshotReader {
     private void time() throws IOException {
         if (value(path, file, BucketNames.META, BucketNames.ALTHING_TIME) instanceof byte[] value) {
             try {
-                target.time(TimeRows.decode(value));
+                target.encodedTime(value);
             } catch (IllegalArgumentException e) {
                 throw new SnapshotException(path + " is damaged: its time cannot be read");
             }

@@ -9,7 +9,6 @@ import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.data.KeyValue;
 import io.althing.store.encoding.KeyspaceId;
-import io.althing.store.encoding.TimeRows;
 import io.etcd.jetcd.api.AlarmMember;
 import io.etcd.jetcd.api.AlarmType;
 import java.io.IOException;
@@ -194,7 +193,7 @@ public final class SnapshotWriter {
             out.put(BucketNames.ALTHING_FEATURE_LEVEL, BucketNames.number(storeSnapshot.featureLevel()));
         }
         if (storeSnapshot.time().isSteady()) {
-            out.put(BucketNames.ALTHING_TIME, TimeRows.encode(storeSnapshot.time()));
+            out.put(BucketNames.ALTHING_TIME, storeSnapshot.encodedTime());
         }
         out.put(
                 BucketNames.CONSISTENT_INDEX,

@@ -2,8 +2,8 @@ package io.althing.protocol.rocketmq.classic;
 
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingReader;
-import io.althing.feature.messaging.state.MessagingRefusal;
 import io.althing.feature.messaging.state.model.MessagingNames;
+import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.QueueState;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;

@@ -1,6 +1,6 @@
 package io.althing.protocol.rocketmq.remoting;
 
-import io.althing.feature.messaging.state.MessagingRefusal;
+import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.store.data.Bytes;

@@ -2,7 +2,7 @@ package io.althing.protocol.rocketmq.wire;
 
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Status;
-import io.althing.feature.messaging.state.MessagingRefusal;
+import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;

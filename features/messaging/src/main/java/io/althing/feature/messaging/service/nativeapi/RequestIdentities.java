@@ -4,10 +4,9 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import io.althing.api.v1.CommitRequest;
 import io.althing.api.v1.PublishRequest;
-import io.althing.feature.messaging.state.MessagingOperation;
-import io.althing.feature.messaging.state.RequestIdentity;
-import io.althing.feature.messaging.state.RequestIdentity.Sequence;
 import io.althing.feature.messaging.state.model.MessagingNames;
+import io.althing.feature.messaging.state.model.RequestIdentity;
+import io.althing.feature.messaging.state.model.RequestIdentity.Sequence;
 import io.althing.store.auth.Caller;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -35,7 +34,7 @@ public final class RequestIdentities {
     /// the producer's name. One user therefore cannot make another user's request look like a
     /// repetition. Nor can a client produce the key of a transaction, which contains a slash.
     static String producer(Caller caller, String name) {
-        MessagingNames.checkText("name of a producer", name, MessagingOperation.Publish.PRODUCER_LENGTH_MAX);
+        MessagingNames.checkText("name of a producer", name, MessagingNames.PRODUCER_LENGTH_MAX);
         if (name.isEmpty()) {
             return "";
         }

@@ -12,6 +12,11 @@ public final class MessagingNames {
 
     private static final Pattern ALLOWED = Pattern.compile("[A-Za-z0-9._%|-]{1," + LENGTH_MAX + "}");
 
+    /// The maximum length of a producer's name. It is long enough for the id of a transaction
+    /// and the name of a branch.
+    @Limit(of = "name of a producer", unit = Limit.Unit.CHARACTERS)
+    public static final int PRODUCER_LENGTH_MAX = 300;
+
     private MessagingNames() {}
 
     /// Returns the permission key of a topic. Sending requires write permission for it, and

@@ -1,6 +1,5 @@
-package io.althing.feature.messaging.state;
+package io.althing.feature.messaging.state.model;
 
-import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.platform.state.Refusal;
 import io.althing.platform.state.RefusalException;
 
@@ -63,7 +62,7 @@ public enum MessagingRefusal implements Refusal.Reason {
         return NUMBER_USED.because(cause + ", so nothing was changed now: give each new request a new `sequence`");
     }
 
-    static RefusalException exists(String name) {
+    public static RefusalException exists(String name) {
         return EXISTS.because(name + " exists with other settings: ctl topic list and"
                 + " ctl group list show them; use these, or another name");
     }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /// To process an order, a consumer moves money between two accounts, counts the order in a key,
 /// publishes an invoice and a delayed reminder, and begins a saga. Each attempt has a name of its
 /// own in these effects, so that nothing but the acknowledgement can prevent a second effect.
-final class OrderBook {
+final class OrderEffects {
     static final int ORDERS = 30;
     static final int ACCOUNTS = 3;
     static final List<String> TOPICS = List.of("orders", "invoices", "reminders");

@@ -1,11 +1,9 @@
-package io.althing.feature.messaging.state;
+package io.althing.feature.messaging.state.model;
 
-import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.platform.encoding.Validated;
 import java.util.List;
 
-/// Identifies a client's request as a whole, with all parts that it has for other features. See
-/// [NumberedRequests].
+/// Identifies a client's request as a whole, with all parts that it has for other features.
 ///
 /// @param digest a hash of the request's content; 0 if it is not known
 /// @param numbers the numbers that the client has given to the request or to its parts
@@ -20,7 +18,7 @@ public record RequestIdentity(long digest, List<Sequence> numbers) {
     public record Sequence(String producer, long sequence, long answeredBelow) implements Validated {
         @Override
         public void validate() {
-            MessagingNames.checkText("name of a producer", producer, MessagingOperation.Publish.PRODUCER_LENGTH_MAX);
+            MessagingNames.checkText("name of a producer", producer, MessagingNames.PRODUCER_LENGTH_MAX);
             if (answeredBelow < 0 || answeredBelow > sequence) {
                 throw new IllegalArgumentException("`sequence` is " + sequence + " and `answered_below` is "
                         + answeredBelow + ": neither can be negative, and `sequence` cannot be the smaller one");

@@ -3,7 +3,7 @@ package io.althing.bench.message;
 import io.althing.bench.client.LatencyRecorder;
 
 /// Measures how old [TimedMessages] are when a consumer receives them.
-final class Receipts {
+final class MessageAges {
     private LatencyRecorder latencies = new LatencyRecorder("messages");
 
     synchronized void add(byte[] body) {

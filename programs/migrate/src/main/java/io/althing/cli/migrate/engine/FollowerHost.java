@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 
 /// What a follower needs from its process, besides the two sides.
-public interface Surroundings {
+public interface FollowerHost {
     /// Returns the time of a monotonic clock.
     long nanos();
 
