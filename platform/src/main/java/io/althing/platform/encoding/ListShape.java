@@ -25,6 +25,7 @@ record ListShape(Shape element, boolean isSet) implements Shape {
     public Object read(ByteReader in) {
         Object[] elements = new Object[in.readCount()];
         in.budget().step(elements.length);
+        in.budget().stepSinceLevel2(isSet ? (long) elements.length * MapShape.stepsToSort(elements.length) : 0);
         for (int i = 0; i < elements.length; i++) {
             elements[i] = element.read(in);
         }

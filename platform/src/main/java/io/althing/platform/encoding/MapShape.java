@@ -43,9 +43,9 @@ record MapShape(Shape key, Shape value, boolean isSorted) implements Shape {
         return map;
     }
 
-    /// Returns the further steps for each entry of a sorted map. A large tree compares each key
-    /// with many others, which takes longer than decoding it.
-    private static int stepsToSort(int count) {
+    /// Returns the further steps for each entry of a sorted map or a set. A large tree compares each
+    /// key with many others, which takes longer than decoding it.
+    static int stepsToSort(int count) {
         return count <= SMALL_TREE_MAX ? 0 : (Integer.SIZE - Integer.numberOfLeadingZeros(count)) / 2;
     }
 

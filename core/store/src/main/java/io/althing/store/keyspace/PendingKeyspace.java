@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// `current` collects the changes of one command, which become one revision when the command ends.
 /// `pending` collects the revisions until they are published.
 public final class PendingKeyspace {
+    private static final int ATTACHED_KEY_STEPS = 20;
+
     /// Rows up to this size skip the check of a lease's byte limit, because the limit on the number
     /// of attached keys already bounds their total size.
     private static final int SMALL_ROW_BYTES = 1 << 10;
@@ -239,6 +241,8 @@ public final class PendingKeyspace {
                 throw new StoreInvariant.Violation("key " + key + " attached to lease " + lease + " exists");
             }
             budget.delete(1);
+            // Unlike the deletion of a range, this finds each key by itself, and writes its rows at once.
+            budget.stepSinceLevel2(ATTACHED_KEY_STEPS);
             entries.add(entry);
         }
         deleteAll(entries, at);

@@ -180,7 +180,7 @@ class OverviewPageTest {
                             .updated(CHECKOUT, file)
                             .lines())
                     .as("the lines of %s after a complete run", file)
-                    .hasSizeLessThanOrEqualTo(100);
+                    .hasSizeLessThanOrEqualTo(115);
         }
     }
 

@@ -88,7 +88,7 @@ public final class NacosApi implements AutoCloseable {
     private Reply exchange(
             URI server, String method, String path, Map<String, String> parameters, Map<String, String> headers)
             throws IOException {
-        String query = JsonServer.query(parameters);
+        String query = JsonServer.query(new TreeMap<>(parameters));
         Map<String, String> all = new TreeMap<>(headers);
         all.put("Content-Type", "application/x-www-form-urlencoded");
         boolean isForm = method.equals("POST");
