@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class AuthApplier {
     private static final int STEPS_PER_USER = 10;
     private static final int STEPS_PER_TOKEN = 4;
-    private static final int STEPS_PER_ROLE = 2;
+    private static final int STEPS_PER_PERMISSION = 3;
+    private static final int STEPS_PER_ROLE = 8;
+    private static final int STEPS_PER_ROLE_AT_FIRST_LEVEL = 2;
 
     private final PendingState pendingState;
 
@@ -37,7 +39,10 @@ final class AuthApplier {
     Failure apply(AuthChange command, Caller caller) {
         AuthState before = pendingState.auth();
         if (!caller.isAnonymous() && !before.teams().isUnrestricted(caller)) {
-            charge(before);
+            charge(before, command);
+        } else if (!pendingState.budget().isOfFirstLevel()) {
+            // The same work counts for an administrator, whose own limits must not refuse it.
+            pendingState.budget().withoutLimit(() -> charge(before, command));
         }
         Team team = teamOf(before, command, caller);
         Failure failure = change(command);
@@ -59,13 +64,26 @@ final class AuthApplier {
 
     /// Each change copies all users and roles, and makes the members index all tokens again. Every
     /// user can cause that by creating a token, so it counts towards the user's share of the work.
-    private void charge(AuthState auth) {
-        long steps = (long) STEPS_PER_ROLE * auth.roles().size();
+    private void charge(AuthState auth, AuthChange command) {
+        long stepsPerRole = pendingState.budget().isOfFirstLevel() ? STEPS_PER_ROLE_AT_FIRST_LEVEL : STEPS_PER_ROLE;
+        long steps = stepsPerRole * auth.roles().size();
         for (User user : auth.users().values()) {
             steps += STEPS_PER_USER
                     + (long) STEPS_PER_TOKEN * user.logins().tokens().size();
         }
         pendingState.budget().step(Math.min(steps, WorkBudget.STEPS_MAX / 10));
+        // A change of a role's permissions sorts and encodes all of them again.
+        UserRole changed = switch (command) {
+            case AuthChange.GrantPermission(var name, var _) -> auth.role(name);
+            case AuthChange.RevokePermission(var name, var _) -> auth.role(name);
+            default -> null;
+        };
+        if (changed != null) {
+            pendingState
+                    .budget()
+                    .stepSinceLevel2((long) STEPS_PER_PERMISSION
+                            * changed.rangePermissions().size());
+        }
     }
 
     /// Returns the team that a change concerns, or null if it concerns none or several.

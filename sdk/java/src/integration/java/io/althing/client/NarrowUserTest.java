@@ -192,9 +192,12 @@ class NarrowUserTest {
         String publish = "{'topic': 'shared', 'messages': [{'body': 'eA=='}], 'producer': 'order-2/send'}";
 
         for (String user : List.of("eve", "ann", "root")) {
-            assertThat(call(user, "messaging/publish", publish)).contains("positions");
+            assertThat(call(user, "messaging/publish", publish))
+                    .contains("positions")
+                    .doesNotContain("repeated");
         }
-        assertThat(call("ann", "messaging/publish", publish)).doesNotContain("positions");
+        // The repeat gets the response to ann's own request, whose message was the second.
+        assertThat(call("ann", "messaging/publish", publish)).contains("\"offset\":\"1\"", "\"repeated\":true");
     }
 
     @Test

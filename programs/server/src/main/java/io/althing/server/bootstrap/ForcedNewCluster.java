@@ -5,6 +5,7 @@ import io.althing.journal.disk.Disk;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.BootstrapInfo;
 import io.althing.node.CorruptDataException;
+import io.althing.node.DiskBudget;
 import io.althing.node.MemberIds;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
@@ -21,6 +22,7 @@ import io.althing.server.config.ServerConfig;
 import io.althing.server.ctl.SnapshotRestoreCommand;
 import io.althing.store.Store;
 import io.althing.store.StoreSnapshot;
+import io.althing.store.data.StoreSize;
 import io.althing.store.engine.RocksDbDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -123,6 +125,7 @@ public final class ForcedNewCluster {
         try {
             disk.deleteTree(staging);
             recovery.recover(staging.resolve("store"), (store, highestIndex) -> {
+                requireSpace(root, store.size());
                 try (StoreSnapshot storeSnapshot = store.snapshot()) {
                     SnapshotWriter.write(storeSnapshot, file, () -> false);
                 }
@@ -133,6 +136,15 @@ public final class ForcedNewCluster {
             replaceFiles(root, staging, file);
         } catch (IOException e) {
             throw new MemberStartException("cannot create a new cluster in " + root + ": " + e.getMessage(), e);
+        }
+    }
+
+    /// Checks that the disk has space for a snapshot of the store, and for the new store.
+    private void requireSpace(Path root, StoreSize size) throws IOException {
+        long snapshotBytes = Math.max(size.inUseBytes(), size.liveBytes());
+        String why = DiskBudget.whyNoSpaceForCopy(disk, root, 2 * snapshotBytes);
+        if (!why.isEmpty()) {
+            throw new IOException(why);
         }
     }
 

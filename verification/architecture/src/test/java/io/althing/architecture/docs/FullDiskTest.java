@@ -13,12 +13,14 @@ import io.althing.client.kv.Get;
 import io.althing.client.kv.Keys;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// runbook for a full disk as it is written.
 class FullDiskTest {
     private static final long MIB = 1 << 20;
+    private static final Path PROGRAM = Page.CHECKOUT.resolve("programs/server/target/althing");
     private static final int VALUE_BYTES = 100_000;
 
     @TempDir
@@ -112,9 +115,28 @@ class FullDiskTest {
         }
     }
 
+    @Test
+    @Tag("thorough")
+    void aForcedNewClusterIsRefusedIfItsCopiesDoNotFit() throws Exception {
+        try (var disks = new SmallDisks(folder, 1, 300 * MIB);
+                var cluster = start(processes(1), disks)) {
+            try (Althing althing = cluster.connect()) {
+                for (int i = 0; i < 200; i++) {
+                    althing.kv().put(Bytes.of("key" + i), value(VALUE_BYTES)).await();
+                }
+            }
+            cluster.stop(0);
+            disks.fill(30 * MIB);
+            List<String> flags = new ArrayList<>(cluster.flags(0));
+            flags.add("--force-new-cluster");
+            var forced = ServerProgram.in(PROGRAM).serve(cluster.log(0), flags).run();
+            assertThat(forced.exitCode()).isNotZero();
+            assertThat(Files.readString(cluster.log(0))).contains("cannot create a new cluster", "MiB are free");
+        }
+    }
+
     private TestCluster processes(int members) {
-        return TestCluster.ofProcesses(folder, members)
-                .withProgram(Page.CHECKOUT.resolve("programs/server/target/althing"));
+        return TestCluster.ofProcesses(folder, members).withProgram(PROGRAM);
     }
 
     private static TestCluster start(TestCluster cluster, SmallDisks disks) {
