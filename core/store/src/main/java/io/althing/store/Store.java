@@ -21,7 +21,6 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.StoreInvariant;
 import io.althing.store.data.StoreSize;
-import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.EngineFailure;
