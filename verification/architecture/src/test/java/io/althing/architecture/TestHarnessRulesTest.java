@@ -75,6 +75,8 @@ class TestHarnessRulesTest {
                         // These start a changed copy of the program.
                         "ArchiveTest",
                         "StartRefusalTest",
+                        // It runs a start that must be refused on a full disk, and checks the exit code.
+                        "FullDiskTest",
                         // Its member has exactly the flags that the chart generates.
                         "HelmChartTest",
 
