@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.redis.RespClient;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -12,6 +13,10 @@ import org.junit.jupiter.api.Test;
 class RedisLocksTest {
     private static final String REENTRANT =
             "redis.call('hset', KEYS[1], 'mode', 'read', ARGV[1], 1) redis.call('pexpire', KEYS[1], 600000)";
+
+    private static Instant appliedDate(TestCluster cluster) {
+        return Instant.ofEpochMilli(cluster.member(0).store().time().dates().calendarMillis());
+    }
 
     @Test
     void locksAreListedWithHolderAndAgeButOtherKeysAreNot() throws IOException {
@@ -23,7 +28,11 @@ class RedisLocksTest {
             redis.run("SETNX stuck web-2");
             redis.call("EVAL", REENTRANT, "1", "shared", "web-3:17");
             redis.run("SELECT 2");
-            redis.run("SET report web-1 NX PX 600000");
+            Instant before = appliedDate(cluster);
+            Instant end = before.plusSeconds(600);
+            // Only an expiry that was given as a date is exact. A time to live is converted for display.
+            redis.run("SET report web-1 NX PXAT " + end.toEpochMilli());
+            Instant after = appliedDate(cluster);
             long token = Long.parseLong(redis.run("ALTHING.REVISION report").substring(1));
 
             assertThat(althing.coordinationAdmin().redisLocks("re"))
@@ -32,7 +41,8 @@ class RedisLocksTest {
                         assertThat(lock)
                                 .extracting("database", "name", "holders", "token")
                                 .containsExactly(2, "report", List.of("web-1"), token);
-                        assertThat(lock.expiresAt()).contains(lock.since().plusSeconds(600));
+                        assertThat(lock.since()).isBetween(before, after);
+                        assertThat(lock.expiresAt()).contains(end);
                     });
             assertThat(CliRunner.of(cluster).run("lock", "list").out().lines().skip(1))
                     .satisfiesExactly(

@@ -60,6 +60,15 @@ public final class MemberPages {
         });
     }
 
+    /// Waits until a member of a new cluster uses its highest feature level, which happens a moment
+    /// after it is healthy. Returns after 10 s if another member keeps the level down.
+    static void awaitFeatureLevel(String url) {
+        var _ = Polling.isTrueWithin(Duration.ofSeconds(10), Duration.ofMillis(100), () -> {
+            String metrics = page(url, "/metrics");
+            return metric(metrics, "althing_feature_level") >= metric(metrics, "althing_feature_level_max");
+        });
+    }
+
     public static boolean isHealthy(String url) {
         return page(url, "/health").contains("\"true\"");
     }

@@ -210,12 +210,15 @@ public final class TestCluster implements AutoCloseable {
     /// that fails, the cluster is closed.
     public TestCluster startAll() {
         ClusterStart start = members instanceof JvmMembers ? ClusterStart.inProcess() : ClusterStart.ofProcesses();
+        boolean isFirstStart = !Files.exists(directory(0));
         try {
             IntStream.range(0, size()).forEach(this::restart);
             IntStream.range(0, size()).forEach(this::awaitServing);
             // Member processes need no such wait, because they report healthy only when they have a leader.
             if (members instanceof JvmMembers) {
                 leader();
+            } else if (isFirstStart) {
+                urls().forEach(MemberPages::awaitFeatureLevel);
             }
         } catch (RuntimeException | AssertionError e) {
             close();

@@ -93,6 +93,9 @@ public record ClusterTime(long millis, EntryTime dates, List<Mark> marks) {
     }
 
     /// Returns the date to show for a deadline in steady time. The deadline 0, for none, stays 0.
+    ///
+    /// The result is an estimate. The two scales are rounded and corrected separately, so it can
+    /// differ by [#MARGIN_MILLIS] from the current date plus the time that is left.
     public long dateOf(long deadlineMillis) {
         if (!isSteady() || deadlineMillis == 0) {
             return deadlineMillis;

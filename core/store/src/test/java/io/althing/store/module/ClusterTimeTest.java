@@ -6,6 +6,7 @@ import io.althing.store.encoding.TimeRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -83,5 +84,17 @@ class ClusterTimeTest {
             long timestamp = past.get(past.size() - 1 - hours * 3 / 2).dates().millis();
             assertThat(time.timestampAgo(hours * HOUR)).as("%d hours", hours).isGreaterThanOrEqualTo(timestamp);
         }
+    }
+
+    @Test
+    void theShownDateOfADeadlineIsAtMostTheMarginFromItsStartPlusItsLength() {
+        var random = new Random(1);
+        var errorsMillis = new TreeSet<Long>();
+        for (int i = 0; i < 10_000; i++) {
+            pass(9 + random.nextInt(3), 10);
+            errorsMillis.add(time.dateOf(time.after(HOUR)) - time.dates().millis() - HOUR);
+        }
+
+        assertThat(errorsMillis).startsWith(-25L).endsWith(25L);
     }
 }
