@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -197,8 +198,42 @@ class MigrationTest {
             zooKeeper.client().delete("/app/late", -1);
             Path later = zooKeeper.copyFiles(folder.resolve("later"));
             assertThat(refusal("zookeeper " + later)).contains("other content for znodes: /app");
-            assertThat(partly("zookeeper " + later + " --replace")).contains("are equal");
+            Ran replaced = run("zookeeper " + later + " --replace");
+            assertThat(replaced.code()).isEqualTo(3);
+            assertThat(replaced.out()).contains("are equal");
+            assertThat(CliRunner.of(cluster).run("zk", "ls", "/app").out()).doesNotContain("late");
+            assertThat(replaced.err()).contains("30 days in the snapshot");
+            theDeletedNodeIsIn(replaced.err().replaceFirst("(?s).*in the snapshot (\\S+).*", "$1"));
         }
+    }
+
+    private static void theDeletedNodeIsIn(String snapshot) {
+        try (var restored = TestCluster.inJvm(1)) {
+            List<String> command = new ArrayList<>(List.of("snapshot", "restore", snapshot));
+            List<String> flags = restored.flags(0);
+            for (String flag : List.of("--name", "--data-dir", "--initial-cluster")) {
+                command.add(flag + "=" + flags.get(flags.indexOf(flag) + 1));
+            }
+            command.add("--initial-advertise-peer-urls=http://127.0.0.1:" + restored.peerPort(0));
+            Ran ran = new CliRunner().run(command.toArray(String[]::new));
+            assertThat(ran.code()).as(ran.err()).isZero();
+            assertThat(CliRunner.of(restored.startAll()).run("zk", "ls", "/app").out())
+                    .contains("late");
+        }
+    }
+
+    @Test
+    void nothingIsReplacedWithoutASnapshotUnlessTheOperatorAgrees() throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("keys.json"), "{\"header\":{},\"kvs\":[{\"key\":\"b3du\",\"value\":\"MQ==\"}]}");
+        Files.createFile(Files.createDirectory(folder.resolve("althing")).resolve("replaced"));
+        CliRunner user = CliRunner.of(cluster).with("XDG_STATE_HOME", folder.toString());
+        user.run("put", "own", "only here");
+        String command = "migrate from etcd " + file + " --replace";
+
+        assertThat(user.run(command.split(" ")).err()).contains("--without-snapshot", "nothing was written");
+        assertThat(user.run("get", "own").out()).contains("only here");
+        assertThat(user.run((command + " --without-snapshot").split(" ")).out()).contains("wrote 1 items");
     }
 
     @Test

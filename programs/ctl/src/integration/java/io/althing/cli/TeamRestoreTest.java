@@ -24,7 +24,7 @@ class TeamRestoreTest {
     }
 
     @Test
-    void theBackupOfAnotherClusterIsRefusedUnlessTheOperatorNamesIt() {
+    void theBackupOfAnotherClusterMustBeNamedAndItsRestoreCanBeUndone() {
         Path backup = folder.resolve("backup");
         try (var other = TestCluster.inJvm(1, "--backup-to=" + backup, "--backup-interval=100ms")
                 .withToken("other")
@@ -48,8 +48,12 @@ class TeamRestoreTest {
             assertThat(ok(cluster, "get shop/key").out()).contains("own");
 
             String id = refused.err().replaceFirst("(?s).*--cluster (\\p{XDigit}+).*", "$1");
-            assertThat(ok(cluster, restore + " --cluster " + id).err()).contains("this cluster's own backup");
+            String notes = ok(cluster, restore + " --cluster " + id).err();
             assertThat(ok(cluster, "get shop/key").out()).contains("foreign");
+
+            assertThat(notes).contains("to undo this restore, restore with --file");
+            ok(cluster, "team restore shop --yes --file " + notes.replaceFirst("(?s).*--file (\\S+).*", "$1"));
+            assertThat(ok(cluster, "get shop/key").out()).contains("own");
         }
     }
 

@@ -9,10 +9,12 @@ import io.althing.cli.migrate.engine.Pass;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.ProgressLine;
+import io.althing.cli.terminal.ReplacedFiles;
 import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.error.AlthingException;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -43,6 +45,7 @@ public abstract class MigrateCommand extends ClusterCommand {
     private String address = "";
     private boolean isDry;
     private boolean isReplacing;
+    private boolean skipsSnapshot;
     private boolean isComparing;
 
     /// Creates the command for one source system.
@@ -116,8 +119,12 @@ public abstract class MigrateCommand extends ClusterCommand {
         arguments.flag("--dry-run", "write nothing: show what would move, and what would not", value -> isDry = value);
         arguments.flag(
                 "--replace",
-                "replace what the cluster has under the same name with other content",
+                "replace what the cluster has under the same name with other content, after saving a snapshot",
                 value -> isReplacing = value);
+        arguments.flag(
+                "--without-snapshot",
+                "with --replace: keep no copy of the replaced data",
+                value -> skipsSnapshot = value);
         arguments.flag(
                 "--compare",
                 "write nothing: only compare; the exit code is 1 if something is missing or different",
@@ -163,11 +170,15 @@ public abstract class MigrateCommand extends ClusterCommand {
                 requireComplete(inventory);
                 return;
             }
+            boolean replaces = sum(before, Match.DIFFERENT) > 0;
+            if (replaces && !skipsSnapshot) {
+                saveSnapshot(althing);
+            }
             outcome = "a part may have been written: run the same command again to continue";
             for (Pass<?> run : before) {
                 run.prepare();
             }
-            Set<Match> due = isReplacing ? Set.of(Match.MISSING, Match.DIFFERENT) : Set.of(Match.MISSING);
+            Set<Match> due = replaces ? Set.of(Match.MISSING, Match.DIFFERENT) : Set.of(Match.MISSING);
             long written = pass(inventory, "copying", due).stream()
                     .mapToLong(Pass::written)
                     .sum();
@@ -183,6 +194,36 @@ public abstract class MigrateCommand extends ClusterCommand {
                     Objects.requireNonNullElse(e.getCause(), e).getMessage() + "; " + outcome);
         } catch (AlthingException e) {
             throw CommandFailure.failed(CommandFailure.explain(e) + "; " + outcome);
+        }
+    }
+
+    /// Only a snapshot holds every kind of data that a copy can replace, such as users and ACLs.
+    private void saveSnapshot(Althing althing) throws IOException {
+        Path saved;
+        try {
+            saved = ReplacedFiles.create(commonOptions.terminal(), system, ".snapshot");
+            download(althing, saved);
+        } catch (IOException | AlthingException e) {
+            throw new IOException(
+                    "--replace cannot save a snapshot (" + e.getMessage() + "): it needs the role root and space in"
+                            + " ~/.local/state or $XDG_STATE_HOME; add --without-snapshot to keep no copy",
+                    e);
+        }
+        commonOptions.printNote("the replaced data stays for " + ReplacedFiles.KEPT.toDays() + " days in the snapshot "
+                + saved + " (see `ctl snapshot restore`)");
+    }
+
+    private void download(Althing althing, Path saved) throws IOException {
+        try (var out = new FileOutputStream(saved.toFile())) {
+            // A snapshot has the state of one member. A linearizable read lets that member catch up.
+            althing.kv().get(system).await();
+            try (var snapshot = althing.maintenance().snapshot()) {
+                snapshot.writeTo(out, _ -> {});
+            }
+            out.getFD().sync();
+        } catch (IOException | AlthingException e) {
+            Files.deleteIfExists(saved);
+            throw e;
         }
     }
 

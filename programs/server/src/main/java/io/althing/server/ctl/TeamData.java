@@ -8,6 +8,7 @@ import io.althing.backup.RestoredStore;
 import io.althing.backup.storage.BackupStorage;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommonOptions;
+import io.althing.cli.terminal.ReplacedFiles;
 import io.althing.client.Althing;
 import io.althing.client.limits.Teams;
 import io.althing.node.encryption.FileCipher;
@@ -268,12 +269,9 @@ final class TeamData {
     private void keepCurrentData(Path plain, boolean wasFrozen) throws IOException {
         long revision = revision();
         String undo = wasFrozen ? "to undo this run, but not an interrupted one before it" : "to undo this restore";
-        if (flags.flags().containsKey("from")) {
-            output.printNote(
-                    undo + ", you need this cluster's own backup: restore from it with --revision " + revision);
-            return;
-        }
-        Path file = Path.of(flags.value("file", "") + ".replaced-" + revision).toAbsolutePath();
+        Path file = flags.flags().containsKey("from")
+                ? ReplacedFiles.create(output.terminal(), team + "-" + revision, ".export")
+                : Path.of(flags.value("file", "") + ".replaced-" + revision).toAbsolutePath();
         TeamExportFile.write(plain, new TeamExportFile.Header(team, revision), this::readCluster);
         save(plain, file, KeyFlags.cipher(flags));
         output.printNote(undo + ", restore with --file " + file);

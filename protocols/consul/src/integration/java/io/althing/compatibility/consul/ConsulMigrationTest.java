@@ -49,7 +49,11 @@ class ConsulMigrationTest {
         var output = new ByteArrayOutputStream();
         var out = new PrintStream(output, true, StandardCharsets.UTF_8);
         var terminal = new Terminal(
-                InputStream.nullInputStream(), out, out, Map.of("ALTHING_FROM_PASSWORD", token), new NoTerminal());
+                InputStream.nullInputStream(),
+                out,
+                out,
+                Map.of("ALTHING_FROM_PASSWORD", token, "XDG_STATE_HOME", "target/state"),
+                new NoTerminal());
         String command = "migrate from consul %s --user %s --endpoints %s --to 127.0.0.1:%d"
                 .formatted(arguments, ROOT, member.cluster().endpoint(0), member.http());
         int code = new Cli(terminal).run(List.of(command.split(" ")));

@@ -18,12 +18,16 @@ import io.althing.testkit.migration.MigrateCtl;
 import io.althing.testkit.migration.OldSystem;
 import io.althing.testkit.migration.StoreClient;
 import io.althing.testkit.process.Polling;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,6 +82,52 @@ class LostHistoryTest {
             assertThat(ctl.run(0, "recover --write " + file)).contains(StoreClient.name(77));
             assertThat(here.folder(0)).containsEntry(StoreClient.name(77), "of a stranger");
         }
+    }
+
+    @ParameterizedTest
+    @Tag("thorough")
+    @EnumSource(
+            value = OldSystem.Kind.class,
+            names = {"ETCD", "CONSUL"})
+    void aRestartedFollowerSavesStrayWritesBeforeItOverwritesThem(OldSystem.Kind kind, @TempDir Path folder)
+            throws Exception {
+        try (var cluster = TestCluster.inJvm(1).withProtocols(kind.label()).startAll();
+                var old = OldSystem.start(kind, 1, folder);
+                var ctl = new MigrateCtl(cluster, OldSystem.SECRET);
+                StoreClient here = old.connect(cluster);
+                StoreClient source = old.connect(true)) {
+            source.fill(0, 3, "old");
+            var first = follow(ctl, old).awaitOutput("phase: following");
+            ctl.run(0, "switch");
+            source.write(1, "reported stray");
+            first.awaitOutput("the source was changed after the switch");
+            // This copy stores the positions of the feeds.
+            here.write(0, "new");
+            awaitNewValues(source, 1);
+            first.kill();
+            source.write(2, "unseen stray");
+            here.write(1, "new");
+            here.write(2, "new");
+
+            var second = follow(ctl, old);
+            awaitNewValues(source, 3);
+            ctl.run(0, "finish --force");
+            Pattern.compile("replaced items in (\\S+)")
+                    .matcher(second.output())
+                    .results()
+                    .forEach(file -> ctl.run(0, "recover --write " + file.group(1)));
+            assertThat(here.folder(0)).containsValues("reported stray", "unseen stray");
+        }
+    }
+
+    private static void awaitNewValues(StoreClient side, int count) {
+        Polling.await(count + " keys are copied", () -> {
+            try {
+                return Collections.frequency(side.folder(0).values(), "new") == count;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
     }
 
     private static KeyValue read(Althing side) {

@@ -3,6 +3,7 @@ package io.althing.cli.migrate.engine;
 import com.google.protobuf.ByteString;
 import io.althing.api.v1.MigrationProgress;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -17,6 +18,12 @@ final class Feeds implements AutoCloseable {
     /// The names that may have changed on the passive side.
     final Set<ByteString> suspects = new TreeSet<>(Items.NAME_ORDER);
 
+    /// The names whose passive item may be more than an old copy. It is kept before it is replaced.
+    final Set<ByteString> doubtful = new HashSet<>();
+
+    /// The names that the follower has written to the source, and that its feed may yet report.
+    final Set<ByteString> echoes = new HashSet<>();
+
     /// Whether only a comparison of all items can find out what the active side has changed.
     boolean needsCatchUp;
 
@@ -28,6 +35,7 @@ final class Feeds implements AutoCloseable {
     private NameFeed ofCluster;
     private boolean isForward;
     private boolean watchesPassive;
+    private boolean hasReadBacklog;
     private long activePosition;
     private long passivePosition;
 
@@ -64,16 +72,32 @@ final class Feeds implements AutoCloseable {
         dirty.addAll(active().take(isComplete));
     }
 
+    /// The first call reads all changes that happened while no follower ran.
     void takePassive(boolean isComplete) throws IOException {
-        if (watchesPassive) {
-            suspects.addAll(passive().take(isComplete));
+        if (!watchesPassive) {
+            return;
+        }
+        Set<ByteString> changed = passive().take(isComplete || !hasReadBacklog);
+        hasReadBacklog = true;
+        suspects.addAll(changed);
+        if (!isForward) {
+            changed.stream().filter(name -> !echoes.contains(name)).forEach(doubtful::add);
+        }
+        if (isComplete) {
+            echoes.clear();
         }
     }
 
-    /// Notes the positions up to which all changes are handled.
+    /// Returns whether the passive item of a name may exist nowhere else.
+    boolean mustKeep(ByteString name) {
+        return doubtful.contains(name) || !isForward && needsComparison;
+    }
+
+    /// Notes the positions up to which all changes are handled. The passive position stays before a
+    /// stray write that is not saved yet, so that the next follower finds it again.
     void advance() {
         activePosition = dirty.isEmpty() && !needsCatchUp ? Math.max(1, active().position()) : activePosition;
-        passivePosition = suspects.isEmpty() && !needsComparison && watchesPassive
+        passivePosition = suspects.isEmpty() && doubtful.isEmpty() && !needsComparison && watchesPassive
                 ? passive().position()
                 : passivePosition;
     }

@@ -29,9 +29,6 @@ final class ItemCopier {
     private final History history;
     private final SourceNumbers numbers;
 
-    /// The names whose passive item may be more than an old copy. It is kept before it is replaced.
-    private final Set<ByteString> doubtful = new HashSet<>();
-
     private final Set<String> strays = new HashSet<>();
     private long markedNanos;
 
@@ -95,7 +92,7 @@ final class ItemCopier {
             changes += counts ? writesAmong(items) : items.size();
             List<ByteString> deferred = copy(
                     items,
-                    sides().compare(names.stream().filter(doubtful::contains).toList()));
+                    sides().compare(names.stream().filter(feeds::mustKeep).toList()));
             names.forEach(feeds.dirty::remove);
             feeds.dirty.addAll(deferred);
         }
@@ -115,7 +112,7 @@ final class ItemCopier {
 
     private void doubt(ByteString name) {
         feeds.dirty.add(name);
-        doubtful.add(name);
+        feeds.doubtful.add(name);
     }
 
     private boolean mayWrite() throws IOException {
@@ -154,10 +151,12 @@ final class ItemCopier {
         if (!replaced.isEmpty()) {
             ledger.around.keep(replaced);
         }
-        Items.names(items).forEach(doubtful::remove);
-        return feeds.isForward()
-                ? cluster.write(due, raisesSource() ? 0 : source.number())
-                : source.write(due, numbers.copyNumberMax());
+        Items.names(items).forEach(feeds.doubtful::remove);
+        if (feeds.isForward()) {
+            return cluster.write(due, raisesSource() ? 0 : source.number());
+        }
+        feeds.echoes.addAll(Items.names(due));
+        return source.write(due, numbers.copyNumberMax());
     }
 
     /// Returns whether the source's numbers follow the cluster's, and not the other way round.
@@ -185,6 +184,12 @@ final class ItemCopier {
     void inspectSuspects() throws IOException {
         for (List<ByteString> names : Items.split(List.copyOf(feeds.suspects), BATCH_NAMES)) {
             List<Difference> differences = release(sides().compare(names));
+            List<ByteString> unsaved = differences.stream()
+                    .map(each -> each.active().getName())
+                    .filter(feeds::mustKeep)
+                    .toList();
+            names.forEach(feeds.doubtful::remove);
+            feeds.doubtful.addAll(unsaved);
             if (feeds.isForward()) {
                 differences.forEach(each -> doubt(each.active().getName()));
             } else if (!differences.isEmpty()) {
@@ -205,7 +210,7 @@ final class ItemCopier {
     private void recordStray(Difference stray) {
         String text = Items.shown(stray.active().getName()) + ": " + stray.text();
         var known = ledger.progress().getStrayWritesBuilder();
-        doubtful.add(stray.active().getName());
+        feeds.doubtful.add(stray.active().getName());
         if (strays.size() >= REMEMBERED_MAX) {
             strays.clear();
         }

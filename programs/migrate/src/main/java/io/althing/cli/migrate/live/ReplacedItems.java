@@ -13,6 +13,7 @@ import io.althing.cli.command.CommandFailure;
 import io.althing.cli.migrate.engine.ClusterCalls;
 import io.althing.cli.migrate.engine.ClusterSide;
 import io.althing.cli.migrate.engine.Items;
+import io.althing.cli.terminal.ReplacedFiles;
 import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.migration.Migrations;
@@ -21,8 +22,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -34,7 +33,6 @@ import java.util.Locale;
 /// `ReadMigrationItemsRequest` with the kind and the prefix, followed by a
 /// `ReadMigrationItemsResponse` with the items, each after its length.
 final class ReplacedItems extends ClusterCommand {
-    private static final Duration KEPT = Duration.ofDays(30);
     private static final DateTimeFormatter MINUTE =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmm'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -47,24 +45,12 @@ final class ReplacedItems extends ClusterCommand {
 
     /// Appends items durably to the file of the current minute, and deletes the expired files.
     static Path append(Terminal terminal, Migration migration, List<MigrationItem> items) throws IOException {
-        String home = terminal.variable("XDG_STATE_HOME");
-        Path state = home.isEmpty() ? Path.of(System.getProperty("user.home"), ".local", "state") : Path.of(home);
-        Path folder = Files.createDirectories(
-                state.resolve("althing").resolve("replaced"),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Path folder = ReplacedFiles.folder(terminal);
         // Each process has its own file, so that no record follows one that a kill has cut off.
         Path file = folder.resolve(migration.getName() + "-" + MINUTE.format(Instant.now()) + "-"
                 + ProcessHandle.current().pid() + ".items");
         if (!Files.exists(file)) {
-            try (var all = Files.newDirectoryStream(folder, "*.items")) {
-                for (Path each : all) {
-                    if (Files.getLastModifiedTime(each)
-                            .toInstant()
-                            .isBefore(Instant.now().minus(KEPT))) {
-                        Files.deleteIfExists(each);
-                    }
-                }
-            }
+            ReplacedFiles.deleteExpired(folder);
         }
         try (var out = new FileOutputStream(file.toFile(), true)) {
             long length = Files.size(file);

@@ -59,7 +59,7 @@ public final class ZooKeeperMigration extends MigrateCommand {
 
     @Override
     protected String effectOfReplace() {
-        return "deletes the cluster's whole tree, also the nodes that the source lacks, and keeps no copy";
+        return "deletes the cluster's whole tree, also the nodes that the source lacks, after saving a snapshot";
     }
 
     @Override
