@@ -48,7 +48,7 @@ record ArchivePosition(long index, long term, byte[] link) {
             throw BackupException.otherHistory(backup, "ends at entry " + end + ", this cluster at " + appliedIndex);
         }
         if (!isTrusted) {
-            HistoryNotes.checkNoOtherHistory(backup);
+            keepEnd(backup, end);
             return null;
         }
         // Prefer the last segment even if a full backup is newer, so that the entries between the two get archived
@@ -70,14 +70,18 @@ record ArchivePosition(long index, long term, byte[] link) {
             archivePosition = archivePosition == null ? afterFull : archivePosition;
         }
         if (archivePosition == null && full != null) {
-            HistoryNotes.keepEnd(backup, end);
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "event=backup_end_kept index={0} note=\"the log does not show whether the cluster continues"
-                            + " the backup after this entry; that state does not expire\"",
-                    Long.toString(end));
+            keepEnd(backup, end);
         }
         return archivePosition;
+    }
+
+    private static void keepEnd(Backup backup, long end) throws IOException {
+        HistoryNotes.keepEnd(backup, end);
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "event=backup_end_kept index={0} note=\"the leader cannot check whether the cluster continues"
+                        + " the backup after this entry; that state does not expire\"",
+                Long.toString(end));
     }
 
     /// Returns false if the full backup is from before the cluster had a master key, or if its

@@ -24,14 +24,10 @@ final class HistoryNotes {
     ///
     /// @throws BackupException if the backup is known to have another history
     static void keepEnd(Backup backup, long endIndex) throws IOException {
-        checkNoOtherHistory(backup);
-        write(backup, KEEP + ObjectNames.index(endIndex));
-    }
-
-    static void checkNoOtherHistory(Backup backup) throws IOException {
         if (backup.namesIn(FOLDER).contains(OTHER)) {
             throw BackupException.otherHistory(backup, "has the note " + OTHER + " from an earlier comparison");
         }
+        write(backup, KEEP + ObjectNames.index(endIndex));
     }
 
     /// Returns the indexes of the entries whose states must stay restorable.

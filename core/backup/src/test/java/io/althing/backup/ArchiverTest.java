@@ -574,6 +574,27 @@ class ArchiverTest {
         assertThat(metrics.isStopped).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theEndOfABackupFromBeforeTheFirstKeyOrWithALostKeyDoesNotExpire(boolean hadKey) throws Exception {
+        FileCipher old = hadKey ? FileCipher.of(new TestKeys().with("k1", 1)) : FileCipher.NONE;
+        restartWith(old);
+        backUpSome();
+        State end = state();
+        log = new ScriptedLog(CLUSTER, 99);
+        log.elect(2);
+        putSome(50);
+        restartWith(FileCipher.of(keys.with("k1", 9).with("k2", 2)));
+        for (int hour = 0; hour < 12; hour++) {
+            putSome(3);
+            round();
+            now = now.plus(Duration.ofHours(1));
+        }
+        assertThat(restored(new RestorePoint.Latest())).isEqualTo(state());
+        restartWith(old);
+        assertThat(restored(new RestorePoint.Index(end.index()))).isEqualTo(end);
+    }
+
     @Test
     void anEndOfTheBackupThatCannotBeComparedDoesNotExpire() throws Exception {
         backUpSome();
