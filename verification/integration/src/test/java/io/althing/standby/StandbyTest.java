@@ -19,6 +19,7 @@ import io.althing.server.CtlRunner;
 import io.althing.server.tls.CertificateAuthority;
 import io.althing.store.Store;
 import io.althing.store.cluster.StandbyReport;
+import io.althing.store.cluster.StandbyState;
 import io.althing.store.command.Command;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.command.SiteChange;
@@ -447,6 +448,78 @@ class StandbyTest {
             standby.standbys().rejoin().await();
             awaitWrite(primary, standby, "after the rejoin");
             assertThat(recovered(second.directory(0).resolve("store"))).isEqualTo("the only copy");
+        }
+    }
+
+    @Test
+    void aRejoinWhoseCopyDoesNotFitIsRefusedAndTheStandbyKeepsFollowing() {
+        try (TestCluster first = TestCluster.inJvm(1).startAll();
+                TestCluster second =
+                        TestCluster.inJvm(1, "--standby-of=" + first.url(0)).startAll();
+                Althing primary = first.connect();
+                Althing standby = second.connect()) {
+            awaitWrite(primary, standby, "before");
+            var disk = second.member(0).metrics().diskHealth;
+            var real = disk.whyNoSpaceForCopy;
+            disk.whyNoSpaceForCopy = bytes -> real.apply(bytes + (1L << 60));
+
+            assertThatThrownBy(() -> standby.standbys().rejoin().await())
+                    .hasMessageContainingAll("cannot take a full copy", "MiB are free");
+            assertThat(second.member(0).store().sites().standby().need()).isEqualTo(StandbyState.Need.ENTRIES);
+            awaitWrite(primary, standby, "after");
+        }
+    }
+
+    /// Begins a rejoin, and stops both clusters before the first part of the copy is sent.
+    private static void interruptRejoin(TestCluster first, TestCluster second, Althing standby) {
+        // The standby checks its space when the source has opened the copy.
+        second.member(0).metrics().diskHealth.whyNoSpaceForCopy = _ -> {
+            if (first.isRunning(0)) {
+                first.kill(0);
+            }
+            return "";
+        };
+        standby.standbys().rejoin().await();
+        second.stop(0);
+    }
+
+    @Test
+    @Tag("thorough")
+    void anInterruptedRejoinContinuesOnlyWithTheHistoryThatTheOperatorHasChosen() throws Exception {
+        try (TestCluster first = TestCluster.inJvm(1).startAll();
+                TestCluster second =
+                        TestCluster.inJvm(1, "--standby-of=" + first.url(0)).startAll();
+                Althing primary = first.connect();
+                Althing standby = second.connect()) {
+            first.stop(0);
+            copy(first.directory(0), files.resolve("snapshot"));
+            first.startAll();
+            awaitWrite(primary, standby, "the only copy");
+            long index = first.member(0).store().applied().index();
+            interruptRejoin(first, second, standby);
+
+            Files.move(first.directory(0), files.resolve("true"));
+            copy(files.resolve("snapshot"), first.directory(0));
+            first.startAll();
+            while (first.member(0).store().applied().index() < index + 50) {
+                primary.kv().put("marker", "of another history").await();
+            }
+            second.startAll();
+            Polling.await(
+                    "the standby decides",
+                    LIMIT,
+                    () -> second.metric(0, "althing_standby_stopped") == 1
+                            || !stale(standby, "marker").equals("the only copy"));
+            assertThat(stale(standby, "marker")).isEqualTo("the only copy");
+            awaitStop(standby, "of the full copy that was begun");
+
+            first.stop(0);
+            restart(second);
+            assertThat(second.metric(0, "althing_standby_stopped")).isOne();
+            Files.move(first.directory(0), files.resolve("false"));
+            Files.move(files.resolve("true"), first.directory(0));
+            first.startAll();
+            awaitWrite(primary, standby, "of the true source");
         }
     }
 

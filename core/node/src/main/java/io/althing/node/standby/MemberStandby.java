@@ -140,7 +140,11 @@ public final class MemberStandby implements StandbyControl {
                         throw new Refused("the standby keeps its data, because its source has no copy for it: "
                                 + OwnCluster.messageOf(failure));
                     })
-                    .thenCompose(opened -> writeRejoin(caller).thenCompose(_ -> own.beginCopy(opened.copy())))
+                    .thenCompose(opened -> {
+                        // Check first, because the standby stops following with the rejoin.
+                        own.checkSpaceFor(opened.copy());
+                        return writeRejoin(caller).thenCompose(_ -> own.beginCopy(opened.copy()));
+                    })
                     .thenAccept(_ -> {});
         });
     }

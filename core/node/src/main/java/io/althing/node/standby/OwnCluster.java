@@ -25,6 +25,8 @@ import java.util.function.BooleanSupplier;
 /// @param scheduler runs the timers and the steps of following and promoting
 record OwnCluster(Member member, SerialScheduler scheduler, MonotonicClock clock) {
 
+    static final String NO_SPACE = "the standby cannot take a full copy: ";
+
     private static final System.Logger LOG = System.getLogger(OwnCluster.class.getName());
 
     Sites sites() {
@@ -48,12 +50,16 @@ record OwnCluster(Member member, SerialScheduler scheduler, MonotonicClock clock
         return new StandbyReport(id(), clientUrls(), standby.index(), standby.lagMillis(millis()), 0);
     }
 
-    CompletableFuture<Boolean> beginCopy(FullCopy copy) {
+    void checkSpaceFor(FullCopy copy) {
         // The copy waits in rows of the old store, and is then extracted beside them.
         String lack = member.metrics().diskHealth.whyNoSpaceForCopy.apply(2 * copy.sizeBytes());
         if (!lack.isEmpty()) {
-            throw new StandbyControl.Refused("the standby cannot take a full copy: " + lack);
+            throw new StandbyControl.Refused(NO_SPACE + lack);
         }
+    }
+
+    CompletableFuture<Boolean> beginCopy(FullCopy copy) {
+        checkSpaceFor(copy);
         LOG.log(
                 System.Logger.Level.INFO,
                 "event=standby_copy_begun cluster={0} index={1} bytes={2}",

@@ -195,7 +195,7 @@ final class PrimaryLog implements PrimarySource {
             throw new StandbyControl.Refused(
                     "the member is already sending " + COPIES_MAX + " full copies; this standby gets its copy later");
         }
-        long id = own.member().randomId();
+        long id = copyId(made.applied().index());
         var open = new OpenCopy(standbyId, made.checkpoint());
         open.usedNanos = own.clock().nanoTime();
         copies.put(id, open);
@@ -205,6 +205,16 @@ final class PrimaryLog implements PrimarySource {
                 .toList();
         Store.Applied applied = made.applied();
         return new Copy(identity(), new FullCopy(id, own.id(), applied.index(), applied.stateHash(), files));
+    }
+
+    /// A copy whose entry cannot be read is usable too, but a rejoin stops if it is interrupted.
+    private long copyId(long index) {
+        long random = own.member().randomId();
+        try {
+            return markAt(index) instanceof Mark mark ? SourceHistory.copyId(mark, random) : random;
+        } catch (IOException _) {
+            return random;
+        }
     }
 
     private void closeWhenIdle(long id, OpenCopy open) {

@@ -47,6 +47,28 @@ public final class SourceHistory {
         return new PrimarySource.Mark(term, 0, 0, 0);
     }
 
+    /// Returns the id for a copy of a running cluster. Its upper half identifies the copy's last
+    /// entry, so that [#checkContinues] needs nothing but the copy that the standby has stored.
+    static long copyId(PrimarySource.Mark mark, long random) {
+        long entry = Long.hashCode(31 * mark.entryCheck() + mark.term());
+        return (entry << Integer.SIZE) | (random & 0xFFFF_FFFFL);
+    }
+
+    /// Checks that a source which offers a new copy still has the history of the interrupted one.
+    ///
+    /// @param page the source's response for the entries after the interrupted copy
+    /// @throws StandbyControl.Refused with the text of a stop
+    static void checkContinues(FullCopy begun, PrimarySource.Page page) {
+        boolean isProven = page.mark() instanceof PrimarySource.Mark mark
+                && (mark.stateHash() == 0
+                        ? copyId(mark, begun.id()) == begun.id()
+                        : mark.stateHash() == begun.stateHash());
+        if (!isProven) {
+            throw stop("the source is not what `ctl standby rejoin` had expected: it lacks entry " + begun.index()
+                    + " of the full copy that was begun");
+        }
+    }
+
     /// Returns the entries of a page that continue the standby's data.
     ///
     /// @throws StandbyControl.Refused with the text of a stop, if that is not proven

@@ -13,6 +13,7 @@ import io.althing.store.cluster.MembershipState;
 import io.althing.store.cluster.SiteRole;
 import io.althing.store.cluster.SiteState;
 import io.althing.store.cluster.Sites;
+import io.althing.store.cluster.StandbyReport;
 import io.althing.store.cluster.StandbyState;
 import io.althing.store.cluster.Successor;
 import io.althing.store.command.Command;
@@ -203,6 +204,7 @@ final class StandbyFollower {
 
     private CompletableFuture<Duration> beginCopy(StandbyState standby) {
         boolean isRepeated = standby.problem().startsWith(StandbyState.STOPPED)
+                || standby.problem().startsWith(OwnCluster.NO_SPACE)
                 || standby.problem().startsWith(CopyInstaller.UNUSABLE);
         if (standby.primary() != null && standby.problem().startsWith(CopyInstaller.UNUSABLE)) {
             throw SourceHistory.stop(standby.problem());
@@ -221,9 +223,20 @@ final class StandbyFollower {
                             nextCopyNanos = own.clock().nanoTime() + BETWEEN_COPIES.toNanos();
                             SourceHistory.checkCopy(
                                     standby, own.member().store().revision(), opened);
-                            return own.beginCopy(opened.copy()).thenApply(_ -> Duration.ZERO);
+                            return checkContinues(standby)
+                                    .thenComposeAsync(_ -> own.beginCopy(opened.copy()), own.scheduler())
+                                    .thenApply(_ -> Duration.ZERO);
                         },
                         own.scheduler());
+    }
+
+    /// The operator has given up the standby's data only for the history of the copy that was begun.
+    private CompletableFuture<?> checkContinues(StandbyState standby) {
+        if (standby.primary() == null || !(standby.copy() instanceof FullCopy begun)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        var atCopy = new StandbyReport(own.id(), own.clientUrls(), begun.index(), standby.lagMillis(own.millis()), 0);
+        return source.read(begun.clusterId(), atCopy).thenAccept(page -> SourceHistory.checkContinues(begun, page));
     }
 
     /// Makes sure that only one of this cluster and its source accepts writes: the one that was

@@ -63,7 +63,7 @@ public record StandbyState(
 
     /// Returns whether the standby waits for an operator, or for its true source to return.
     public boolean isStopped() {
-        return problem.startsWith(STOPPED) && (copy == null || need != Need.ANY_COPY);
+        return problem.startsWith(STOPPED);
     }
 
     public boolean hasCompleteCopy() {
