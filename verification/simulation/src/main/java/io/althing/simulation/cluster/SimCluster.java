@@ -191,6 +191,10 @@ public final class SimCluster {
                 .orElse(0);
     }
 
+    public SimConditions conditions() {
+        return simConditions;
+    }
+
     /// Starts a machine that is down, with random conditions for this run of its process.
     public void start(SimMember member) {
         double drift = (random.nextDouble() * 2 - 1) * simConditions.clockDrift();

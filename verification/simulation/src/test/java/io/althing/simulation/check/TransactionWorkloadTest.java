@@ -171,7 +171,7 @@ class TransactionWorkloadTest implements TransactionMembers, SimProcess.ExitHand
         scheduler = new SimScheduler(new Randomness(seed), TraceListener.NONE);
         random = scheduler.randomness().of("requests", 0);
         apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
-        var workload = new RepeatedSagas(scheduler, this);
+        var workload = new RepeatedSagas(scheduler, this, 0);
         startMember(1, call -> workload.call(1, call));
         startMember(2, call -> workload.call(2, call));
         workload.start(CLIENTS);

@@ -63,7 +63,8 @@ public final class ClusterTransactions implements TransactionMembers, Workload {
         this.recorder = requestRecorder;
         this.random = simScheduler.randomness().of("transactions", 0);
         this.workload = new TransactionWorkload(simScheduler, this, 2 * SECOND);
-        this.repeated = new RepeatedSagas(simScheduler, this);
+        this.repeated =
+                new RepeatedSagas(simScheduler, this, cluster.conditions().clockDrift());
         this.isRepeating =
                 clients > 0 && simScheduler.randomness().of("repeats ids", 0).nextInt(3) == 0;
         this.lateCalls = new LateCallCheck(simScheduler, cluster);

@@ -63,6 +63,7 @@ public final class RepeatedSagas {
 
     private final SimScheduler scheduler;
     private final TransactionMembers members;
+    private final double clockDrift;
     private final SimulatedCalls calls;
     private final RandomGenerator random;
     private final List<Saga> sagas = new ArrayList<>();
@@ -70,7 +71,9 @@ public final class RepeatedSagas {
     private int repetitions;
     private int preventedUndos;
 
-    public RepeatedSagas(SimScheduler scheduler, TransactionMembers members) {
+    /// @param clockDrift the fraction by which a monotonic clock can run fast
+    public RepeatedSagas(SimScheduler scheduler, TransactionMembers members, double clockDrift) {
+        this.clockDrift = clockDrift;
         this.scheduler = scheduler;
         this.members = members;
         this.calls = new SimulatedCalls(scheduler, this::execute);
@@ -141,13 +144,10 @@ public final class RepeatedSagas {
             Checks.require(first.equals(run), () -> "saga " + saga.id + " was " + first + ", and is now " + run);
             return;
         }
-        // Wall clocks can jump, so the true time may show instead that the retention has passed.
-        boolean isNewId = scheduler.nowNanos() - saga.firstSentNanos < KEEP_MILLIS * MILLI;
-        for (long otherMillis : saga.runs.keySet()) {
-            Checks.require(
-                    otherMillis == beganMillis || !isNewId || Math.abs(otherMillis - beganMillis) >= KEEP_MILLIS,
-                    () -> "saga " + saga.id + " has begun twice within its retention: " + saga.runs.values());
-        }
+        double passedNanos = (scheduler.nowNanos() - saga.firstSentNanos) * (1 + clockDrift);
+        Checks.require(
+                saga.runs.size() == 1 || passedNanos >= KEEP_MILLIS * MILLI,
+                () -> "saga " + saga.id + " has begun twice within its retention: " + saga.runs.values());
     }
 
     /// Rolls back a saga that is still running. A refusal shows that the saga has committed.
