@@ -109,8 +109,8 @@ public final class ProtocolContext implements AutoCloseable {
         this.slowRequests = new SlowRequests(options.slowAfter().toNanos());
         this.watchExecutor = ScopedThreads.fixed("watch", WATCH_THREADS, new LinkedBlockingQueue<>(), threads("watch"));
         this.tokenProvider = options.jwt() == null
-                ? new HmacTokenProvider(member.majorityClock(), options.tokenLife())
-                : new JwtTokenProvider(member.majorityClock(), options.jwt());
+                ? new HmacTokenProvider(member::tokenTime, options.tokenLife())
+                : new JwtTokenProvider(member::tokenTime, options.jwt());
         this.passwordHasher = new PasswordHasher(options.bcryptCost(), threads("passwords"));
 
         this.backgroundExecutor = ScopedThreads.fixed(
@@ -122,7 +122,7 @@ public final class ProtocolContext implements AutoCloseable {
         this.leaderLossMonitor = LeaderLossMonitor.start(member, timers);
         leaderLossMonitor.addListener(waitingCalls::failMovable);
         this.diagnosisLogins =
-                new DiagnosisLogins(leaderLossMonitor::isLeaderLost, member.majorityClock(), options.tokenLife());
+                new DiagnosisLogins(leaderLossMonitor::isLeaderLost, member::tokenTime, options.tokenLife());
         Background.scheduleAtFixedRate(
                 timers,
                 () -> revisionTimes.record(member.store().revision(), System.currentTimeMillis()),

@@ -224,6 +224,14 @@ public interface Member {
         return () -> Instant.ofEpochMilli(clockStatus().majorityMillis());
     }
 
+    /// Returns the time by which tokens expire: the steady time with the date of [#majorityClock].
+    /// A cluster that is not the primary uses the date alone. Its steady time stops with the
+    /// primary's log, so its tokens would stay valid forever.
+    default ClusterTime tokenTime() {
+        long dateMillis = majorityClock().millis();
+        return isPrimary() ? time().withDate(dateMillis) : ClusterTime.of(EntryTime.of(dateMillis));
+    }
+
     MemberStatus status();
 
     /// Whether this member does not vote: it is a learner, or has no configuration yet.

@@ -13,6 +13,7 @@ import io.althing.store.auth.UserRole;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.data.WorkBudget;
+import io.althing.store.module.ClusterTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -277,7 +278,8 @@ final class AuthApplier {
                                 && user.logins().has(each -> each.name().equals(token))
                         ? done(authState, user, user.logins().revoked(token))
                         : Failure.TOKEN_NOT_FOUND;
-            case AuthChange.ExpireTokens(var nowMillis) -> done(withoutExpired(authState, nowMillis));
+            case AuthChange.ExpireTokens(var nowMillis) ->
+                done(withoutExpired(authState, pendingState.time().withDate(nowMillis)));
             case AuthChange.SignIn signIn -> signIn(authState, signIn);
         };
     }
@@ -295,14 +297,14 @@ final class AuthApplier {
                 : done(authState, user, user.logins().with(token));
     }
 
-    private static AuthState withoutExpired(AuthState authState, long nowMillis) {
+    private static AuthState withoutExpired(AuthState authState, ClusterTime now) {
         var changed = new ArrayList<User>();
         var kept = new TreeMap<>(authState.users());
         for (User user : authState.users().values()) {
             UserLogins logins = user.logins();
-            if (logins.nextExpiryMillis() <= nowMillis && !logins.tokens().isEmpty()) {
-                changed.add(user.withLogins(logins.without(token -> token.expiresMillis() <= nowMillis)));
-            } else if (logins.nextExpiryMillis() <= nowMillis && logins.isOfProvider()) {
+            if (logins.needsCleanUp(now) && !logins.tokens().isEmpty()) {
+                changed.add(user.withLogins(logins.without(token -> logins.hasExpired(token, now))));
+            } else if (logins.needsCleanUp(now)) {
                 kept.remove(user.name());
             }
         }

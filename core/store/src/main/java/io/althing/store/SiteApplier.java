@@ -90,7 +90,7 @@ public final class SiteApplier {
             case SiteChange.CopyPart part -> isStandby && store(part);
             case SiteChange.Problem(var text) -> when(isStandby, () -> pendingState.standby(standby.withProblem(text)));
             case SiteChange.Report(var report) ->
-                when(!isStandby, () -> log.site(site.with(report.at(log.time().millis()))));
+                when(!isStandby, () -> log.site(site.with(report.at(log.time().millis()), pendingState.time())));
             case SiteChange.Retire(var next) -> when(site.yieldsTo(next), () -> log.site(site.retiredFor(next)));
             case SiteChange.Promote promote -> isStandby ? promoteStandby(promote) : promoteRetired(promote);
             case SiteChange.PredecessorRetired() -> when(!isStandby, () -> log.site(site.withRetiredPredecessor()));

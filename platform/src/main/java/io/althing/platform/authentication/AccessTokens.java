@@ -5,6 +5,7 @@ import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.data.Bytes;
+import io.althing.store.module.ClusterTime;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -63,20 +64,20 @@ public final class AccessTokens {
     }
 
     /// Returns the caller that a secret identifies, or null if it is unknown or has expired.
-    public static @Nullable Caller find(AuthState auth, String secret, long nowMillis) {
+    public static @Nullable Caller find(AuthState auth, String secret, ClusterTime now) {
         Bytes hash = hash("SHA-256", secret);
         long id = AccessToken.idOf(hash);
         return auth.holderOf(id) instanceof User user
                         && user.logins().token(id) instanceof AccessToken token
                         && MessageDigest.isEqual(token.hash().array(), hash.array())
-                        && nowMillis < token.expiresMillis()
+                        && !user.logins().hasExpired(token, now)
                 ? Caller.of(user.name(), id)
                 : null;
     }
 
     /// Returns whether a secret is a valid token of this user.
-    public static boolean isOf(AuthState auth, String user, String secret, long nowMillis) {
-        return find(auth, secret, nowMillis) instanceof Caller caller && user.equals(caller.user());
+    public static boolean isOf(AuthState auth, String user, String secret, ClusterTime now) {
+        return find(auth, secret, now) instanceof Caller caller && user.equals(caller.user());
     }
 
     /// Returns the token with which a caller has logged in. Returns null if it has logged in in
@@ -90,10 +91,10 @@ public final class AccessTokens {
     /// null if no valid token has made the signature.
     ///
     /// @param isSignedWith returns whether the signature was made with this key
-    public static @Nullable Caller signer(User user, long nowMillis, Predicate<byte[]> isSignedWith) {
+    public static @Nullable Caller signer(User user, ClusterTime now, Predicate<byte[]> isSignedWith) {
         return user.logins().tokens().stream()
-                .filter(token ->
-                        nowMillis < token.expiresMillis() && !token.signingKey().isEmpty())
+                .filter(token -> !user.logins().hasExpired(token, now)
+                        && !token.signingKey().isEmpty())
                 .filter(token -> isSignedWith.test(token.signingKey().array()))
                 .findFirst()
                 .map(token -> Caller.of(user.name(), token.id()))

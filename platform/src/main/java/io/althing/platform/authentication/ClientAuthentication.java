@@ -13,6 +13,7 @@ import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.command.CommandResult.Failure;
+import io.althing.store.module.ClusterTime;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -118,17 +119,18 @@ public final class ClientAuthentication {
         if (DiagnosisLogins.isDiagnosisToken(token)) {
             throw diagnosisLogins.refusal(authState, token);
         }
-        long nowMillis = member.majorityClock().millis();
+        ClusterTime now = member.tokenTime();
         if ((AccessTokens.isSecret(token) || token.indexOf('.') > 0)
-                && AccessTokens.find(authState, token, nowMillis) instanceof Caller caller) {
+                && AccessTokens.find(authState, token, now) instanceof Caller caller) {
             return caller;
         }
         return switch (tokenProvider.verify(authState, token)) {
             case TokenProvider.Verification.Valid(String user, long accessToken) -> {
                 Caller caller = Caller.of(user, accessToken);
                 if (accessToken != 0
-                        && !(AccessTokens.of(authState, caller) instanceof AccessToken used
-                                && nowMillis < used.expiresMillis())) {
+                        && !(authState.user(user) instanceof User holder
+                                && holder.logins().token(accessToken) instanceof AccessToken used
+                                && !holder.logins().hasExpired(used, now))) {
                     throw RequestErrors.invalidToken();
                 }
                 yield caller;
@@ -220,7 +222,6 @@ public final class ClientAuthentication {
 
     /// Returns whether a secret is a valid token of a user, according to this member's own state.
     boolean isToken(String user, String secret) {
-        return AccessTokens.isOf(
-                member.store().auth(), user, secret, member.majorityClock().millis());
+        return AccessTokens.isOf(member.store().auth(), user, secret, member.tokenTime());
     }
 }

@@ -6,12 +6,13 @@ import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.data.Bytes;
+import io.althing.store.module.ClusterTime;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Issues and verifies the tokens of a member that has lost its leader, so that operators can log
@@ -35,7 +36,7 @@ public final class DiagnosisLogins {
     /// The key for a restored cluster that has not had a login yet, and so has no key of its own.
     private final byte[] ownKey = new byte[KEY_BYTES];
 
-    public DiagnosisLogins(BooleanSupplier isLeaderLost, InstantSource clock, Duration life) {
+    public DiagnosisLogins(BooleanSupplier isLeaderLost, Supplier<ClusterTime> clock, Duration life) {
         this.isLeaderLost = isLeaderLost;
         this.signer = new HmacTokenProvider(clock, life);
         new SecureRandom().nextBytes(ownKey);

@@ -3,15 +3,16 @@ package io.althing.platform.authentication;
 import io.althing.platform.error.RequestErrors;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.User;
+import io.althing.store.module.ClusterTime;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.InvalidKeyException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -32,17 +33,17 @@ public final class HmacTokenProvider implements TokenProvider {
     /// before the name, and the signature follows it.
     private static final int NAME_AT = 2 * Long.BYTES;
 
-    private final InstantSource clock;
+    private final Supplier<ClusterTime> clock;
     private final Duration life;
 
-    public HmacTokenProvider(InstantSource clock, Duration life) {
+    public HmacTokenProvider(Supplier<ClusterTime> clock, Duration life) {
         this.clock = clock;
         this.life = life;
     }
 
     @Override
     public String issue(AuthState authState, User user, long accessToken) {
-        long until = clock.instant().plus(life).getEpochSecond();
+        long until = (clock.get().dateMillis() + life.toMillis()) / 1_000;
         byte[] name = user.name().getBytes(StandardCharsets.UTF_8);
         byte[] claims = ByteBuffer.allocate(NAME_AT + name.length)
                 .putLong(until)
@@ -85,7 +86,7 @@ public final class HmacTokenProvider implements TokenProvider {
         User user = authState.user(name);
         boolean isValid = user != null
                 && (passwordRevision < 0 || user.passwordRevision() == passwordRevision)
-                && clock.instant().getEpochSecond() < until;
+                && !clock.get().hasEnded(until * 1_000 - life.toMillis(), until * 1_000);
         return isValid ? new Verification.Valid(name, Math.min(0, passwordRevision)) : null;
     }
 

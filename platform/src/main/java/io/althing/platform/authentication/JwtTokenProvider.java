@@ -7,6 +7,7 @@ import io.althing.platform.error.RequestErrors;
 import io.althing.platform.expansion.JsonText;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.User;
+import io.althing.store.module.ClusterTime;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.InvalidAlgorithmParameterException;
@@ -18,8 +19,8 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
-import java.time.InstantSource;
 import java.util.Base64;
+import java.util.function.Supplier;
 import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 
@@ -35,11 +36,11 @@ public final class JwtTokenProvider implements TokenProvider {
     private static final Base64.Decoder DECODER = Base64.getUrlDecoder();
     private static final int PARTS = 3;
 
-    private final InstantSource clock;
+    private final Supplier<ClusterTime> clock;
     private final JwtOptions options;
     private final String header;
 
-    public JwtTokenProvider(InstantSource clock, JwtOptions options) {
+    public JwtTokenProvider(Supplier<ClusterTime> clock, JwtOptions options) {
         this.clock = clock;
         this.options = options;
         JsonObject headerJson = new JsonObject();
@@ -58,7 +59,7 @@ public final class JwtTokenProvider implements TokenProvider {
             throw RequestErrors.tokenSigningDisabled();
         }
         JsonObject claims = new JsonObject();
-        claims.addProperty("exp", clock.instant().plus(options.life()).getEpochSecond());
+        claims.addProperty("exp", (clock.get().dateMillis() + options.life().toMillis()) / 1_000);
         claims.addProperty("revision", authState.revision());
         claims.addProperty("username", user.name());
         if (accessToken != 0) {
@@ -151,11 +152,13 @@ public final class JwtTokenProvider implements TokenProvider {
     /// Returns whether the claims `exp` and `nbf` allow the token now. A token without `exp` is not
     /// valid.
     private boolean isWithinValidity(JsonObject claims) {
-        double now = clock.instant().getEpochSecond();
-        return isNumber(claims, "exp")
-                && now < claims.get("exp").getAsDouble()
+        ClusterTime now = clock.get();
+        long endMillis = isNumber(claims, "exp") ? (long) (claims.get("exp").getAsDouble() * 1_000) : 0;
+        return endMillis > 0
+                && !now.hasEnded(endMillis - options.life().toMillis(), endMillis)
                 && (!claims.has("nbf")
-                        || isNumber(claims, "nbf") && now >= claims.get("nbf").getAsDouble());
+                        || isNumber(claims, "nbf")
+                                && now.dateMillis() >= claims.get("nbf").getAsDouble() * 1_000);
     }
 
     private byte[] sign(Key key, byte[] content) throws GeneralSecurityException {

@@ -3,6 +3,7 @@ package io.althing.platform.authentication;
 import io.althing.node.Member;
 import io.althing.store.auth.AuthState;
 import io.althing.store.command.AuthChange;
+import io.althing.store.module.ClusterTime;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Lets the leader delete expired tokens. A new request with an expired token is refused by the
@@ -27,9 +28,17 @@ public final class TokenExpiry implements Runnable {
                     .mapToLong(user -> user.logins().nextExpiryMillis())
                     .reduce(Long.MAX_VALUE, Math::min);
         }
-        long nowMillis = member.majorityClock().millis();
+        ClusterTime now = member.tokenTime();
+        long nowMillis = now.dateMillis();
         boolean isLeader = member.status().leaderId() == member.status().memberId();
-        if (nextMillis <= nowMillis && isLeader && isWriting.compareAndSet(false, true)) {
+        if (isLeader && auth.isEnabled() && now.isSteady()) {
+            // Otherwise, a restart of an idle cluster would lose the time in which tokens have expired.
+            member.recordTime();
+        }
+        if (nextMillis <= nowMillis
+                && isLeader
+                && auth.users().values().stream().anyMatch(user -> user.logins().needsCleanUp(now))
+                && isWriting.compareAndSet(false, true)) {
             // After a failure the tokens are still there, so the next run tries again.
             member.write(new AuthChange.ExpireTokens(nowMillis), _ -> isWriting.set(false));
         }

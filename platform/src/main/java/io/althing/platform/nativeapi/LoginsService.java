@@ -29,6 +29,7 @@ import io.althing.store.command.AuthChange;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.data.Limit;
+import io.althing.store.module.ClusterTime;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;
@@ -190,9 +191,9 @@ final class LoginsService extends LoginsGrpc.LoginsImplBase {
                             .filter(user -> !user.logins().tokens().isEmpty()
                                     && authorizer.checkTokensOf(caller, user.name()) == null)
                     : Stream.of(holder(store, caller, request.getUser()));
-            long nowMillis = member.majorityClock().millis();
+            ClusterTime now = member.tokenTime();
             List<TokenInfo> tokens = users.flatMap(user -> user.logins().tokens().stream()
-                            .filter(token -> nowMillis < token.expiresMillis())
+                            .filter(token -> !user.logins().hasExpired(token, now))
                             .map(token -> info(user, token, caller)))
                     .limit(LISTED_MAX + 1)
                     .toList();

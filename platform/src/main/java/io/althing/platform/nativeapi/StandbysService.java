@@ -76,7 +76,7 @@ final class StandbysService extends StandbysGrpc.StandbysImplBase {
         if (!member.isPrimary()) {
             status.setLockWaitMillis(control().defaultLockWait().toMillis());
         }
-        for (StandbyReport report : sites.own().standbysAt(nowMillis)) {
+        for (StandbyReport report : sites.own().standbysAt(member.time())) {
             status.addStandbys(KnownStandby.newBuilder()
                     .setCluster(Long.toHexString(report.clusterId()))
                     .addAllClientUrls(report.clientUrls())

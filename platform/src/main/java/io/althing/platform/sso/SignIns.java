@@ -20,6 +20,7 @@ import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Limit;
+import io.althing.store.module.ClusterTime;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -132,12 +133,12 @@ final class SignIns implements IdTokens, AutoCloseable {
     private Caller record(
             ProviderPerson person, AccessToken.Kind kind, String secret, long expiresMillis, String address) {
         AuthState auth = this.<StoreView>await(member::awaitLinearizable).auth();
-        long nowMillis = member.majorityClock().millis();
+        ClusterTime now = member.tokenTime();
         if (!auth.isEnabled()) {
             throw new RequestException(
                     ErrorKind.FAILED_PRECONDITION, "althing: authentication is off, so no sign-in is needed");
         }
-        if (AccessTokens.find(auth, secret, nowMillis) instanceof Caller known) {
+        if (AccessTokens.find(auth, secret, now) instanceof Caller known) {
             return known;
         }
         AccessToken session = AccessTokens.stored("", kind, secret, person.issuedMillis(), expiresMillis);
@@ -152,7 +153,7 @@ final class SignIns implements IdTokens, AutoCloseable {
         boolean isOutdated =
                 user != null && person.issuedMillis() < user.logins().signedInMillis();
         if (hasRoles || (!roles.isEmpty() && !isOutdated)) {
-            var origin = new RequestOrigin(nowMillis, member.status().memberId(), address);
+            var origin = new RequestOrigin(now.dateMillis(), member.status().memberId(), address);
             Command command = new AuthChange.SignIn(person.user(), person.subject(), roles, session)
                     .onBehalfOf(Caller.of(person.user()).withOrigin(origin));
             if (this.<CommandResult>await(reply -> member.write(command, reply))
@@ -160,7 +161,7 @@ final class SignIns implements IdTokens, AutoCloseable {
                 throw RequestErrors.of(failed.failure());
             }
         }
-        if (AccessTokens.find(member.store().auth(), secret, nowMillis) instanceof Caller caller) {
+        if (AccessTokens.find(member.store().auth(), secret, now) instanceof Caller caller) {
             return caller;
         }
         throw new RequestException(

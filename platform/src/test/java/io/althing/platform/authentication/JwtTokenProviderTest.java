@@ -9,6 +9,8 @@ import io.althing.store.auth.AuthState;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserRole;
 import io.althing.store.data.Bytes;
+import io.althing.store.module.ClusterTime;
+import io.althing.store.module.EntryTime;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.Key;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
@@ -60,7 +63,9 @@ class JwtTokenProviderTest {
     }
 
     private static JwtTokenProvider tokens(Method method, Key signing, Key verifying, Instant now) {
-        return new JwtTokenProvider(() -> now, new JwtOptions(method, signing, verifying, Duration.ofSeconds(60)));
+        return new JwtTokenProvider(
+                () -> ClusterTime.of(EntryTime.of(now.toEpochMilli())),
+                new JwtOptions(method, signing, verifying, Duration.ofSeconds(60)));
     }
 
     private static String text(String part) {
@@ -188,5 +193,25 @@ class JwtTokenProviderTest {
         assertThatThrownBy(() -> tokens.issue(AUTH, ANN))
                 .isInstanceOf(RequestException.class)
                 .hasMessageContaining("cannot issue them");
+    }
+
+    @Test
+    void aJumpOfTheDateShortensTheLifeOfNoKindOfLoginToken() {
+        var time = new AtomicReference<ClusterTime>();
+        var key = new SecretKeySpec(new byte[64], "HMAC");
+        Duration life = Duration.ofSeconds(60);
+        AuthState auth = AUTH.enabled(Bytes.utf8("key"));
+        long laterMillis = NOW.plus(Duration.ofDays(1)).toEpochMilli();
+        for (TokenProvider tokens : List.of(
+                new HmacTokenProvider(time::get, life),
+                new JwtTokenProvider(time::get, new JwtOptions(Method.HS256, key, key, life)))) {
+            time.set(ClusterTime.of(EntryTime.of(NOW.toEpochMilli())));
+            String token = tokens.issue(auth, ANN);
+
+            time.set(time.get().next(new EntryTime(laterMillis, 0, 0, 59_999)));
+            assertThat(tokens.verify(auth, token)).isInstanceOf(TokenProvider.Verification.Valid.class);
+            time.set(time.get().next(new EntryTime(laterMillis, 0, 0, 1)));
+            assertThat(tokens.verify(auth, token)).isInstanceOf(TokenProvider.Verification.Invalid.class);
+        }
     }
 }

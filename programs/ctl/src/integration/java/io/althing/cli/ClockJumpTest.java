@@ -3,18 +3,26 @@ package io.althing.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.client.Althing;
+import io.althing.client.AlthingOptions;
 import io.althing.client.Waiting;
+import io.althing.client.keys.TransactOptions;
 import io.althing.client.messaging.NewMessage;
 import io.althing.client.messaging.Topic;
 import io.althing.client.messaging.TopicSettings;
 import io.althing.client.transaction.TransactionOptions;
 import io.althing.client.transaction.TransactionSummary.State;
 import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.Command;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.redis.RespClient;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Real members whose wall clocks jump by more than the retention of messages.
 @Timeout(180)
@@ -120,6 +128,81 @@ class ClockJumpTest {
                     .id();
             Waiting.until(() -> messages(althing, "short") == 0 && state(althing, brief) == State.ROLLED_BACK);
             assertThat(messages(althing, "old")).isEqualTo(2);
+        }
+    }
+
+    /// Sets the clock of the only member ahead, and returns when an entry has the new date.
+    private static void jump(TestCluster cluster) {
+        var member = cluster.member(0);
+        long laterMillis = member.clusterClock().millis() + JUMP.toMillis() / 2;
+        cluster.shiftClock(0, JUMP);
+        Waiting.until(() -> {
+            member.write(new Command.Authenticated("root", new Command.AcceptClockJump(Long.MAX_VALUE)), _ -> {});
+            return member.store().time().dates().millis() > laterMillis;
+        });
+    }
+
+    @Test
+    void aTransactionOverKeysKeepsItsTimeout() {
+        try (TestCluster cluster = TestCluster.start(1);
+                Althing althing = cluster.connect()) {
+            var attempts = new AtomicInteger();
+            althing.transact(TransactOptions.defaults().pessimistic().withTimeout(Duration.ofMinutes(2)), tx -> {
+                tx.put("key", "value");
+                if (attempts.incrementAndGet() == 1) {
+                    jump(cluster);
+                }
+                return true;
+            });
+
+            assertThat(althing.kv().get("key").await().orElseThrow().version()).isOne();
+        }
+    }
+
+    @Test
+    void tokensKeepTheirLifeAndStillEnd() throws IOException {
+        try (TestCluster cluster =
+                        TestCluster.inJvm(1).withProtocols("redis").startAll().enableAuthentication("secret");
+                Althing root = cluster.connect(AlthingOptions.defaults().login("root", "secret"));
+                var redis = new RespClient(cluster.protocolPort(0, "redis"))) {
+            String secret = root.logins()
+                    .createToken("", "lasting", Duration.ofDays(1))
+                    .await()
+                    .secret();
+            root.logins().createToken("", "brief", Duration.ofSeconds(1)).await();
+
+            jump(cluster);
+
+            Waiting.until(() -> cluster.member(0)
+                            .store()
+                            .auth()
+                            .user("root")
+                            .logins()
+                            .tokens()
+                            .size()
+                    < 2);
+            assertThat(root.logins().tokensOf("").await()).extracting("name").containsExactly("lasting");
+            assertThat(redis.run("AUTH root " + secret)).isEqualTo("+OK");
+        }
+    }
+
+    @Test
+    void aTimeToLiveInTheExportOfATeamIsNotShortened(@TempDir Path folder) throws IOException {
+        try (TestCluster cluster = TestCluster.inJvm(1).withProtocols("redis").startAll();
+                var redis = new RespClient(cluster.protocolPort(0, "redis"))) {
+            CliRunner ctl = CliRunner.of(cluster);
+            String file = folder.resolve("shop.export").toString();
+            ctl.run("team", "add", "shop");
+            redis.run("SET shop:cart full EX 3600");
+            ctl.run("team", "export", "shop", file);
+            redis.run("DEL shop:cart");
+
+            jump(cluster);
+
+            assertThat(ctl.run("team", "restore", "shop", "--yes", "--file", file)
+                            .code())
+                    .isZero();
+            assertThat(Long.parseLong(redis.run("TTL shop:cart").substring(1))).isBetween(3_000L, 4_000L);
         }
     }
 }

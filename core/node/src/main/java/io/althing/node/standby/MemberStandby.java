@@ -34,6 +34,7 @@ public final class MemberStandby implements StandbyControl {
     private final OwnCluster own;
     private final StateMachineModules modules;
     private final PrimaryLog primaryLog;
+    private final PrimarySilence silence = new PrimarySilence();
     private volatile @Nullable PrimarySource source;
     private volatile @Nullable StandbyFollower follower;
     private volatile String sourceName = "";
@@ -50,7 +51,7 @@ public final class MemberStandby implements StandbyControl {
     private void deleteReplacedLater(Environment environment) {
         environment.background().schedule(REPLACED_CHECK.toNanos(), () -> {
             try {
-                environment.engines().deleteReplacedBefore(own.millis() - REPLACED_KEPT.toMillis());
+                environment.engines().deleteReplacedBefore(own.member().time().timestampAgo(REPLACED_KEPT.toMillis()));
             } catch (UncheckedIOException e) {
                 LOG.log(System.Logger.Level.WARNING, "event=replaced_store_not_deleted why=\"{0}\"", e.getMessage());
             }
@@ -69,7 +70,7 @@ public final class MemberStandby implements StandbyControl {
     /// Starts to follow a source. Call it at most once.
     public void follow(PrimarySource from) {
         source = from;
-        var started = new StandbyFollower(own, from, modules);
+        var started = new StandbyFollower(own, from, silence, modules);
         follower = started;
         own.scheduler().execute(started::step);
     }
@@ -119,7 +120,7 @@ public final class MemberStandby implements StandbyControl {
         Duration lockWait = Objects.requireNonNullElseGet(promotion.lockWait(), this::defaultLockWait);
         CompletableFuture<?> ready = hasData() ? own.current() : CompletableFuture.completedFuture(true);
         return ready.thenComposeAsync(
-                _ -> new PromotionSteps(own, source, caller, promotion, lockWait).run(), own.scheduler());
+                _ -> new PromotionSteps(own, source, silence, caller, promotion, lockWait).run(), own.scheduler());
     }
 
     @Override

@@ -37,6 +37,7 @@ final class PromotionSteps {
 
     private final OwnCluster own;
     private final @Nullable PrimarySource source;
+    private final PrimarySilence silence;
     private final Caller caller;
     private final StandbyControl.Promotion promotion;
     private final Duration lockWait;
@@ -45,11 +46,13 @@ final class PromotionSteps {
     PromotionSteps(
             OwnCluster own,
             @Nullable PrimarySource source,
+            PrimarySilence silence,
             Caller caller,
             StandbyControl.Promotion promotion,
             Duration lockWait) {
         this.own = own;
         this.source = source;
+        this.silence = silence;
         this.caller = caller;
         this.promotion = promotion;
         this.lockWait = lockWait;
@@ -145,16 +148,10 @@ final class PromotionSteps {
                     "the primary's last entries have not arrived within " + SWITCH_PATIENCE.toSeconds() + " s");
         }
         // Behind a backup, the primary may have granted a lock long after its last upload.
-        long silentMillis =
-                source != null && source.showsLife() ? silentMillis(own.sites().standby(), own.millis()) : 0;
-        return own.await(this::hasEverything, POLL, lockWait.minusMillis(silentMillis));
-    }
-
-    /// Returns how long the primary has been silent. A standby that has stopped cannot tell, because
-    /// its source may still run and grant locks.
-    static long silentMillis(StandbyState standby, long nowMillis) {
-        long heardMillis = standby.progress().completeMillis();
-        return heardMillis == 0 || standby.isStopped() ? 0 : Math.max(0, nowMillis - heardMillis);
+        Duration silent = source != null && source.showsLife()
+                ? silence.observe(own.sites().standby(), own.clock().nanoTime())
+                : Duration.ZERO;
+        return own.await(this::hasEverything, POLL, lockWait.minus(silent));
     }
 
     private CompletableFuture<StandbyControl.Promoted> write() {

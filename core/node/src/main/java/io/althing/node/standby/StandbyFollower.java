@@ -54,15 +54,17 @@ final class StandbyFollower {
 
     private final OwnCluster own;
     private final PrimarySource source;
+    private final PrimarySilence silence;
     private final StateMachineModules modules;
     private final LogThrottle throttle = new LogThrottle();
     private volatile boolean isStopped;
     private int failures;
     private long nextCopyNanos;
 
-    StandbyFollower(OwnCluster own, PrimarySource source, StateMachineModules modules) {
+    StandbyFollower(OwnCluster own, PrimarySource source, PrimarySilence silence, StateMachineModules modules) {
         this.own = own;
         this.source = source;
+        this.silence = silence;
         this.modules = modules;
         this.nextCopyNanos = own.clock().nanoTime();
     }
@@ -72,6 +74,7 @@ final class StandbyFollower {
         if (isStopped) {
             return;
         }
+        silence.observe(own.sites().standby(), own.clock().nanoTime());
         if (!own.leads()) {
             later(LEADER_CHECK);
             return;

@@ -2,6 +2,7 @@ package io.althing.store.auth;
 
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
+import io.althing.store.data.ExpiryTime;
 import io.althing.store.data.Limit;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,8 +108,32 @@ public record UserLogins(List<AccessToken> tokens, String subject, long signedIn
         return session.kind() == AccessToken.Kind.ID_TOKEN && session.createdMillis() <= revokedMillis;
     }
 
-    /// Returns when the next token expires. For a user of the provider without tokens, returns when
-    /// the user is deleted. Returns [Long#MAX_VALUE] if nothing is to expire.
+    /// Returns whether one of these tokens has expired. The provider gives the expiry of an ID
+    /// token as a date. All other tokens were requested for a duration.
+    public boolean hasExpired(AccessToken token, ExpiryTime now) {
+        return switch (token.kind()) {
+            case ID_TOKEN -> token.expiresMillis() <= now.dateMillis();
+            case PROGRAM, SESSION -> now.hasEnded(token.createdMillis(), token.expiresMillis());
+            case REPLACED -> now.hasEnded(rotationMillis(token), token.expiresMillis());
+        };
+    }
+
+    private long rotationMillis(AccessToken replaced) {
+        return tokens.stream()
+                .filter(each -> each.name().equals(replaced.name()))
+                .mapToLong(AccessToken::createdMillis)
+                .reduce(0, Math::max);
+    }
+
+    /// Returns whether a token has expired, or a user of the provider without tokens has been idle
+    /// for too long.
+    public boolean needsCleanUp(ExpiryTime now) {
+        return tokens.isEmpty()
+                ? isOfProvider() && now.hasEnded(signedInMillis, signedInMillis + IDLE_MILLIS_MAX)
+                : has(token -> hasExpired(token, now));
+    }
+
+    /// Returns the earliest date at which [#needsCleanUp] can be true, or [Long#MAX_VALUE] for never.
     public long nextExpiryMillis() {
         return tokens.stream()
                 .mapToLong(AccessToken::expiresMillis)

@@ -1,5 +1,6 @@
 package io.althing.store.cluster;
 
+import io.althing.store.data.ExpiryTime;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +40,9 @@ public record SiteState(
     }
 
     /// Returns the standbys that have reported within the last day.
-    public List<StandbyReport> standbysAt(long nowMillis) {
+    public List<StandbyReport> standbysAt(ExpiryTime now) {
         return standbys.stream()
-                .filter(each -> nowMillis - each.timeMillis() < FORGOTTEN_MILLIS)
+                .filter(each -> !now.hasEnded(each.timeMillis(), each.timeMillis() + FORGOTTEN_MILLIS))
                 .toList();
     }
 
@@ -83,9 +84,8 @@ public record SiteState(
         return with(role, history, true, successor, standbys);
     }
 
-    public SiteState with(StandbyReport report) {
-        Stream<StandbyReport> others =
-                standbysAt(report.timeMillis()).stream().filter(each -> each.clusterId() != report.clusterId());
+    public SiteState with(StandbyReport report, ExpiryTime now) {
+        Stream<StandbyReport> others = standbysAt(now).stream().filter(each -> each.clusterId() != report.clusterId());
         List<StandbyReport> all =
                 Stream.concat(Stream.of(report), others).limit(STANDBYS_MAX).toList();
         return with(role, history == 0 ? report.timeMillis() : history, isPredecessorRetired, successor, all);

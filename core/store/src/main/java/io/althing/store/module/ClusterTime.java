@@ -1,5 +1,6 @@
 package io.althing.store.module;
 
+import io.althing.store.data.ExpiryTime;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,7 +21,7 @@ import java.util.List;
 /// @param millis the steady time
 /// @param dates the date
 /// @param marks how the two scales have differed in the past, oldest first; empty at level 1
-public record ClusterTime(long millis, EntryTime dates, List<Mark> marks) {
+public record ClusterTime(long millis, EntryTime dates, List<Mark> marks) implements ExpiryTime {
     /// By how much the scales may move against each other, in either direction, before a new mark
     /// records that. The age of a timestamp is too low by up to twice this value.
     private static final long MARGIN_MILLIS = 25;
@@ -75,6 +76,21 @@ public record ClusterTime(long millis, EntryTime dates, List<Mark> marks) {
         return endOf(timestampMillis, lengthMillis) + (dates.millis() - millis);
     }
 
+    @Override
+    public long dateMillis() {
+        return dates.millis();
+    }
+
+    @Override
+    public boolean hasEnded(long timestampMillis, long endDateMillis) {
+        return endDateMillis <= dates.millis() && endOf(timestampMillis, endDateMillis - timestampMillis) <= millis;
+    }
+
+    /// Returns this time with another date. At feature level 1, the date replaces both scales.
+    public ClusterTime withDate(long dateMillis) {
+        return new ClusterTime(isSteady() ? millis : dateMillis, EntryTime.of(dateMillis), marks);
+    }
+
     /// Returns the latest timestamp that is provably at least `ageMillis` old.
     public long timestampAgo(long ageMillis) {
         long startMillis = millis - ageMillis;
@@ -104,9 +120,15 @@ public record ClusterTime(long millis, EntryTime dates, List<Mark> marks) {
     }
 
     /// Reverses [#dateOf], for a deadline that comes back from an export, possibly of another
-    /// cluster.
-    public long deadlineOf(long dateMillis) {
-        return !isSteady() || dateMillis == 0 ? dateMillis : Math.max(1, plus(dateMillis, -lagMillis()));
+    /// cluster. No jump of the date since the export makes the result earlier.
+    ///
+    /// @param timestampMillis a timestamp from before the export
+    public long deadlineOf(long dateMillis, long timestampMillis) {
+        if (!isSteady() || dateMillis == 0) {
+            return dateMillis;
+        }
+        long smallestLagMillis = Math.min(lagMillis(), timestampMillis - endOf(timestampMillis, 0));
+        return Math.max(1, plus(dateMillis, -smallestLagMillis));
     }
 
     /// Uses the last mark and not the current difference, which changes with each rounding.

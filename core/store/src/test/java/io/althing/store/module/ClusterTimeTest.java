@@ -2,6 +2,8 @@ package io.althing.store.module;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.store.cluster.SiteState;
+import io.althing.store.cluster.StandbyReport;
 import io.althing.store.encoding.TimeRows;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +37,7 @@ class ClusterTimeTest {
         assertThat(deadline - time.millis()).isEqualTo(HOUR / 2 - 1_000);
         assertThat(time.endOf(START, HOUR)).isEqualTo(deadline);
         assertThat(time.dateOf(deadline)).isEqualTo(time.dates().millis() + HOUR / 2 - 1_000);
-        assertThat(time.deadlineOf(time.dateOf(deadline))).isEqualTo(deadline);
+        assertThat(time.deadlineOf(START + HOUR, START)).isEqualTo(deadline);
         assertThat(time.dateOf(0)).isZero();
         assertThat(time.expectedAt(Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE);
     }
@@ -96,5 +98,15 @@ class ClusterTimeTest {
         }
 
         assertThat(errorsMillis).startsWith(-25L).endsWith(25L);
+    }
+
+    @Test
+    void aSilentStandbyIsForgottenOnlyAfterADayHasPassed() {
+        SiteState site = SiteState.INITIAL.with(new StandbyReport(7, List.of(), 1, 0, START), time);
+
+        pass(2 * DAY, DAY - 1);
+        assertThat(site.standbysAt(time)).hasSize(1);
+        pass(1, 1);
+        assertThat(site.standbysAt(time)).isEmpty();
     }
 }

@@ -37,7 +37,8 @@ public record StandbyMetrics(Member member) implements MetricsSource {
         out.gauge(
                 "althing_standby_report_age_seconds",
                 "At a primary, the time since each of its standbys has last reported.");
-        for (StandbyReport report : sites.isPrimary() ? sites.own().standbysAt(nowMillis) : List.<StandbyReport>of()) {
+        for (StandbyReport report :
+                sites.isPrimary() ? sites.own().standbysAt(member.time()) : List.<StandbyReport>of()) {
             out.sample(
                     Math.max(0, nowMillis - report.timeMillis()) / MILLIS,
                     "standby",

@@ -120,8 +120,7 @@ final class EtcdLogins {
             }
         };
         if (accessToken != 0) {
-            boolean isValid = AccessTokens.isOf(
-                    auth, name, password, member.majorityClock().millis());
+            boolean isValid = AccessTokens.isOf(auth, name, password, member.tokenTime());
             respond.accept(isValid ? PasswordCheck.CORRECT : PasswordCheck.WRONG);
         } else {
             submit(() ->

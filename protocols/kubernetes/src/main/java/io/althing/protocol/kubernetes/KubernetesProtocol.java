@@ -57,7 +57,7 @@ final class KubernetesProtocol implements Protocol {
         ObjectApis apis = ObjectApis.of(context);
         Supplier<AuthState> auth = () -> member.store().auth();
         var authorization = new Authorization(auth, apis.local());
-        var tokens = new SignedTokens(auth, member.majorityClock(), apis.local());
+        var tokens = new SignedTokens(auth, member::tokenTime, apis.local());
         var users = new RequestUsers(member, context.authentication("kubernetes"), tokens, authorization);
         ReadQueue parsing = context.newRequestQueue("kubernetes-parsing", PARSING_THREADS, PARSING_WAITING_MAX);
         var bodies = new BodyReader(parsing);

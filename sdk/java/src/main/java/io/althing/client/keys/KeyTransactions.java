@@ -73,7 +73,7 @@ public final class KeyTransactions {
                     // The body may have wrapped a conflict in its own exception, so check the failure that the
                     // transaction recorded.
                     failure = transaction.end();
-                    if (failure == null || !KeyFailures.isRepeatable(failure)) {
+                    if (failure == null || !run.isRepeatable(failure)) {
                         isReachable = !(failure instanceof UnavailableException);
                         throw e;
                     }
@@ -106,10 +106,13 @@ public final class KeyTransactions {
     }
 
     private static void prepareRepetition(TransactionRun run, AlthingException failure, int attempt) {
-        if (!KeyFailures.isRepeatable(failure)) {
+        if (!run.isRepeatable(failure)) {
             throw failure;
         }
         if (attempt >= run.options.attemptsMax() || run.time.leftMillis() <= 0) {
+            if (KeyFailures.has(failure, "TIMED_OUT")) {
+                throw failure;
+            }
             String text = "the transaction did not commit in " + attempt + (attempt == 1 ? " attempt" : " attempts")
                     + ", and nothing was written. The last one ended with: " + failure.getMessage();
             throw failure instanceof CompactedException
@@ -121,6 +124,8 @@ public final class KeyTransactions {
         }
         if (KeyFailures.has(failure, "DEADLOCK") || KeyFailures.has(failure, "ENDED")) {
             run.renew();
+        } else if (KeyFailures.has(failure, "TIMED_OUT")) {
+            run.renewDeadline();
         }
         if (!run.hasLocks() || attempt > 1) {
             run.time.pause(attempt - 1);

@@ -7,6 +7,7 @@ import io.althing.api.v1.LockKeyRequest;
 import io.althing.api.v1.LockKeyResponse;
 import io.althing.api.v1.ReadKeysRequest;
 import io.althing.api.v1.ReadKeysResponse;
+import io.althing.client.error.AlthingException;
 import io.althing.client.kv.Bytes;
 import java.util.HashSet;
 import java.util.Set;
@@ -103,6 +104,18 @@ final class TransactionRun {
     void renew() {
         release(true);
         id = home.network().randomId();
+    }
+
+    /// Returns whether another attempt can succeed after a failure. The deadline that the cluster
+    /// checks is a date, which comes early if its clocks jump. Only [#time] ends the transaction.
+    boolean isRepeatable(AlthingException failure) {
+        return KeyFailures.isRepeatable(failure) || (KeyFailures.has(failure, "TIMED_OUT") && time.leftMillis() > 0);
+    }
+
+    /// Works like [#renew], and also lets the next read set a new deadline for the remaining time.
+    void renewDeadline() {
+        renew();
+        deadlineMillis = 0;
     }
 
     /// Releases the locks. If that fails, they end at the deadline.

@@ -27,6 +27,10 @@ public final class KeyOutcomes {
     /// batches.
     private static final long ROUNDING_MILLIS = 1_000;
 
+    /// The longest time from the start of a transaction to the deletion of its outcome. The start
+    /// is not known, so this period is what must have provably passed.
+    private static final long LIFE_MILLIS = KeysLimits.TIMEOUT_MAX.toMillis() + KEPT_MILLIS + ROUNDING_MILLIS;
+
     private KeyOutcomes() {}
 
     private static long forgetMillis(TxId transaction) {
@@ -39,12 +43,12 @@ public final class KeyOutcomes {
         return dateMillis == Long.MAX_VALUE
                 ? dateMillis
                 : Math.max(
-                        keys.time().expectedAt(dateMillis), keys.time().endOf(dateMillis - KEPT_MILLIS, KEPT_MILLIS));
+                        keys.time().expectedAt(dateMillis), keys.time().endOf(dateMillis - LIFE_MILLIS, LIFE_MILLIS));
     }
 
     /// Deletes the outcomes that are old enough both by the date and by the steady time.
     static void deleteOld(Workspace keys, int limit) {
-        long dateMillis = Math.min(keys.dateMillis(), keys.time().timestampAgo(KEPT_MILLIS) + KEPT_MILLIS);
+        long dateMillis = Math.min(keys.dateMillis(), keys.time().timestampAgo(LIFE_MILLIS) + LIFE_MILLIS);
         Timer.run(KeysTables.OUTCOMES.all().through(dateMillis), keys, limit, _ -> {});
     }
 

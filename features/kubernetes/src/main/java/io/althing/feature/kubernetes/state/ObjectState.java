@@ -170,7 +170,8 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
             var condition = new Condition(old == null ? 0 : old.modRevision(), ObjectMark.RULES.revision(keys), 0);
             long lifeMillis = wanted.expiryMillis() == 0
                     ? 0
-                    : Math.max(1, keys.time().deadlineOf(wanted.expiryMillis()) - keys.timeMillis());
+                    : Math.max(
+                            1, keys.time().deadlineOf(wanted.expiryMillis(), wanted.timeMillis()) - keys.timeMillis());
             var put = new Put(key, condition, wanted.user(), wanted.content(), lifeMillis, null);
             TeamRestore.require(
                     put(put, keys) instanceof ObjectOutcome.Applied,

@@ -7,6 +7,8 @@ import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.Timestamps;
+import io.althing.store.module.ClusterTime;
+import io.althing.store.module.EntryTime;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -59,5 +61,10 @@ public final class ExampleObjects {
             }
         }
         return events;
+    }
+
+    /// Returns a time whose date has jumped a day past [#NOW], while only `passedMillis` have passed.
+    public static ClusterTime afterJump(long passedMillis) {
+        return ClusterTime.of(EntryTime.of(NOW)).next(new EntryTime(NOW + 86_400_000, 0, 0, passedMillis));
     }
 }

@@ -18,6 +18,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -31,6 +32,10 @@ public final class PodWorker {
     private final List<ContainerWorker> inits;
     private final List<ContainerWorker> containers;
     private final long startMillis;
+
+    /// The start on the monotonic clock, so that a jump of the wall clock does not end the pod.
+    private final long startNanos;
+
     private final boolean wasFinished;
     private volatile long killNanos = System.nanoTime() + Wakeups.FOREVER.toNanos();
     private volatile boolean isStopping;
@@ -48,6 +53,7 @@ public final class PodWorker {
         this.containers = workers(pod.at("/spec/containers"), false);
         long reportedMillis = Timestamps.millis(pod.at("/status/startTime"));
         this.startMillis = reportedMillis > 0 ? reportedMillis : System.currentTimeMillis();
+        this.startNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() - startMillis);
         this.wasFinished = isFinished(pod);
     }
 
@@ -165,7 +171,7 @@ public final class PodWorker {
 
     private boolean pause(BooleanSupplier condition) {
         long deadlineSeconds = setup.pod().at("/spec/activeDeadlineSeconds").asLong(Integer.MAX_VALUE);
-        Duration left = Duration.ofSeconds(deadlineSeconds).minusMillis(System.currentTimeMillis() - startMillis);
+        Duration left = Duration.ofSeconds(deadlineSeconds).minusNanos(System.nanoTime() - startNanos);
         if (!left.isPositive() && !isStopping) {
             isDeadlineExceeded = true;
             setup.host().events().accept(NodeEvent.normal(pod(), "", "DeadlineExceeded", PodStatuses.DEADLINE_MESSAGE));

@@ -149,7 +149,7 @@ public final class AccessKeys {
         var user = userOfTeam(auth, request, application);
         String signature = authorization.substring(authorization.indexOf(':') + 1);
         if (user != null
-                && AccessTokens.signer(user, clock.millis(), key -> isSigned(request, key, signature))
+                && AccessTokens.signer(user, member.tokenTime(), key -> isSigned(request, key, signature))
                         instanceof Caller caller) {
             return caller;
         }

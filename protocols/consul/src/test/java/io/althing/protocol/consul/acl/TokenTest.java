@@ -16,7 +16,6 @@ import io.althing.store.data.KeyRange;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -231,14 +230,15 @@ class TokenTest {
         var authState = CONSUL.member.store().auth();
         User ann = authState.users().get("ann");
         Duration life = Duration.ofHours(1);
-        InstantSource earlier = InstantSource.offset(InstantSource.system(), life.multipliedBy(-2));
-        String expired = new HmacTokenProvider(earlier, life).issue(authState, ann);
+        var now = CONSUL.member.tokenTime();
+        var earlier = now.withDate(now.dates().millis() - 2 * life.toMillis());
+        String expired = new HmacTokenProvider(() -> earlier, life).issue(authState, ann);
         String before = get("/v1/catalog/service/web", "root:1").body();
         HttpResponse<String> refused = register("web", expired);
         assertThat(refused.statusCode()).isEqualTo(403);
         assertThat(refused.body()).isEqualTo("ACL not found");
         assertThat(get("/v1/catalog/service/web", "root:1").body()).isEqualTo(before);
-        String valid = new HmacTokenProvider(InstantSource.system(), life).issue(authState, ann);
+        String valid = new HmacTokenProvider(() -> now, life).issue(authState, ann);
         assertThat(register("web", valid).statusCode()).isEqualTo(200);
     }
 

@@ -15,9 +15,9 @@ import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.data.Limit;
+import io.althing.store.module.ClusterTime;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -75,10 +75,10 @@ public final class SignedTokens {
     }
 
     private final Supplier<AuthState> auth;
-    private final InstantSource clock;
+    private final Supplier<ClusterTime> clock;
     private final LocalObjects objects;
 
-    public SignedTokens(Supplier<AuthState> auth, InstantSource clock, LocalObjects objects) {
+    public SignedTokens(Supplier<AuthState> auth, Supplier<ClusterTime> clock, LocalObjects objects) {
         this.auth = auth;
         this.clock = clock;
         this.objects = objects;
@@ -122,7 +122,7 @@ public final class SignedTokens {
             throw ApiStatusException.badRequest(
                     "this restored cluster has no key for tokens yet: log in once with ctl");
         }
-        long now = clock.instant().getEpochSecond();
+        long now = clock.get().dateMillis() / 1_000;
         claims.put("iss", AUDIENCE)
                 .put("sub", subject)
                 .put("iat", now)
@@ -147,7 +147,9 @@ public final class SignedTokens {
                     "the token is from another cluster, or from before authentication was enabled: get a new one");
         }
         JsonNode claims = ObjectJson.parse(Base64.getUrlDecoder().decode(token.substring(HEADER.length(), end)));
-        if (clock.instant().getEpochSecond() >= claims.path("exp").asLong()) {
+        if (clock.get()
+                .hasEnded(
+                        claims.path("iat").asLong() * 1_000, claims.path("exp").asLong() * 1_000)) {
             throw StatusResponses.unauthorized("the token has expired: get a new one");
         }
         return new TokenClaims(

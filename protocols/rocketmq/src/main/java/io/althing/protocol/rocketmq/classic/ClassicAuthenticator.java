@@ -46,8 +46,8 @@ final class ClassicAuthenticator {
         });
         signed.writeBytes(request.body().array());
         var user = member.store().auth().user(request.text("AccessKey", ""));
-        Caller signer = SigningSecrets.signerInBase64(
-                user, member.majorityClock().millis(), signed.toByteArray(), request.text(SIGNATURE));
+        Caller signer =
+                SigningSecrets.signerInBase64(user, member.tokenTime(), signed.toByteArray(), request.text(SIGNATURE));
         if (signer == null) {
             throw RemotingResult.FORBIDDEN.because("the signature is not valid: the access key must be the name of a"
                     + " user, and the secret the one that this cluster shows for it, or one of its tokens");

@@ -82,7 +82,7 @@ public final class RocketMqAuthenticator {
         }
         checkTime(headers.dateTime());
         Caller signer = SigningSecrets.signer(
-                auth.user(parts.group(1)), member.majorityClock().millis(), headers.dateTime(), parts.group(2));
+                auth.user(parts.group(1)), member.tokenTime(), headers.dateTime(), parts.group(2));
         if (signer == null) {
             throw unauthorized("the signature is not valid: the access key must be the name of a user, and the secret"
                     + " the one that this cluster shows for it, or one of its tokens");

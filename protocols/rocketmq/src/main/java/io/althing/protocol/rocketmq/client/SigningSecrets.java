@@ -3,6 +3,7 @@ package io.althing.protocol.rocketmq.client;
 import io.althing.platform.authentication.AccessTokens;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
+import io.althing.store.module.ClusterTime;
 import java.nio.charset.StandardCharsets;
 import java.security.InvalidKeyException;
 import java.security.MessageDigest;
@@ -32,11 +33,11 @@ public final class SigningSecrets {
     }
 
     /// Returns the caller who has signed a text, or null if the signature is not valid.
-    static @Nullable Caller signer(@Nullable User user, long nowMillis, String text, String signature) {
+    static @Nullable Caller signer(@Nullable User user, ClusterTime now, String text, String signature) {
         byte[] given = signature.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.US_ASCII);
         return signer(
                 user,
-                nowMillis,
+                now,
                 key -> MessageDigest.isEqual(
                         HexFormat.of()
                                 .formatHex(mac(SIGNATURES, key, utf8(text)))
@@ -47,21 +48,21 @@ public final class SigningSecrets {
     /// Returns the caller who has signed the bytes of a request, or null if the signature is not
     /// valid. Classic clients sign the whole request, and send the signature in Base64.
     public static @Nullable Caller signerInBase64(
-            @Nullable User user, long nowMillis, byte[] request, String signature) {
+            @Nullable User user, ClusterTime now, byte[] request, String signature) {
         byte[] given = signature.getBytes(StandardCharsets.US_ASCII);
         return signer(
                 user,
-                nowMillis,
+                now,
                 key -> MessageDigest.isEqual(Base64.getEncoder().encode(mac(SIGNATURES, key, request)), given));
     }
 
-    private static @Nullable Caller signer(@Nullable User user, long nowMillis, Predicate<byte[]> isSignedWith) {
+    private static @Nullable Caller signer(@Nullable User user, ClusterTime now, Predicate<byte[]> isSignedWith) {
         if (user == null) {
             return null;
         }
         return user.hasPassword() && isSignedWith.test(utf8(secretOf(user)))
                 ? Caller.of(user.name())
-                : AccessTokens.signer(user, nowMillis, isSignedWith);
+                : AccessTokens.signer(user, now, isSignedWith);
     }
 
     private static byte[] utf8(String text) {

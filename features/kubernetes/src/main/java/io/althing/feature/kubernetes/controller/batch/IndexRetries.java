@@ -3,6 +3,7 @@ package io.althing.feature.kubernetes.controller.batch;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.store.module.ClusterTime;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -19,6 +20,7 @@ final class IndexRetries {
 
     private static final Retry FIRST_RUN = new Retry(0, 0, 0);
 
+    private final ClusterTime time;
     private final JsonNode limit;
 
     /// For each index that was retried, the number of runs before its newest pod.
@@ -26,7 +28,8 @@ final class IndexRetries {
 
     private final Map<Integer, Retry> waiting = new HashMap<>();
 
-    IndexRetries(JsonNode job, Supplier<Stream<ObjectNode>> pods) {
+    IndexRetries(JsonNode job, Supplier<Stream<ObjectNode>> pods, ClusterTime time) {
+        this.time = time;
         this.limit = job.at("/spec/backoffLimitPerIndex");
         if (isOn()) {
             pods.get()
@@ -64,7 +67,7 @@ final class IndexRetries {
                 new Retry(
                         number(pod, FAILURES) + (isIgnored ? 0 : 1),
                         number(pod, IGNORED) + (isIgnored ? 1 : 0),
-                        JobPods.endMillis(pod) + JobRun.backOffMillis(earlierRuns(pod) + 1)));
+                        time.endDateOf(JobPods.endMillis(pod), JobRun.backOffMillis(earlierRuns(pod) + 1))));
         return true;
     }
 

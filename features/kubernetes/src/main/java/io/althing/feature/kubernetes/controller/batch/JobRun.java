@@ -62,9 +62,9 @@ final class JobRun {
         this.spec = job.path("spec");
         this.pods = pods;
         this.time = time;
-        this.nowMillis = time.dates().millis();
+        this.nowMillis = time.dateMillis();
         this.status = StatusConditions.statusOf(job);
-        this.retries = new IndexRetries(job, pods);
+        this.retries = new IndexRetries(job, pods, time);
         this.tally = new JobTally(job, status, retries);
         // Count in a single pass. A pod that ends between two passes would be neither active nor finished.
         pods.get().forEach(this::count);
@@ -276,6 +276,6 @@ final class JobRun {
                 .mapToLong(JobPods::endMillis)
                 .filter(millis -> millis >= successMillis)
                 .summaryStatistics();
-        return failures.getCount() == 0 ? 0 : failures.getMax() + backOffMillis(failures.getCount());
+        return failures.getCount() == 0 ? 0 : time.endDateOf(failures.getMax(), backOffMillis(failures.getCount()));
     }
 }

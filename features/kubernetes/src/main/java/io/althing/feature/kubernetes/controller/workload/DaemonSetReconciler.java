@@ -75,7 +75,7 @@ public final class DaemonSetReconciler implements ObjectReconciler {
             return context.run(key, set, preparation);
         }
         creator.settle(set);
-        var step = new DaemonSetStep(objects, set, history, context.nowMillis());
+        var step = new DaemonSetStep(objects, set, history, context.time());
         List<ObjectNode> newPods = step.newPods;
         context.rest(key, step.nodeCount / NODES_PER_MILLI_OF_REST);
         return context.run(key, set, step.plan).thenCompose(_ -> creator.create(set, newPods));

@@ -13,6 +13,7 @@ import io.althing.feature.kubernetes.controller.WritePlan;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.scheduler.NodeEligibility;
+import io.althing.store.module.ClusterTime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -42,6 +43,7 @@ final class DaemonSetStep {
 
     private final ObjectNode set;
     private final String revision;
+    private final ClusterTime time;
     private final long nowMillis;
     private final int podsMax;
     private final ObjectNode prototype;
@@ -66,15 +68,16 @@ final class DaemonSetStep {
         }
     }
 
-    DaemonSetStep(ObjectLookup objects, ObjectNode set, TemplateHistory history, long nowMillis) {
+    DaemonSetStep(ObjectLookup objects, ObjectNode set, TemplateHistory history, ClusterTime time) {
         this.set = set;
         this.revision = history.labelOf(history.latest());
-        this.nowMillis = nowMillis;
+        this.time = time;
+        this.nowMillis = time.dateMillis();
         this.podsMax = PodCreator.countMax(set);
         this.prototype = prototype();
         Map<String, List<PodSummary>> byNode = new TreeMap<>();
         Set<String> used = new HashSet<>();
-        PodSummary.forEach(objects, set, (pod, summary) -> {
+        PodSummary.forEach(objects, set, time, (pod, summary) -> {
             byNode.computeIfAbsent(nodeOf(pod), _ -> new ArrayList<>()).add(summary);
             used.add(summary.revision());
         });
@@ -144,7 +147,7 @@ final class DaemonSetStep {
         PodSummary outdated = null;
         for (PodSummary pod : pods.stream().filter(each -> !each.isDeleting()).toList()) {
             boolean isUpdated = pod.revision().equals(revision);
-            long replacementMillis = Metadata.creationMillis(pod.reference()) + REPLACEMENT_MILLIS;
+            long replacementMillis = time.endDateOf(Metadata.creationMillis(pod.reference()), REPLACEMENT_MILLIS);
             if (pod.hasEnded() && replacementMillis > nowMillis) {
                 plan.againAt(replacementMillis);
             } else if (pod.hasEnded() || (isUpdated ? updated : outdated) != null) {

@@ -56,6 +56,6 @@ public final class DeploymentReconciler implements ObjectReconciler {
         return context.run(
                 key,
                 deployment,
-                adoption.steps().isEmpty() ? Rollout.plan(deployment, objects, context.nowMillis()) : adoption);
+                adoption.steps().isEmpty() ? Rollout.plan(deployment, objects, context.time()) : adoption);
     }
 }

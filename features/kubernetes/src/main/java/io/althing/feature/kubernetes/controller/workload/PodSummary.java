@@ -9,6 +9,7 @@ import io.althing.feature.kubernetes.controller.PodFacts;
 import io.althing.feature.kubernetes.controller.WritePlan;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectMemory;
+import io.althing.store.module.ClusterTime;
 import java.util.Iterator;
 import java.util.function.BiConsumer;
 
@@ -26,31 +27,40 @@ record PodSummary(
         boolean hasEnded,
         boolean isReady,
         long availableMillis) {
-    static PodSummary of(ObjectNode pod, JsonNode owner) {
+    static PodSummary of(ObjectNode pod, JsonNode owner, ClusterTime time) {
         ObjectNode reference = PODS.newObject(Metadata.namespace(pod), Metadata.name(pod));
         Metadata.of(reference)
                 .put("uid", Metadata.uid(pod))
                 .put("resourceVersion", Long.toString(Metadata.revision(pod)))
                 .put("creationTimestamp", pod.at("/metadata/creationTimestamp").asText());
         boolean isReady = PodFacts.isReady(pod) && !PodFacts.hasEnded(pod);
-        long waitMillis = owner.at("/spec/minReadySeconds").asLong() * 1000;
         return new PodSummary(
                 reference,
                 pod.at("/metadata/labels").path(TemplateHistory.POD_LABEL).asText(),
                 Metadata.isDeleting(pod),
                 PodFacts.hasEnded(pod),
                 isReady,
-                !isReady ? Long.MAX_VALUE : waitMillis == 0 ? 0 : PodFacts.readyMillis(pod) + waitMillis);
+                availableMillis(owner, pod, time));
+    }
+
+    /// Returns the date from which a pod counts as available; [Long#MAX_VALUE] if it is not ready.
+    static long availableMillis(JsonNode owner, JsonNode pod, ClusterTime time) {
+        if (!PodFacts.isReady(pod) || PodFacts.hasEnded(pod)) {
+            return Long.MAX_VALUE;
+        }
+        long waitMillis = owner.at("/spec/minReadySeconds").asLong() * 1000;
+        return waitMillis == 0 ? 0 : time.endDateOf(PodFacts.readyMillis(pod), waitMillis);
     }
 
     /// Passes a summary of each of the owner's pods to a consumer, together with the pod.
     ///
     /// @throws ObjectLookup.TooManyObjectsException if the summaries take too much memory
-    static void forEach(ObjectLookup objects, JsonNode owner, BiConsumer<ObjectNode, PodSummary> consumer) {
+    static void forEach(
+            ObjectLookup objects, JsonNode owner, ClusterTime time, BiConsumer<ObjectNode, PodSummary> consumer) {
         long bytes = 0;
         for (Iterator<ObjectNode> pods = objects.controlledBy(owner, PODS).iterator(); pods.hasNext(); ) {
             ObjectNode pod = pods.next();
-            PodSummary summary = of(pod, owner);
+            PodSummary summary = of(pod, owner, time);
             bytes += ObjectMemory.of(summary.reference);
             if (bytes > objects.gatherBytesMax()) {
                 throw new ObjectLookup.TooManyObjectsException("the object is not reconciled, because it has too many "

@@ -16,6 +16,7 @@ import io.althing.feature.kubernetes.controller.WritePlan;
 import io.althing.feature.kubernetes.object.LabelSelector;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.store.module.ClusterTime;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -106,10 +107,12 @@ public final class ReplicaSetReconciler implements ObjectReconciler {
     }
 
     private CompletableFuture<?> remove(ObjectNode set, int count) {
-        long nowMillis = context.nowMillis();
+        ClusterTime time = context.time();
+        long nowMillis = time.dateMillis();
         List<ObjectNode> removed = count == 0
                 ? List.of()
-                : RemovalOrder.first(count, () -> activePods(set), pod -> availableMillis(set, pod) <= nowMillis);
+                : RemovalOrder.first(
+                        count, () -> activePods(set), pod -> PodSummary.availableMillis(set, pod, time) <= nowMillis);
         return CompletableFuture.allOf(removed.stream()
                 .map(pod -> context.run(
                         REPLICA_SETS.keyOf(set),
@@ -120,21 +123,13 @@ public final class ReplicaSetReconciler implements ObjectReconciler {
                 .toArray(CompletableFuture<?>[]::new));
     }
 
-    /// Returns the time from which a pod counts as available; [Long#MAX_VALUE] if it is not ready.
-    private static long availableMillis(JsonNode set, JsonNode pod) {
-        long waitMillis = set.path("spec").path("minReadySeconds").asLong() * 1000;
-        if (!PodFacts.isReady(pod)) {
-            return Long.MAX_VALUE;
-        }
-        return waitMillis == 0 ? 0 : PodFacts.readyMillis(pod) + waitMillis;
-    }
-
     /// Returns the plan that updates the status of a ReplicaSet.
     ///
     /// @param reason the reason why pods could not be created or deleted; empty if there was no
     ///     failure
     private WritePlan statusPlan(ObjectNode set, String reason, String message) {
-        long nowMillis = context.nowMillis();
+        ClusterTime time = context.time();
+        long nowMillis = time.dateMillis();
         var plan = new WritePlan();
         var labels = LabelSelector.ofLabels(set.at("/spec/template/metadata/labels"));
         int replicas = 0;
@@ -146,7 +141,7 @@ public final class ReplicaSetReconciler implements ObjectReconciler {
             replicas++;
             labeled += labels.selects(pod) ? 1 : 0;
             ready += PodFacts.isReady(pod) ? 1 : 0;
-            long availableMillis = availableMillis(set, pod);
+            long availableMillis = PodSummary.availableMillis(set, pod, time);
             if (availableMillis <= nowMillis) {
                 available++;
             } else {

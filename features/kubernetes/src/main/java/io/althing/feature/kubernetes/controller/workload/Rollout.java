@@ -11,6 +11,7 @@ import io.althing.feature.kubernetes.controller.PodFacts;
 import io.althing.feature.kubernetes.controller.StatusConditions;
 import io.althing.feature.kubernetes.controller.WritePlan;
 import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.store.module.ClusterTime;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -46,14 +47,14 @@ final class Rollout {
         this.all = Stream.concat(old.stream(), Stream.of(current)).toList();
     }
 
-    static WritePlan plan(ObjectNode deployment, ObjectLookup objects, long nowMillis) {
+    static WritePlan plan(ObjectNode deployment, ObjectLookup objects, ClusterTime time) {
         var rollout = new Rollout(deployment, objects);
-        rollout.decide(nowMillis);
+        rollout.decide(time);
         return rollout.plan;
     }
 
-    private void decide(long nowMillis) {
-        ObjectNode status = RolloutStatus.of(deployment, all, nowMillis);
+    private void decide(ClusterTime time) {
+        ObjectNode status = RolloutStatus.of(deployment, all, time);
         if (!exists(current) && objects.get(REPLICA_SETS.keyOf(current)) != null) {
             ObjectNode before = StatusConditions.statusOf(deployment);
             plan.status(
@@ -72,7 +73,7 @@ final class Rollout {
             return;
         }
         // Write the status first, so that a rollout whose other writes are rejected still reaches its deadline.
-        plan.status(DEPLOYMENTS, deployment, status).againAt(RolloutStatus.deadlineMillis(deployment, status));
+        plan.status(DEPLOYMENTS, deployment, status).againAt(RolloutStatus.deadlineMillis(deployment, status, time));
         if (Metadata.isDeleting(deployment)) {
             return;
         }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.controller.StatusConditions;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.Timestamps;
+import io.althing.store.module.ClusterTime;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -19,7 +20,8 @@ final class RolloutStatus {
     /// Returns the new status of a Deployment.
     ///
     /// @param sets the ReplicaSets of the Deployment; the last one has the current template
-    static ObjectNode of(ObjectNode deployment, List<ObjectNode> sets, long nowMillis) {
+    static ObjectNode of(ObjectNode deployment, List<ObjectNode> sets, ClusterTime time) {
+        long nowMillis = time.dateMillis();
         ObjectNode status =
                 StatusConditions.statusOf(deployment).put("observedGeneration", Metadata.generation(deployment));
         for (String count : List.of("replicas", "readyReplicas", "availableReplicas")) {
@@ -49,7 +51,7 @@ final class RolloutStatus {
                     "Deployment does not have minimum availability.",
                     nowMillis);
         }
-        setProgress(deployment, status, "ReplicaSet \"" + Metadata.name(sets.getLast()) + "\" ", nowMillis);
+        setProgress(deployment, status, "ReplicaSet \"" + Metadata.name(sets.getLast()) + "\" ", time);
         sets.reversed().stream()
                 .map(set -> StatusConditions.find(set.path("status"), "ReplicaFailure"))
                 .filter(JsonNode::isObject)
@@ -76,7 +78,8 @@ final class RolloutStatus {
     ///
     /// @param subject the start of the condition's message. It names the current ReplicaSet, and so
     ///     shows whether an existing condition belongs to this rollout
-    private static void setProgress(ObjectNode deployment, ObjectNode status, String subject, long nowMillis) {
+    private static void setProgress(ObjectNode deployment, ObjectNode status, String subject, ClusterTime time) {
+        long nowMillis = time.dateMillis();
         JsonNode before = StatusConditions.find(status, PROGRESSING);
         boolean isSameRollout = before.path("message").asText().startsWith(subject);
         if (deployment.path("spec").path("paused").asBoolean()) {
@@ -87,7 +90,7 @@ final class RolloutStatus {
         } else if (!isSameRollout || hasProgressed(deployment.path("status"), status)) {
             set(status, PROGRESSING, "True", UPDATED, subject + "is progressing.", nowMillis)
                     .put("lastUpdateTime", Timestamps.seconds(nowMillis));
-        } else if (deadlineMillis(deployment, status) <= nowMillis) {
+        } else if (deadlineMillis(deployment, status, time) <= nowMillis) {
             set(
                     status,
                     PROGRESSING,
@@ -117,12 +120,12 @@ final class RolloutStatus {
 
     /// Returns the time at which the rollout fails unless it makes progress; [Long#MAX_VALUE] if no
     /// rollout is in progress.
-    static long deadlineMillis(JsonNode deployment, JsonNode status) {
+    static long deadlineMillis(JsonNode deployment, JsonNode status, ClusterTime time) {
         JsonNode progress = StatusConditions.find(status, PROGRESSING);
         long seconds = deployment.path("spec").path("progressDeadlineSeconds").asLong(Integer.MAX_VALUE);
         // Add one second, because `lastUpdateTime` is rounded down to whole seconds.
         return progress.path("reason").asText().equals(UPDATED)
-                ? Timestamps.millis(progress.path("lastUpdateTime")) + (seconds + 1) * 1000
+                ? time.endDateOf(Timestamps.millis(progress.path("lastUpdateTime")), (seconds + 1) * 1000)
                 : Long.MAX_VALUE;
     }
 

@@ -64,7 +64,7 @@ public final class StatefulSetReconciler implements ObjectReconciler {
         if (!preparation.steps().isEmpty()) {
             return context.run(key, set, preparation);
         }
-        var step = new StatefulSetStep(objects, set, history, context.nowMillis());
+        var step = new StatefulSetStep(objects, set, history, context.time());
         List<ObjectNode> newPods = step.newPods;
         context.rest(key, step.costMillis());
         return context.run(key, set, step.plan).thenCompose(_ -> creator.create(set, newPods));

@@ -8,6 +8,7 @@ import io.althing.feature.kubernetes.controller.ObjectLookup;
 import io.althing.feature.kubernetes.controller.StatusConditions;
 import io.althing.feature.kubernetes.controller.WritePlan;
 import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.store.module.ClusterTime;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -44,19 +45,19 @@ final class StatefulSetStep {
     private final ObjectNode current;
     private final NavigableMap<Long, PodSummary> pods = new TreeMap<>();
 
-    StatefulSetStep(ObjectLookup objects, ObjectNode set, TemplateHistory history, long nowMillis) {
+    StatefulSetStep(ObjectLookup objects, ObjectNode set, TemplateHistory history, ClusterTime time) {
         this.plan = new WritePlan(objects);
         this.set = set;
         this.history = history;
         this.claims = new StatefulClaims(objects, set);
-        this.nowMillis = nowMillis;
+        this.nowMillis = time.dateMillis();
         this.podsMax = PodCreator.countMax(set);
         this.first = set.at("/spec/ordinals/start").asLong();
         this.end = first + set.at("/spec/replicas").asLong();
         this.isOrdered = !set.at("/spec/podManagementPolicy").asText().equals("Parallel");
         this.isRolling = !set.at("/spec/updateStrategy/type").asText().equals("OnDelete");
         this.current = history.namedOrLatest(set.at("/status/currentRevision").asText());
-        PodSummary.forEach(objects, set, (pod, summary) -> pods.put(ordinalOf(set, pod), summary));
+        PodSummary.forEach(objects, set, time, (pod, summary) -> pods.put(ordinalOf(set, pod), summary));
         pods.remove(-1L);
         writeStatus();
         if (updateClaims() && createMissing() && removeSurplus() && isRolling) {

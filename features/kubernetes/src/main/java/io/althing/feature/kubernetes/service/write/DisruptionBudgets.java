@@ -10,6 +10,7 @@ import io.althing.feature.kubernetes.object.LabelSelector;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.Timestamps;
+import io.althing.store.module.ClusterTime;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -49,7 +50,8 @@ final class DisruptionBudgets {
     /// Returns a copy of a budget with the pod added to `status.disruptedPods`.
     ///
     /// @throws ApiStatusException 429 if too few pods would be ready without this pod
-    static ObjectNode charge(LocalObjects objects, ObjectNode budget, ObjectNode pod, long nowMillis) {
+    static ObjectNode charge(LocalObjects objects, ObjectNode budget, ObjectNode pod, ClusterTime time) {
+        long nowMillis = time.dateMillis();
         JsonNode spec = budget.path("spec");
         Iterator<ObjectNode> pods = objects.scan(ApiResource.PODS, Metadata.namespace(pod))
                 .filter(LabelSelector.of(spec.path("selector"))::selects)
@@ -57,6 +59,7 @@ final class DisruptionBudgets {
         ObjectNode charged = budget.deepCopy();
         ObjectNode entries = charged.withObjectProperty("status").putObject("disruptedPods");
         entries.put(Metadata.name(pod), Timestamps.seconds(nowMillis));
+        long oldMillis = Math.min(nowMillis - ENTRY_LIFE.toMillis(), time.timestampAgo(ENTRY_LIFE.toMillis()));
         long othersReady = 0;
         int selected = 0;
         while (pods.hasNext()) {
@@ -67,7 +70,7 @@ final class DisruptionBudgets {
                 continue;
             }
             JsonNode entry = budget.at("/status/disruptedPods").path(name);
-            long since = Math.max(Metadata.creationMillis(other), nowMillis - ENTRY_LIFE.toMillis());
+            long since = Math.max(Metadata.creationMillis(other), oldMillis);
             if (entry.isTextual() && Timestamps.millis(entry) >= since) {
                 entries.set(name, entry);
             } else {

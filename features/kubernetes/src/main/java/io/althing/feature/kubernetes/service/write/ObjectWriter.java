@@ -19,6 +19,7 @@ import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.feature.kubernetes.schema.TypeSchema;
 import io.althing.feature.kubernetes.service.read.ObjectReader;
 import io.althing.feature.kubernetes.service.storage.ClusterFailures;
+import io.althing.store.module.ClusterTime;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -298,14 +299,13 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
 
     private CompletableFuture<?> chargeBudgets(WriteTarget evicted, WriteOptions options) {
         ObjectNode pod = evicted.existing();
+        ClusterTime time = reader.objects().member().time().withDate(evicted.nowMillis());
         List<ObjectNode> budgets = DisruptionBudgets.of(reader.objects(), pod);
         // Check the other budgets first, so that a rejection by one budget leaves no entry in another.
-        budgets.stream()
-                .skip(1)
-                .forEach(each -> DisruptionBudgets.charge(reader.objects(), each, pod, evicted.nowMillis()));
+        budgets.stream().skip(1).forEach(each -> DisruptionBudgets.charge(reader.objects(), each, pod, time));
         Function<WriteSteps, CompletableFuture<PlannedWrite>> charge =
                 steps -> steps.target().old() instanceof ObjectNode budget
-                        ? steps.store(DisruptionBudgets.charge(reader.objects(), budget, pod, evicted.nowMillis()))
+                        ? steps.store(DisruptionBudgets.charge(reader.objects(), budget, pod, time))
                         : CompletableFuture.completedFuture(new PlannedWrite(null, ObjectJson.object(), false, true));
         CompletableFuture<?> charged = CompletableFuture.completedFuture(pod);
         for (ObjectNode budget : budgets) {

@@ -18,6 +18,8 @@ import io.althing.store.module.ClusterTime;
 import io.althing.store.module.EntryTime;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JobRunTest {
     private final ExampleStore store = new ExampleStore();
@@ -199,5 +201,18 @@ class JobRunTest {
 
     private static ClusterTime at(long millis) {
         return ClusterTime.of(EntryTime.of(millis));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'backoffLimit':5", "'backoffLimit':5,'completionMode':'Indexed','backoffLimitPerIndex':5"})
+    void aJumpOfTheDateEndsNoBackOff(String limits) {
+        start("'completions':1," + limits);
+        exit(active().getFirst(), 1);
+        settle(NOW);
+
+        assertThat(new JobRun(job(), store.list(PODS)::stream, ExampleObjects.afterJump(9_999)).newPods)
+                .isEmpty();
+        assertThat(new JobRun(job(), store.list(PODS)::stream, ExampleObjects.afterJump(10_000)).newPods)
+                .hasSize(1);
     }
 }

@@ -14,6 +14,8 @@ import io.althing.feature.kubernetes.controller.Owners;
 import io.althing.feature.kubernetes.controller.PodFacts;
 import io.althing.feature.kubernetes.controller.StatusConditions;
 import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.store.module.ClusterTime;
+import io.althing.store.module.EntryTime;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -50,7 +52,7 @@ class RolloutStepsTest {
     }
 
     private void reconcile(long nowMillis) {
-        ExampleObjects.apply(Rollout.plan(deployment(), store, nowMillis), store);
+        ExampleObjects.apply(Rollout.plan(deployment(), store, ClusterTime.of(EntryTime.of(nowMillis))), store);
     }
 
     /// Does what the controller of ReplicaSets does: unavailable pods go first.
@@ -136,6 +138,7 @@ class RolloutStepsTest {
         assertThat(byVersion("/spec/replicas")).isEqualTo(Map.of("v1", "11", "broken", "7"));
         settle();
         reconcile(NOW + 59_000);
+        ExampleObjects.apply(Rollout.plan(deployment(), store, ExampleObjects.afterJump(59_000)), store);
         assertThat(progress()).isEqualTo("ReplicaSetUpdated");
         reconcile(NOW + 61_000);
         assertThat(progress()).isEqualTo("ProgressDeadlineExceeded");

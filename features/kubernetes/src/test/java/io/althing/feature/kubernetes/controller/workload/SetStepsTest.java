@@ -18,6 +18,9 @@ import io.althing.feature.kubernetes.controller.Owners;
 import io.althing.feature.kubernetes.controller.WritePlan;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.store.module.ClusterTime;
+import io.althing.store.module.EntryTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,6 +30,7 @@ class SetStepsTest {
     private final ExampleStore store = new ExampleStore();
     private ApiResource type = STATEFUL_SETS;
     private int created;
+    private ClusterTime time = ClusterTime.of(EntryTime.of(NOW));
 
     private void start(ApiResource kind, String spec) {
         type = kind;
@@ -59,11 +63,11 @@ class SetStepsTest {
             WritePlan plan = history.plan();
             List<ObjectNode> pods = List.of();
             if (plan.steps().isEmpty() && type.equals(STATEFUL_SETS)) {
-                var step = new StatefulSetStep(store, set(), history, NOW);
+                var step = new StatefulSetStep(store, set(), history, time);
                 plan = step.plan;
                 pods = step.newPods;
             } else if (plan.steps().isEmpty()) {
-                var step = new DaemonSetStep(store, set(), history, NOW);
+                var step = new DaemonSetStep(store, set(), history, time);
                 plan = step.plan;
                 pods = step.newPods;
             }
@@ -114,7 +118,7 @@ class SetStepsTest {
         start(STATEFUL_SETS, "'replicas':2000000000,'podManagementPolicy':'Parallel'");
         ExampleObjects.apply(new TemplateHistory(store, type, set()).plan(), store);
 
-        assertThat(new StatefulSetStep(store, set(), new TemplateHistory(store, type, set()), NOW).newPods)
+        assertThat(new StatefulSetStep(store, set(), new TemplateHistory(store, type, set()), time).newPods)
                 .hasSize(PodCreator.PODS_MAX);
     }
 
@@ -221,5 +225,18 @@ class SetStepsTest {
         version(3);
         assertThat(settle()).containsExactly("+a@3");
         assertThat(afterAllAreReady()).containsExactly("-a", "+b@3");
+    }
+
+    @Test
+    void aJumpOfTheDateMakesNoPodAvailable() {
+        start(STATEFUL_SETS, "'replicas':2,'minReadySeconds':30");
+        settle();
+        String ready = "{'type':'Ready','status':'True','lastTransitionTime':'" + Instant.ofEpochMilli(NOW) + "'}";
+        store.list(PODS).getFirst().set("status", json("{'conditions':[" + ready + "]}"));
+
+        time = ExampleObjects.afterJump(29_999);
+        assertThat(settle()).isEmpty();
+        time = ExampleObjects.afterJump(30_000);
+        assertThat(settle()).containsExactly("+db-1@1");
     }
 }

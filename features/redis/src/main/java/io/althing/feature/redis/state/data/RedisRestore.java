@@ -4,6 +4,7 @@ import io.althing.platform.state.Row;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.TeamRestore;
 import io.althing.store.module.Workspace;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +29,13 @@ public final class RedisRestore {
     }
 
     private static void key(Workspace keys, RedisKey key, @Nullable RedisValue wanted) {
-        TeamRestore.copy(
-                RedisTables.KEYS, keys, key, wanted == null ? null : withTtlEnd(wanted, keys.time()::deadlineOf));
+        RedisValue value = wanted == null
+                ? null
+                : withTtlEnd(wanted, date -> keys.time().deadlineOf(date, wanted.createdMillis()));
+        // A restored key can expire later than its export says, so each round of the restore sends it again.
+        if (!keys.time().isSteady() || !Objects.equals(value, RedisTables.KEYS.get(keys, key))) {
+            TeamRestore.copy(RedisTables.KEYS, keys, key, value);
+        }
         if (wanted == null) {
             keys.runOnAccount(0, () -> RedisTables.REMOVALS.add(keys, RedisDatabase.groupOf(key)));
         }
