@@ -13,6 +13,8 @@ import io.althing.store.command.CommandResult;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.module.ApplySupervisor;
+import io.althing.store.module.EntryTime;
 import io.althing.store.module.StateMachineModules;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -146,5 +148,27 @@ class KeysModuleTest {
         assertRefused(commit(FIRST, 0, ReadSet.NONE, "a"), KeysReason.TIMED_OUT);
         send(new KeysOperation.CleanUp());
         assertThat(lock(new TxId(2 * DEADLINE_MILLIS, 4), "a")).isEqualTo(new LockState(true));
+    }
+
+    @Test
+    void aJumpOfTheDateDeletesNoOutcomeWhileItsClientCanStillWait() {
+        commit(FIRST, 0, ReadSet.NONE, "a");
+
+        cleanUpAfterJump(0);
+        cleanUpAfterJump(DEADLINE_MILLIS - nowMillis);
+        assertEnded(send(new KeysOperation.RollBack(FIRST, "")), Ended.State.COMMITTED);
+        cleanUpAfterJump(KeysLimits.TIMEOUT_MAX.toMillis());
+        assertEnded(send(new KeysOperation.RollBack(FIRST, "")), Ended.State.FORGOTTEN);
+    }
+
+    private void cleanUpAfterJump(long passedMillis) {
+        var time = new EntryTime(store.time().dateMillis() + 86_400_000, 0, 0, passedMillis);
+        store.apply(
+                1,
+                ++index,
+                time,
+                List.of(KeysModule.MACHINE.command(new KeysOperation.CleanUp())),
+                ApplySupervisor.STRICT);
+        store.publish();
     }
 }
