@@ -36,7 +36,7 @@ public record StorageQuota(long bytesMax, Map<String, Long> featureBytes, long s
     ///
     /// @param bytesMax the quota; 0 or less for none
     /// @param ownBytes the user's part of `usedBytes`, or an upper bound for it
-    static boolean hasSpace(long bytesMax, long usedBytes, long ownBytes) {
+    public static boolean hasSpace(long bytesMax, long usedBytes, long ownBytes) {
         if (bytesMax <= 0 || usedBytes < bytesMax) {
             return true;
         }

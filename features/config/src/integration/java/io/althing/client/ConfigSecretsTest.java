@@ -2,6 +2,7 @@ package io.althing.client;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -11,6 +12,7 @@ import ch.qos.logback.core.AppenderBase;
 import io.althing.client.config.ConfigName;
 import io.althing.client.config.ConfigOptions;
 import io.althing.client.config.ConfigParser;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.testkit.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -73,9 +75,7 @@ class ConfigSecretsTest {
 
     @Test
     void aSecretIsInNoFileLogSnapshotBackupOrResponseForTheConsole(@TempDir Path folder) throws Exception {
-        Path keys = Files.writeString(
-                folder.resolve("keys"), "2020-01-01 " + Base64.getEncoder().encodeToString(new byte[32]));
-        Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rw-------"));
+        Path keys = masterKeys(folder);
         var snapshot = new ByteArrayOutputStream();
         try (TestCluster cluster = TestCluster.start(
                         1,
@@ -101,6 +101,30 @@ class ConfigSecretsTest {
         assertHasOnlyUsers("the journal", contents(folder.resolve("data/journal")));
         assertIsEncrypted("the backup", contents(folder.resolve("backup")));
         assertThat(log.toString()).contains("event=").doesNotContain(SECRETS);
+    }
+
+    @Test
+    void aRequestNumberCannotBeReusedWithOtherContent(@TempDir Path folder) throws Exception {
+        try (TestCluster cluster = TestCluster.start(1, "--secret-keys=file:" + masterKeys(folder))) {
+            Waiting.until(() -> cluster.member(0).store().membership().featureLevel() >= FeatureLevel.SECOND);
+            URI member = cluster.endpoint(0);
+            String save = "{'request': 6, " + NAMESPACE + ", 'file': {'format': 'PROPERTIES', 'text': 'a=1'}}";
+            assertOnlyRepeats(member, "configs/save-draft", save, save.replace("a=1", "a=2"));
+            String publish = "{'request': 7, 'configs': [{" + NAMESPACE + ", " + file(0) + "}]}";
+            assertOnlyRepeats(member, "configs/publish", publish, publish.replace(SECRETS.get(0), SECRETS.get(1)));
+        }
+    }
+
+    private void assertOnlyRepeats(URI member, String method, String request, String other) throws Exception {
+        String first = post(member, method, request);
+        assertThat(post(member, method, request)).isEqualTo(first);
+        assertThatThrownBy(() -> post(member, method, other)).hasMessageContaining("had other content");
+    }
+
+    private static Path masterKeys(Path folder) throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("keys"), "2020-01-01 " + Base64.getEncoder().encodeToString(new byte[32]));
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     }
 
     private void useConsole(URI member, Althing program) throws Exception {

@@ -77,7 +77,10 @@ record ConfigScenario(Recording log) {
 
     private long write(String user, ConfigOperation operation) {
         long number = log.member.store().revision();
-        return log.write(ConfigModule.MACHINE, new ConfigRequest(user, "an example", number, List.of(operation)))
+        var fingerprint = new ConfigRequest.Fingerprint("an example", SHOP);
+        return log.write(
+                        ConfigModule.MACHINE,
+                        new ConfigRequest(user, "an example", number, List.of(operation), fingerprint))
                 .revision();
     }
 

@@ -37,6 +37,7 @@ record CoordinationScenario(Recording log) {
         write(new Release(ada, 3, LOCK, false));
         acquire(ada, 4, LOCK, AcquireOptions.WAIT);
         write(new Cancel(ada, 4, LOCK, true));
+        write(new Cancel(ada, 22, LOCK, true));
         acquire(ada, 5, LOCK, new AcquireOptions(true, false, 3, 0, 0));
 
         var semaphore = resource(ResourceType.SEMAPHORE, "connections", 2);

@@ -23,6 +23,7 @@ import io.althing.client.rpc.RetryMode;
 import io.althing.testkit.TestCluster;
 import io.grpc.MethodDescriptor;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -36,13 +37,13 @@ class TransactionOwnerTest {
 
     @BeforeAll
     static void start() {
-        cluster = TestCluster.start(1, "--bcrypt-cost=4");
+        cluster = TestCluster.start(1, "--bcrypt-cost=4", "--feature-quota-bytes=keys=20000");
         try (Althing setup = cluster.connect()) {
             setup.shards()
                     .admin()
                     .addCluster("home", List.of(cluster.endpoint(0).toString()));
             setup.shards().admin().move(Bytes.of("a"), Bytes.EMPTY, "home", _ -> {});
-            for (String name : List.of("root", "ann", "eve")) {
+            for (String name : List.of("root", "ann", "eve", "mallory")) {
                 setup.access().addRole(name).await();
                 setup.access().addUser(name, "secret").await();
                 setup.access().grantRole(name, name).await();
@@ -167,5 +168,24 @@ class TransactionOwnerTest {
                 first.toBuilder().setWrites(0, write("sharded/6", "second")).build();
         assertThatThrownBy(() -> call(ann, ShardsGrpc.getPrewriteMethod(), changed))
                 .isInstanceOf(InvalidRequestException.class);
+    }
+
+    @Test
+    void rollbacksOfRandomIdsRefuseOnlyTheirUser() {
+        try (Althing mallory = cluster.connect(AlthingOptions.defaults().login("mallory", "secret"))) {
+            KeyTransactionId known = id(1_000);
+            rollBack(mallory, known);
+            assertThatThrownBy(() -> LongStream.range(1_001, 3_000).forEach(number -> rollBack(mallory, id(number))))
+                    .hasMessageContaining("--feature-quota-bytes");
+
+            KeyTransactionId own = id(999);
+            lock(ann, own, "ann/999");
+            assertThat(commit(ann, own, "ann/999")).isPositive();
+            assertThat(List.of(rollBack(ann, id(998)), rollBack(mallory, known)))
+                    .allMatch(outcome -> outcome.getState() == KeyTransactionOutcome.State.ROLLED_BACK);
+            var empty = CommitKeysRequest.newBuilder().setTransaction(id(997)).build();
+            assertThatThrownBy(() -> call(mallory, KeyTransactionsGrpc.getCommitMethod(), empty))
+                    .hasMessageContaining("this user has no space");
+        }
     }
 }

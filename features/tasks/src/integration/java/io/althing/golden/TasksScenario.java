@@ -47,6 +47,13 @@ record TasksScenario(Recording log) {
         log.write(new Command.RevokeLease(third));
         write(new TaskOperation.Place());
         useNamedPool("shop");
+        // The first of these groups leave the list, and only their ids stay.
+        for (int i = 0; i <= 200; i++) {
+            write(new TaskOperation.CreateGroup(
+                    "g" + i, new GroupSpec(1, "", "", Strategy.PACK, List.of(new Bundle(CPU)), "")));
+            write(new TaskOperation.RemoveGroup("g" + i, ""));
+        }
+        write(new TaskOperation.Place());
     }
 
     private void useNamedPool(String pool) {

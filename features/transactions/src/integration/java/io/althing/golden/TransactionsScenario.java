@@ -54,6 +54,9 @@ record TransactionsScenario(Recording log) {
         write(new Decide("tcc", true, "paid"), report("tcc", "stock", CallOutcome.Kind.FAILED));
         write(new RetryNow("tcc", "stock"), new Resolve("tcc", "stock", "done by hand"));
 
+        write(begin("undone", TransactionKind.TCC, null, false, branch("stock")));
+        write(new EnterBarrier("undone", "stock", "try", false), new Decide("undone", false, "not paid"));
+        write(new EnterBarrier("undone", "stock", "cancel", true));
         write(begin("at", TransactionKind.AT, null, false));
         write(new AddBranch("at", new BranchSpec("row", List.of(), CALL, CALL, Bytes.EMPTY, List.of("stock:1"))));
         for (String name : List.of("second", "third", "fourth", "with its own row")) {

@@ -97,4 +97,9 @@ public final class UserPermissions {
         return isRoot
                 || ranges.writes().includes(range) && (frozen == null || range.isEmpty() || !frozen.overlaps(range));
     }
+
+    /// Works like [#mayWrite], but ignores that the names of a frozen team are read-only for now.
+    public boolean isGrantedWrite(KeyRange range) {
+        return isRoot || ranges.writes().includes(range);
+    }
 }

@@ -94,6 +94,7 @@ public final class CoordinationFeature implements Feature {
                         "queues",
                         "waits",
                         "cancelled",
+                        "past cancellations",
                         "timers",
                         "sessions",
                         "forced releases",

@@ -49,7 +49,8 @@ public final class TasksFeature implements Feature {
     @Override
     public TeamRows teamRows(StateMachineModule machine) {
         return TeamRows.of()
-                .transientRows("sessions", "nodes", "jobs", "actors", "creations", "groups", "due", "pools")
+                .transientRows(
+                        "sessions", "nodes", "jobs", "actors", "creations", "groups", "due", "pools", "ended ids")
                 .shared("common", "changed");
     }
 

@@ -105,7 +105,7 @@ public final class TransactionsFeature implements Feature {
     @Override
     public TeamRows teamRows(StateMachineModule machine) {
         return TeamRows.of()
-                .named("transaction/{application}/", "transactions", "outcomes")
+                .named("transaction/{application}/", "transactions", "outcomes", "barrier work")
                 .named(
                         (keys, row) -> permissionKey(keys, NameSource.text(TeamRows.expand("{transaction}", row))),
                         "branch numbers",

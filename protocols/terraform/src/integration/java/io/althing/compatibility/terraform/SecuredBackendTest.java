@@ -4,13 +4,21 @@ import static io.althing.compatibility.terraform.HttpBackendTest.lockInfo;
 import static io.althing.compatibility.terraform.HttpBackendTest.state;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.althing.api.v1.AppendJournalRequest;
+import io.althing.api.v1.StacksGrpc;
+import io.althing.api.v1.UploadStateRequest;
+import io.althing.client.rpc.RetryMode;
 import io.althing.client.stack.HeldStackLock;
 import io.althing.feature.stacks.state.StackModule;
 import io.althing.feature.stacks.state.StackTables;
 import io.althing.feature.stacks.state.StackTables.Sealed;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
+import io.grpc.MethodDescriptor;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.zip.InflaterInputStream;
 import org.junit.jupiter.api.Tag;
@@ -61,6 +70,44 @@ class SecuredBackendTest {
 
             checkPermissions(cluster);
         }
+    }
+
+    @Test
+    void theNumberOfAChunkOrBatchCannotBeReusedWithOtherContent(@TempDir Path folder) throws IOException {
+        Path keys = Files.writeString(folder.resolve("keys"), StackCluster.masterKey("2020-01-01"));
+        try (var cluster =
+                        new StackCluster(TestCluster.start(1, "--protocols=terraform", "--secret-keys=file:" + keys));
+                HeldStackLock lock = cluster.client().stack("shop").lock("apply", Duration.ZERO)) {
+            Polling.await(
+                    "feature level 2",
+                    Duration.ofSeconds(60),
+                    () -> cluster.members().member(0).store().membership().featureLevel() >= FeatureLevel.SECOND);
+            var first = ByteString.copyFromUtf8("first");
+            var other = ByteString.copyFromUtf8("other");
+            var chunk = UploadStateRequest.newBuilder().setName("shop").setUpload("u");
+            assertOnlyRepeats(
+                    cluster,
+                    StacksGrpc.getUploadMethod(),
+                    chunk.setData(first).build(),
+                    chunk.setData(other).build());
+            var batch = AppendJournalRequest.newBuilder()
+                    .setName("shop")
+                    .setLockId(lock.id())
+                    .setBatch(1);
+            assertOnlyRepeats(
+                    cluster,
+                    StacksGrpc.getAppendJournalMethod(),
+                    batch.addRecords(first).build(),
+                    batch.setRecords(0, other).build());
+        }
+    }
+
+    private static <Q> void assertOnlyRepeats(StackCluster cluster, MethodDescriptor<Q, ?> method, Q request, Q other) {
+        var network = cluster.client().shards().network();
+        Consumer<Q> send = each -> network.await(network.send(List.of(), method, each, RetryMode.WRITE));
+        send.accept(request);
+        send.accept(request);
+        assertThatThrownBy(() -> send.accept(other)).hasMessageContaining("other content");
     }
 
     private static boolean isOnlyCompressed(Sealed sealed) {

@@ -1,5 +1,6 @@
 package io.althing.feature.config.service;
 
+import com.google.protobuf.Message;
 import io.althing.feature.config.service.secret.Secrets;
 import io.althing.feature.config.state.ConfigLookup;
 import io.althing.feature.config.state.ConfigModule;
@@ -219,7 +220,7 @@ public final class ConfigAccess {
     /// @return the revision of the change, which also identifies its releases
     /// @throws IllegalArgumentException if the reason or a part of an operation exceeds its limits
     public CompletableFuture<Long> write(Caller caller, String reason, ConfigOperation... operations) {
-        return write(caller, reason, 0, List.of(operations));
+        return writes.write(caller, new ConfigRequest(userOf(caller), reason, 0, List.of(operations)));
     }
 
     /// Changes the configuration like the other `write` method, for a request that the client may
@@ -227,10 +228,16 @@ public final class ConfigAccess {
     ///
     /// @param number a random number that identifies the request across retries: see
     ///     [ConfigRequest]
+    /// @param sent the request as the client has sent it. A retry must have the same content
     public CompletableFuture<Long> write(
-            Caller caller, String reason, long number, List<? extends ConfigOperation> operations) {
-        String user = Objects.requireNonNullElse(caller.user(), "");
-        return writes.write(caller, new ConfigRequest(user, reason, number, List.copyOf(operations)));
+            Caller caller, String reason, long number, Message sent, List<? extends ConfigOperation> operations) {
+        String user = userOf(caller);
+        var fingerprint = number == 0 ? null : writes.fingerprint(user, sent);
+        return writes.write(caller, new ConfigRequest(user, reason, number, List.copyOf(operations), fingerprint));
+    }
+
+    private static String userOf(Caller caller) {
+        return Objects.requireNonNullElse(caller.user(), "");
     }
 
     /// The result of [#check]. Each text describes a problem, and is empty if there is none.

@@ -1,5 +1,6 @@
 package io.althing.feature.config.service;
 
+import com.google.protobuf.Message;
 import io.althing.feature.config.service.secret.Secrets;
 import io.althing.feature.config.state.ConfigChanged;
 import io.althing.feature.config.state.ConfigModule;
@@ -8,10 +9,12 @@ import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.ConfigReader;
 import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.ConfigRequest;
+import io.althing.feature.config.state.ConfigRequest.Fingerprint;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.encoding.Fingerprints;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.Consistency;
@@ -20,12 +23,16 @@ import io.althing.platform.read.ReadQueue;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.scope.ScopeMemory;
 import io.althing.store.auth.Caller;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.ModuleResponse;
+import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Prepares changes of the configuration and sends them to the cluster. Secrets are encrypted, and
 /// files are validated against their JSON Schema, using this member's own state. If that state
@@ -50,19 +57,30 @@ final class ConfigWrites {
     private final Secrets secrets;
     private final OperationPreparer preparer;
     private final ReadQueue checks;
+    private final ProtocolContext context;
 
     ConfigWrites(StateAccess<ConfigRequest> state, Secrets secrets, ProtocolContext context) {
         this.checks = context.shared(Checks.class, Checks::new).queue();
         this.state = state;
+        this.context = context;
         this.secrets = secrets;
         this.preparer = new OperationPreparer(secrets);
+    }
+
+    /// Returns the plain fingerprint of a user's request; null if the cluster cannot store it yet.
+    @Nullable
+    Fingerprint fingerprint(String user, Message sent) {
+        return context.member().store().membership().featureLevel() < FeatureLevel.SECOND
+                ? null
+                : new Fingerprint(
+                        Long.toHexString(Fingerprints.of(Bytes.utf8(Fingerprints.ofRequest(sent) + " " + user))), null);
     }
 
     /// Implements [ConfigAccess#write].
     CompletableFuture<Long> write(Caller caller, ConfigRequest request) {
         var command = ConfigModule.MACHINE.command(caller, request);
         if (request.operations().stream().noneMatch(OperationPreparer::concerns)) {
-            return send(caller, request);
+            return send(caller, request, request.fingerprint());
         }
         // Check the permission first: an unauthorized caller must not cause a new data key or a schema check.
         ReadPermission mayWrite = (authorizer, _) -> authorizer.check(command);
@@ -135,12 +153,17 @@ final class ConfigWrites {
                 .hide(request.operations());
         var withoutKey = OperationPreparer.withoutKey(reader, operations);
         if (withoutKey.isEmpty()) {
-            return send(caller, request.withOperations(preparer.prepare(reader, operations)));
+            var prepared = preparer.prepare(reader, operations);
+            Fingerprint plain = request.fingerprint();
+            return send(
+                    caller,
+                    request.with(prepared, plain == null ? null : preparer.protect(reader, prepared, plain)),
+                    plain);
         }
         var addKeys = ConfigRequest.ofMember(withoutKey.stream()
                 .map(id -> firstKey(id, reader.firstDataKeyNumber()))
                 .toList());
-        return send(ControllerContext.MEMBER, addKeys).handle((_, error) -> {
+        return send(ControllerContext.MEMBER, addKeys, null).handle((_, error) -> {
             // `CHANGED` means that another member added a key at the same time. Either way, a key exists now.
             if (error != null && !RequestErrors.hasReason(error, ConfigRefusal.CHANGED)) {
                 throw RequestErrors.of(error);
@@ -158,7 +181,22 @@ final class ConfigWrites {
         }
     }
 
-    private CompletableFuture<Long> send(Caller caller, ConfigRequest request) {
-        return state.write(caller, request, ConfigChanged.class).thenApply(ConfigChanged::revision);
+    /// @param plain the fingerprint of the request before its encryption
+    private CompletableFuture<Long> send(Caller caller, ConfigRequest request, @Nullable Fingerprint plain) {
+        return state.write(caller, request, ModuleResponse.class)
+                .thenCompose(response -> response instanceof ConfigRequest.NumberKnown known
+                        ? checks.submit(caller, 0, () -> firstRevision(known, Objects.requireNonNull(plain)))
+                        : CompletableFuture.completedFuture(((ConfigChanged) response).revision()));
+    }
+
+    /// Returns the revision of a request's first attempt, or refuses a request with other content.
+    private long firstRevision(ConfigRequest.NumberKnown known, Fingerprint plain) {
+        String first = state.readNow(keys -> preparer.plainText(new ConfigReader(keys), known.first()));
+        if (!first.equals(plain.text())) {
+            throw RequestErrors.of(
+                    ConfigRefusal.NUMBER_USED.because("an earlier request with this number had other content,"
+                            + " so nothing was changed: choose a new random number for each change"));
+        }
+        return known.revision();
     }
 }

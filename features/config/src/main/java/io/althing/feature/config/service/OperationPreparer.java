@@ -4,6 +4,7 @@ import io.althing.feature.config.service.secret.Secrets;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigReader;
 import io.althing.feature.config.state.ConfigRefusal;
+import io.althing.feature.config.state.ConfigRequest.Fingerprint;
 import io.althing.feature.config.state.PropertiesText;
 import io.althing.feature.config.state.model.FileFormat;
 import io.althing.feature.config.state.model.NamespaceFile;
@@ -148,6 +149,32 @@ final class OperationPreparer {
                     });
         }
         return prepared;
+    }
+
+    /// Returns the fingerprint to store, which is encrypted if a prepared operation has a secret.
+    Fingerprint protect(ConfigReader reader, List<ConfigOperation> prepared, Fingerprint plain) {
+        for (ConfigOperation operation : prepared) {
+            if (file(operation) instanceof NamespaceFile file && Secrets.hasEncrypted(file.text())) {
+                NamespaceId id = namespace(operation);
+                return new Fingerprint(
+                        encrypt(reader, id, file.withText(Secrets.clear(plain.text())))
+                                .text(),
+                        id);
+            }
+        }
+        return plain;
+    }
+
+    /// Returns the text that a fingerprint had before [#protect].
+    String plainText(ConfigReader reader, Fingerprint stored) {
+        if (!(stored.encryptedFor() instanceof NamespaceId id)) {
+            return stored.text();
+        }
+        try {
+            return secrets.decrypt(id, reader.dataKeys(id), stored.text());
+        } catch (IOException e) {
+            throw Secrets.unavailable(id, e);
+        }
     }
 
     private NamespaceFile encrypt(ConfigReader reader, NamespaceId id, NamespaceFile file) {

@@ -3,11 +3,13 @@ package io.althing.feature.config.state;
 import static io.althing.feature.config.state.ConfigTables.APPLIED;
 import static io.althing.feature.config.state.ConfigTables.REQUESTS;
 
+import io.althing.platform.encoding.Since;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Remembers applied requests for a day, so that a retried request has no further effect.
 ///
@@ -27,30 +29,34 @@ record AppliedRequests(List<Applied> requests) {
 
     private static final int DELETIONS_MAX = 16;
 
-    record Applied(long number, long revision, long timeMillis) {}
+    record Applied(
+            long number,
+            long revision,
+            long timeMillis,
+            @Since(2) ConfigRequest.@Nullable Fingerprint fingerprint) {}
 
-    /// Returns the revision at which the request with this number was applied. Returns 0 if the
-    /// request is not remembered, or if `number` is 0.
-    static long revision(KeyspaceView keys, long number) {
-        if (number != 0 && hasRows(keys) && REQUESTS.table().get(keys, number) instanceof Applied applied) {
-            return applied.revision;
+    /// Returns the applied request with this number. Returns null if the request is not remembered,
+    /// or if `number` is 0.
+    static @Nullable Applied find(KeyspaceView keys, long number) {
+        if (number == 0) {
+            return null;
         }
-        return number == 0
-                ? 0
-                : stored(keys, number)
-                        .filter(each -> each.number == number)
-                        .mapToLong(Applied::revision)
-                        .findFirst()
-                        .orElse(0);
+        if (hasRows(keys) && REQUESTS.table().get(keys, number) instanceof Applied applied) {
+            return applied;
+        }
+        return stored(keys, number)
+                .filter(each -> each.number == number)
+                .findFirst()
+                .orElse(null);
     }
 
     /// Records that the request with this number is applied now. Does nothing if `number` is 0.
-    static void add(Workspace keys, long number) {
+    static void add(Workspace keys, long number, ConfigRequest.@Nullable Fingerprint fingerprint) {
         if (number == 0) {
             return;
         }
         long oldMillis = keys.time().timestampAgo(KEPT_MILLIS);
-        var applied = new Applied(number, keys.nextRevision(), keys.calendarMillis());
+        var applied = new Applied(number, keys.nextRevision(), keys.calendarMillis(), fingerprint);
         var lists = APPLIED.all();
         if (hasRows(keys)) {
             REQUESTS.table().put(keys, number, applied);

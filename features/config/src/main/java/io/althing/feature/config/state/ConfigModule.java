@@ -32,13 +32,14 @@ public final class ConfigModule extends TypedStateMachine<ConfigRequest> {
         if (request.operations().size() > ConfigRequest.OPERATIONS_MAX) {
             throw ConfigRefusal.tooMany();
         }
-        long earlier = AppliedRequests.revision(keys, request.number());
-        if (earlier != 0) {
-            return new ConfigChanged(earlier);
+        if (AppliedRequests.find(keys, request.number()) instanceof AppliedRequests.Applied earlier) {
+            return request.fingerprint() != null && earlier.fingerprint() instanceof ConfigRequest.Fingerprint first
+                    ? new ConfigRequest.NumberKnown(earlier.revision(), first)
+                    : new ConfigChanged(earlier.revision());
         }
         var writer = new ConfigWriter(keys, new ChangeNote(request.user(), keys.calendarMillis(), request.reason()));
         request.operations().forEach(writer::execute);
-        AppliedRequests.add(keys, request.number());
+        AppliedRequests.add(keys, request.number(), request.fingerprint());
         return writer.deferred().isEmpty()
                 ? new ConfigChanged(keys.revision())
                 : new NamespaceCopy.Deferred(writer.deferred());

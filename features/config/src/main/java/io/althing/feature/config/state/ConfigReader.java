@@ -359,7 +359,7 @@ public final class ConfigReader {
     ///
     /// @param number the request's [ConfigRequest#number]
     public long appliedRevision(long number) {
-        return AppliedRequests.revision(keys, number);
+        return AppliedRequests.find(keys, number) instanceof AppliedRequests.Applied applied ? applied.revision() : 0;
     }
 
     /// Returns the number of entries of each kind. This is cheap even if there are many.

@@ -38,6 +38,8 @@ public enum ConfigRefusal implements Refusal.Reason {
     PUBLIC_NAME_TAKEN(Kind.FAILED_PRECONDITION),
     /// The request tries to release the same namespace more than once.
     RELEASED_TWICE(Kind.INVALID_ARGUMENT),
+    /// An earlier request had the same number, but other content or another user.
+    NUMBER_USED(Kind.ALREADY_EXISTS),
     /// A namespace has at most 20 canaries, and a request at most 100 operations.
     TOO_MANY(Kind.RESOURCE_EXHAUSTED);
 

@@ -1,6 +1,7 @@
 package io.althing.feature.coordination.state;
 
 import io.althing.platform.state.Empty;
+import io.althing.platform.state.Receipts;
 import io.althing.platform.state.Retention;
 import io.althing.platform.state.Table;
 import io.althing.store.cluster.FeatureLevel;
@@ -60,8 +61,17 @@ public final class CoordinationTables {
             .retention(Retention.automatic("The request is granted or cancelled, or its session ends."));
 
     /// The number of each owner's last cancelled request.
-    static final Table<OwnerId, Long> CANCELLED =
-            Table.of(6, "cancelled", OwnerId.class, Long.class).retention(Retention.automatic("The session ends."));
+    static final Table<OwnerId, Long> CANCELLED = Table.of(6, "cancelled", OwnerId.class, Long.class)
+            .retention(Retention.automatic("The session ends, or a newer cancellation displaces the row.")
+                    .harmlessBecause("A displaced row moves to the table `past cancellations`."));
+
+    /// The cancellations that have left [#CANCELLED], with the time at which they left it.
+    static final Receipts<Cancellations.CancelledKey, Long> PAST_CANCELLATIONS = new Receipts<>(
+            Table.of(19, "past cancellations", Cancellations.CancelledKey.class, Long.class)
+                    .retention(Retention.automatic("The row is 10 minutes old. Later cancellations then remove it.")),
+            20,
+            FeatureLevel.SECOND,
+            Long::longValue);
 
     /// The timers, keyed by the lease that implements them. There are two kinds:
     ///
@@ -146,7 +156,8 @@ public final class CoordinationTables {
             WORKERS,
             REMOVED_WORKERS,
             SWEEPS,
-            PAST_CHANGES);
+            PAST_CHANGES,
+            PAST_CANCELLATIONS.table());
 
     private CoordinationTables() {}
 }

@@ -14,15 +14,13 @@ import static io.althing.feature.coordination.state.CoordinationTables.WAITS;
 import io.althing.feature.coordination.state.CoordinationRequest.Acquire;
 import io.althing.feature.coordination.state.CoordinationTables.HoldKey;
 import io.althing.feature.coordination.state.CoordinationTables.SessionHold;
-import io.althing.platform.state.Refusal;
-import io.althing.platform.state.Row;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -41,10 +39,6 @@ final class LockManager {
     @Limit(of = "requests that wait for one lock, semaphore, election or barrier")
     private static final int WAITING_MAX = 100_000;
 
-    /// The maximum number of cancelled requests that are stored for one session. Only the latest
-    /// one of each owner is stored.
-    private static final int CANCELLED_MAX = 64;
-
     private final Workspace keys;
     private final CoordinationQueries queries;
 
@@ -61,20 +55,17 @@ final class LockManager {
         if (!isSession(operation.ownerId().session())) {
             throw Rejections.sessionLost(operation.ownerId().session());
         }
-        Long cancelled = CANCELLED.get(keys, operation.ownerId());
-        if (cancelled != null && cancelled == operation.request()) {
+        if (Cancellations.contains(keys, operation.ownerId(), operation.request())) {
             return new CoordinationResponse.Cancelled();
         }
         var queued = WAITS.get(keys, operation.ownerId());
         if (queued != null && queued.ask().request() == operation.request()) {
-            requireRepetition(queued.ask().resources().equals(operation.resources()));
+            Rejections.requireSameAsWaiting(keys, operation, queued.ask());
             return new CoordinationResponse.Waiting(queued.place());
         }
         var already = queries.granted(operation.ownerId(), operation.request(), operation.resources());
         if (already != null) {
-            requireRepetition(operation.resources().stream()
-                    .allMatch(each -> queries.hold(each.id(), operation.ownerId()) instanceof ResourceHold hold
-                            && hold.has(each)));
+            Rejections.requireSameAsGranted(keys, operation);
             return already;
         }
         operation.resources().forEach(wanted -> requirePossible(wanted, operation));
@@ -93,15 +84,6 @@ final class LockManager {
             return grant(operation);
         }
         return operation.options().waits() ? enqueue(operation) : new CoordinationResponse.Busy();
-    }
-
-    /// Rejects a request that reuses the number of a different request. Otherwise an owner could be
-    /// told that it has exclusive access when it has only shared access.
-    private static void requireRepetition(boolean isSame) {
-        if (!isSame) {
-            throw Refusal.Kind.INVALID_ARGUMENT.because(
-                    "this request number was used for other resources or another mode: choose a new number");
-        }
     }
 
     private boolean isSession(long lease) {
@@ -287,6 +269,10 @@ final class LockManager {
         if (granted != null && !operation.releasesIfGranted()) {
             return granted;
         }
+        if (granted == null && keys.featureLevel() >= FeatureLevel.SECOND) {
+            // The cancellation of an unknown request frees nothing, so the quota must limit its rows.
+            keys.useQuotaReserve();
+        }
         releaseRest(operation.ownerId(), operation.request(), operation.resources());
         return cancelled(operation);
     }
@@ -294,14 +280,8 @@ final class LockManager {
     /// Records the cancellation and returns its response. The cancelled request may still arrive
     /// later, and must not be executed then.
     private CoordinationResponse cancelled(CoordinationRequest.Cancel operation) {
-        long session = operation.ownerId().session();
-        if (isSession(session)) {
-            CANCELLED.put(keys, operation.ownerId(), operation.request());
-            var all = CANCELLED.where(session).rows(keys, CANCELLED_MAX + 1);
-            if (all.size() > CANCELLED_MAX) {
-                var oldest = all.stream().min(Comparator.comparingLong(Row::modRevision));
-                CANCELLED.delete(keys, oldest.orElseThrow().key());
-            }
+        if (isSession(operation.ownerId().session())) {
+            Cancellations.add(keys, operation.ownerId(), operation.request());
         }
         return new CoordinationResponse.Cancelled();
     }

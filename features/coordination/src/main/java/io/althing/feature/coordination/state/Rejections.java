@@ -1,8 +1,15 @@
 package io.althing.feature.coordination.state;
 
+import static io.althing.feature.coordination.state.CoordinationTables.HOLDS;
+
+import io.althing.feature.coordination.state.CoordinationRequest.Acquire;
+import io.althing.feature.coordination.state.CoordinationTables.HoldKey;
+import io.althing.platform.state.Refusal;
 import io.althing.platform.state.RefusalException;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.Workspace;
 
 /// Creates the refusals of the coordination state machine. Each message names the cause and the
 /// next step.
@@ -89,5 +96,46 @@ final class Rejections {
         return CoordinationReason.NOT_HELD.because("worker number " + number + " of \"" + pool
                 + "\" is not held by this owner in this session: stop making ids with it, and acquire another"
                 + " one");
+    }
+
+    /// Checks that a request with the number of a waiting request has the same content.
+    static void requireSameAsWaiting(Workspace keys, Acquire operation, Acquire waiting) {
+        requireRepetition(waiting.resources().equals(operation.resources()));
+        requireSameValue(keys, operation, waiting.value());
+    }
+
+    /// Checks that a request with the number of a granted request has the same content.
+    static void requireSameAsGranted(Workspace keys, Acquire operation) {
+        var queries = new CoordinationQueries(keys);
+        requireRepetition(operation.resources().stream()
+                .allMatch(each ->
+                        queries.hold(each.id(), operation.ownerId()) instanceof ResourceHold hold && hold.has(each)));
+        requireGrantedValue(keys, operation);
+    }
+
+    /// Rejects a request that reuses the number of a different request. Otherwise an owner could be
+    /// told that it has exclusive access when it has only shared access.
+    private static void requireRepetition(boolean isSame) {
+        if (!isSame) {
+            throw Refusal.Kind.INVALID_ARGUMENT.because(
+                    "this request number was used for other resources or another mode: choose a new number");
+        }
+    }
+
+    /// Compares the value of a repeated request with that of its hold. That is possible only until
+    /// the hold changes, because its owner may proclaim another value.
+    private static void requireGrantedValue(Workspace keys, Acquire operation) {
+        var key = new HoldKey(operation.resources().getFirst().id(), operation.ownerId());
+        var row = keys.featureLevel() >= FeatureLevel.SECOND ? HOLDS.row(keys, key) : null;
+        if (row != null && row.modRevision() == row.value().token()) {
+            requireSameValue(keys, operation, row.value().value());
+        }
+    }
+
+    private static void requireSameValue(Workspace keys, Acquire operation, Bytes first) {
+        if (keys.featureLevel() >= FeatureLevel.SECOND && !first.equals(operation.value())) {
+            throw Refusal.Kind.INVALID_ARGUMENT.because(
+                    "this request number was used with another value: choose a new number");
+        }
     }
 }

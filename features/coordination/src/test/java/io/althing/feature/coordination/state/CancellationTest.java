@@ -4,6 +4,8 @@ import static io.althing.feature.coordination.state.CoordinationFixture.LOCK;
 import static io.althing.feature.coordination.state.CoordinationFixture.who;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.Command;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -89,5 +91,17 @@ class CancellationTest {
                         new CoordinationRequest.Cancel(who(1), request, List.of(LOCK, other), false)))
                 .isEqualTo(new CoordinationResponse.Cancelled());
         assertThat(coordinationFixture.holders(other)).isEmpty();
+    }
+
+    @Test
+    void laterCancellationsDisplaceNoEarlierOne() {
+        coordinationFixture.apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        coordinationFixture.open(1);
+        cancelForGood(who(1), 7);
+        cancelForGood(who(1), 8);
+        for (int i = 0; i < 100; i++) {
+            cancelForGood(new OwnerId(1, "owner " + i), 7);
+        }
+        assertThat(List.of(acquire(who(1), 7), acquire(who(1), 8))).containsOnly(new CoordinationResponse.Cancelled());
     }
 }

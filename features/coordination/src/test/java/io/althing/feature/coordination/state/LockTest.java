@@ -11,6 +11,7 @@ import io.althing.platform.feature.Features;
 import io.althing.platform.state.Refusal;
 import io.althing.platform.state.RefusalException;
 import io.althing.store.Store;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.RangeQuery;
@@ -392,5 +393,24 @@ class LockTest {
         assertThatThrownBy(() -> coordinationFixture.acquire(1, CoordinationFixture.permits("p", -1)))
                 .hasMessageContaining("ask for 1 or more");
         assertThatThrownBy(() -> coordinationFixture.acquire(1, LOCK, SHARED)).hasMessageContaining("named twice");
+    }
+
+    @Test
+    void aRequestNumberCannotBeReusedWithAnotherValue() {
+        var locks = new CoordinationFixture();
+        locks.apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        locks.open(1, 2);
+        // The first session holds the lock, and the second waits for it.
+        for (long session : List.of(1L, 2L)) {
+            assertThat(List.of("a", "a", "b"))
+                    .map(value -> locks.ask(new CoordinationRequest.Acquire(
+                                    who(session),
+                                    7,
+                                    List.of(LOCK),
+                                    CoordinationRequest.AcquireOptions.WAIT,
+                                    Bytes.utf8(value)))
+                            .isRefusal())
+                    .containsExactly(false, false, true);
+        }
     }
 }

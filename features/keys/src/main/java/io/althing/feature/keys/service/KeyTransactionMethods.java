@@ -7,6 +7,8 @@ import static io.althing.feature.keys.service.KeysMessages.wire;
 import io.althing.api.v1.CommitKeysRequest;
 import io.althing.api.v1.CommitKeysResponse;
 import io.althing.api.v1.CommitRequest;
+import io.althing.api.v1.KeyTransactionId;
+import io.althing.api.v1.KeyTransactionOutcome;
 import io.althing.api.v1.KeyTransactionsGrpc;
 import io.althing.api.v1.KeyWrite;
 import io.althing.api.v1.LockKeyRequest;
@@ -25,7 +27,7 @@ import io.althing.feature.keys.state.KeysTables;
 import io.althing.feature.keys.state.ReadSet;
 import io.althing.feature.keys.state.ShardVersions;
 import io.althing.feature.keys.state.TxId;
-import io.althing.feature.messaging.service.nativeapi.RequestIdentities;
+import io.althing.platform.encoding.Fingerprints;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
@@ -57,10 +59,8 @@ final class KeyTransactionMethods {
     void addTo(UnaryMethods methods) {
         methods.add(KeyTransactionsGrpc.getReadMethod(), this::read);
         methods.add(KeyTransactionsGrpc.getLockMethod(), this::lock);
-        methods.add(KeyTransactionsGrpc.getCommitMethod(), this::commit);
-        methods.add(
-                KeyTransactionsGrpc.getRollbackMethod(),
-                (caller, request) -> requests.decide(caller, new KeysOperation.RollBack(id(request), userOf(caller))));
+        methods.add(KeyTransactionsGrpc.getCommitMethod(), this::commitWithinShare);
+        methods.add(KeyTransactionsGrpc.getRollbackMethod(), this::rollBack);
         methods.add(
                 KeyTransactionsGrpc.getListMethod(),
                 (caller, _) -> replica.read(
@@ -168,6 +168,20 @@ final class KeyTransactionMethods {
                                 .build()));
     }
 
+    private CompletableFuture<KeyTransactionOutcome> rollBack(Caller caller, KeyTransactionId request) {
+        var rollBack = new KeysOperation.RollBack(id(request), userOf(caller));
+        return replica.requireShare(caller, rollBack.transaction(), KeysLimits.EMPTY_QUOTA_PERCENT_MAX)
+                .thenCompose(_ -> requests.decide(caller, rollBack));
+    }
+
+    private CompletableFuture<CommitKeysResponse> commitWithinShare(Caller caller, CommitKeysRequest request) {
+        boolean isEmpty =
+                request.getWritesCount() == 0 && otherParts(request).equals(CommitRequest.getDefaultInstance());
+        return replica.requireShare(
+                        caller, id(request.getTransaction()), isEmpty ? KeysLimits.EMPTY_QUOTA_PERCENT_MAX : 100)
+                .thenCompose(_ -> commit(caller, request));
+    }
+
     private CompletableFuture<CommitKeysResponse> commit(Caller caller, CommitKeysRequest request) {
         KeysMessages.check(request.getReadsList(), request.getRangesList(), request.getWritesList());
         replica.requireQuota(KeysLimits.OUTCOME_QUOTA_PERCENT_MAX);
@@ -202,7 +216,7 @@ final class KeyTransactionMethods {
                             ? new Command.DeleteRange(KeyRange.single(key), false)
                             : new Command.Put(key, bytes(write.getValue()), write.getLease(), false, false, false));
         }
-        long digest = replica.featureLevel() >= FeatureLevel.SECOND ? RequestIdentities.digest(request) : 0;
+        long digest = replica.featureLevel() >= FeatureLevel.SECOND ? Fingerprints.ofRequest(request) : 0;
         commands.addFirst(KeysModule.MACHINE.command(new KeysOperation.CommitOrdinary(
                 transaction, userOf(caller), request.getSnapshot(), reads, puts, deletes, digest)));
         CompletableFuture<List<Command>> converted = hasOthers

@@ -38,6 +38,12 @@ public interface KeysReplica {
     /// guards requests that are allowed while the store is full, although they add rows.
     default void requireQuota(int quotaPercentMax) {}
 
+    /// Refuses to store the outcome of an unknown transaction if the data takes this percentage of
+    /// the storage quota, and the caller may have filled it with outcomes.
+    default CompletableFuture<Void> requireShare(Caller caller, TxId transaction, int quotaPercentMax) {
+        return CompletableFuture.completedFuture(null);
+    }
+
     /// Returns the converter for the parts of a commit that belong to other features, such as its
     /// messages.
     CommitCommands commitCommands();

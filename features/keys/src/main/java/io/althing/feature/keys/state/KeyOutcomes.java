@@ -52,6 +52,18 @@ public final class KeyOutcomes {
         Timer.run(KeysTables.OUTCOMES.all().through(dateMillis), keys, limit, _ -> {});
     }
 
+    /// Returns the number of stored outcomes.
+    public static int count(KeyspaceView keys) {
+        return KeysTables.OUTCOMES.all().count(keys);
+    }
+
+    /// Returns whether a transaction has locks or an outcome.
+    public static boolean isKnown(KeyspaceView keys, TxId transaction, String user) {
+        return KeysTables.OPEN.contains(keys, transaction)
+                || !KeysTables.PREWRITERS.where(transaction).isEmpty(keys)
+                || find(keys, transaction, user) != null;
+    }
+
     /// Returns whether two users may act on each other's transactions.
     static boolean areSame(String user, String other) {
         return user.equals(other) || user.equals(ANYONE) || other.equals(ANYONE);

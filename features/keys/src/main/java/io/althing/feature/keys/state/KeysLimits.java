@@ -43,6 +43,13 @@ public final class KeysLimits {
     @Limit(of = "percentage of the storage quota in use, for the end of a transaction", beyond = "try later")
     public static final int OUTCOME_QUOTA_PERCENT_MAX = 150;
 
+    /// A rollback of an unknown transaction and a commit without changes store an outcome, but need
+    /// no permission. They stop below the quota, so that they cannot fill it for other users.
+    @Limit(
+            of = "percentage of the storage quota in use, for an empty commit or the rollback of an unknown id",
+            beyond = "the users who have filled it are refused")
+    public static final int EMPTY_QUOTA_PERCENT_MAX = 90;
+
     /// The maximum tolerated difference between the times of two clusters.
     static final long SKEW_MILLIS_MAX = 60_000;
 

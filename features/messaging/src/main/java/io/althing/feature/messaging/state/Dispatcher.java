@@ -57,13 +57,13 @@ final class Dispatcher {
     final ConsumerGroup group;
     private final Workspace keys;
     private final MessagingReader reader;
-    private final StoredSubscription subscription;
     private final MessageFilter filter;
     private final Generation generation;
 
     /// The offset of the next new message, by queue.
     private final List<Long> next;
 
+    private StoredSubscription subscription;
     private int scanned;
     private long bytesLeft = BYTES_MAX;
 
@@ -209,8 +209,8 @@ final class Dispatcher {
     }
 
     void saveOffsets() {
-        SUBSCRIPTIONS.put(
-                keys, new SubscriptionKey(topic.name(), group.name()), subscription.movedTo(generation.number(), next));
+        subscription = subscription.movedTo(generation.number(), next);
+        SUBSCRIPTIONS.put(keys, new SubscriptionKey(topic.name(), group.name()), subscription);
     }
 
     private void takeRetries(TakenMessages taken) {

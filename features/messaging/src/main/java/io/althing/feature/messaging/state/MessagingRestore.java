@@ -4,8 +4,8 @@ import io.althing.feature.messaging.state.entry.DueTask;
 import io.althing.feature.messaging.state.entry.MessagingTables;
 import io.althing.feature.messaging.state.entry.QueueEnd;
 import io.althing.feature.messaging.state.entry.StoredSubscription;
+import io.althing.feature.messaging.state.entry.TopicBacklog;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
-import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.platform.state.Row;
 import io.althing.platform.state.TeamRestore;
@@ -14,7 +14,6 @@ import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Restores the topics and groups of a team. The end of a queue never goes back, so deleted
@@ -143,27 +142,7 @@ public final class MessagingRestore {
     /// Returns the subscription with the offsets of its oldest unacknowledged messages.
     private static StoredSubscription rewound(
             KeyspaceView keys, Row<MessagingTables.SubscriptionKey, StoredSubscription> row) {
-        var key = row.key();
-        var generation = new MessagingTables.Generation(
-                key.topic(), key.group(), row.value().generation());
-        var next = new ArrayList<>(row.value().next());
-        Consumer<Position> rewind = position -> {
-            if (position.queue() != Position.DEAD_LETTERS) {
-                next.set(position.queue(), Math.min(next.get(position.queue()), position.offset()));
-            }
-        };
-        MessagingTables.DELIVERIES
-                .where(key.topic(), key.group())
-                .scan(keys)
-                .forEach(each -> each.value().entries().forEach(entry -> rewind.accept(entry.position())));
-        MessagingTables.RETRIES
-                .where(generation)
-                .scan(keys)
-                .forEach(each -> rewind.accept(each.key().position()));
-        MessagingTables.BLOCKED
-                .where(generation)
-                .scan(keys)
-                .forEach(each -> rewind.accept(each.key().position()));
+        var next = row.value().rewoundTo(TopicBacklog.unsettled(keys, row));
         return new StoredSubscription(row.value().filter(), 0, next, 0);
     }
 

@@ -5,8 +5,12 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.PREPARED;
 import io.althing.feature.messaging.state.entry.DueTask;
 import io.althing.feature.messaging.state.entry.PreparedEntry;
 import io.althing.feature.messaging.state.entry.PreparedEntry.Open;
+import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.MessagingRefusal;
+import io.althing.platform.encoding.Fingerprints;
 import io.althing.platform.state.RefusalException;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +41,7 @@ final class PreparedWriter {
             // and may have decided meanwhile.
             boolean isRepeated = !prepare.sender().isEmpty() && prepare.sender().equals(existing.sender())
                     || existing instanceof Open open && prepare.message().equals(open.message());
-            if (isRepeated && prepare.topic().equals(existing.topic())) {
+            if (isRepeated && prepare.topic().equals(existing.topic()) && hasContent(existing, prepare.message())) {
                 return;
             }
             throw MessagingRefusal.exists(prepare.id());
@@ -48,6 +52,27 @@ final class PreparedWriter {
                 prepare.id(),
                 new Open(prepare.topic(), prepare.sender(), prepare.message(), 0, checkMillis, prepare.queue()));
         new DueTask.ForgetPrepared(prepare.id()).runAt(keys.timeAfter(KEPT_MILLIS), keys);
+    }
+
+    private boolean hasContent(PreparedEntry entry, Message message) {
+        long first = switch (entry) {
+            case Open open -> fingerprint(open.message());
+            case PreparedEntry.Decided decided -> decided.fingerprint();
+        };
+        return first == 0 || first == fingerprint(message);
+    }
+
+    /// Returns the fingerprint of a message's body, tag and keys; 0 at feature level 1. It leaves out
+    /// the properties, because clients put the trace of each attempt there.
+    private long fingerprint(Message message) {
+        return keys.featureLevel() < FeatureLevel.SECOND
+                ? 0
+                : Fingerprints.of(
+                        Bytes.utf8(Fingerprints.of(message.body()) + "\n" + message.tag() + "\n" + message.keys()));
+    }
+
+    private PreparedEntry decision(Open open, boolean isCommit) {
+        return new PreparedEntry.Decided(open.topic(), open.sender(), isCommit, fingerprint(open.message()));
     }
 
     /// Commits or rolls back a prepared message. Returns the message if it must be delivered now,
@@ -63,7 +88,7 @@ final class PreparedWriter {
             if (isCommit && new MessagingReader(keys).topic(open.topic(), row.createRevision()) == null) {
                 throw MessagingRefusal.noSuchTopic(open.topic());
             }
-            PREPARED.put(keys, id, open.decided(isCommit));
+            PREPARED.put(keys, id, decision(open, isCommit));
             return isCommit ? open : null;
         }
         if (isCommit != ((PreparedEntry.Decided) row.value()).isCommit()) {
@@ -83,7 +108,7 @@ final class PreparedWriter {
                 keys,
                 id,
                 checks >= CHECKS_MAX
-                        ? open.decided(false)
+                        ? decision(open, false)
                         : new Open(open.topic(), open.sender(), open.message(), checks + 1, checkMillis, open.queue()));
     }
 

@@ -3,7 +3,6 @@ package io.althing.feature.messaging.state;
 import static io.althing.feature.messaging.state.entry.MessagingTables.BATCHES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.KEY_HASHES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.QUEUES;
-import static io.althing.feature.messaging.state.entry.MessagingTables.SUBSCRIPTIONS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.TOPICS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
 
@@ -14,19 +13,17 @@ import io.althing.feature.messaging.state.entry.MessagingTables.MessageKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.QueueKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.TopicEntry;
 import io.althing.feature.messaging.state.entry.QueueEnd;
-import io.althing.feature.messaging.state.entry.StoredSubscription;
+import io.althing.feature.messaging.state.entry.TopicBacklog;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Adds messages to queues, and deletes old ones.
 final class QueueWriter {
@@ -95,40 +92,14 @@ final class QueueWriter {
         return end.nextOffset();
     }
 
-    /// Returns whether a topic refuses new messages instead of deleting messages that are still
-    /// needed. If the topic's owner has chosen a size, that size deletes any message.
-    static boolean keepsBacklog(Workspace keys, Topic topic) {
-        return keys.featureLevel() >= FeatureLevel.SECOND && topic.retentionBytes() == Topic.RETENTION_BYTES_DEFAULT;
-    }
-
-    /// Returns who still needs a batch, so that the size of its topic must not delete it; null if
-    /// no group needs it.
-    static @Nullable String neededBy(Workspace keys, Topic topic, BatchKey batch) {
-        if (!keepsBacklog(keys, topic)) {
-            return null;
-        }
-        if (ConsumerGroup.isDeadLetters(topic.name())) {
-            return "an operator";
-        }
-        return SUBSCRIPTIONS
-                .where(topic.name())
-                .scan(keys)
-                .filter(row -> {
-                    long next = row.value().next().get(batch.queue());
-                    return next != StoredSubscription.NO_OFFSET && next <= batch.lastOffset();
-                })
-                .map(row -> "the group " + row.key().group())
-                .findFirst()
-                .orElse(null);
-    }
-
     /// Deletes the oldest batches of a queue that is too large. The newest batch is always kept,
     /// however large it is.
     private QueueEnd trim(Topic topic, int queue, QueueEnd end) {
         var left = end;
+        var backlog = new TopicBacklog(keys, topic);
         for (int i = 0; i < TRIMMED_MAX && left.sizeBytes() > topic.queueBytesMax(); i++) {
             var found = BATCHES.where(topic.name(), queue).keys(keys, 1).getFirst();
-            if (found.lastOffset() == end.nextOffset() - 1 || neededBy(keys, topic, found) != null) {
+            if (found.lastOffset() == end.nextOffset() - 1 || backlog.neededBy(found) != null) {
                 break;
             }
             BATCHES.delete(keys, found);
@@ -150,10 +121,11 @@ final class QueueWriter {
         long before = keys.time().timestampAgo(topic.retentionMillis());
         long timerMillis = 0;
         int deleted = 0;
+        var backlog = new TopicBacklog(keys, topic);
         for (BatchKey found : BATCHES.where(topic.name(), queue).keys(keys, DELETED_MAX + 1)) {
             boolean isTooLarge = left.sizeBytes() > topic.queueBytesMax()
                     && found.lastOffset() < end.nextOffset() - 1
-                    && neededBy(keys, topic, found) == null;
+                    && (found.millis() <= before || backlog.neededBy(found) == null);
             if (found.millis() > before && !isTooLarge || deleted == DELETED_MAX) {
                 timerMillis = isTooLarge ? keys.timeMillis() : Delays.retentionEnd(keys, found.millis(), topic);
                 break;

@@ -1,9 +1,7 @@
 package io.althing.feature.messaging.state;
 
-import static io.althing.feature.messaging.state.entry.MessagingTables.BATCHES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.GROUPS;
-import static io.althing.feature.messaging.state.entry.MessagingTables.QUEUES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.SUBSCRIPTIONS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.TOPICS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
@@ -14,6 +12,7 @@ import io.althing.feature.messaging.state.entry.MessagingTables.Generation;
 import io.althing.feature.messaging.state.entry.MessagingTables.SubscriptionKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.TopicEntry;
 import io.althing.feature.messaging.state.entry.StoredSubscription;
+import io.althing.feature.messaging.state.entry.TopicBacklog;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.MessagingRefusal;
@@ -106,7 +105,7 @@ final class TopicWriter {
     /// Refuses messages that would exceed the topic's quota. This is checked only when a client
     /// sends them: delayed and prepared messages that were accepted are always delivered.
     void checkQuota(Topic topic, List<Message> messages) {
-        checkBacklog(topic);
+        new TopicBacklog(keys, topic).requireSpace();
         if (!topic.hasQuota()) {
             return;
         }
@@ -120,25 +119,6 @@ final class TopicWriter {
         checkQuota(topic, "messages", count, messages.size(), topic.quotaMessages());
         long more = messages.stream().mapToLong(Message::sizeBytes).sum();
         checkQuota(topic, "bytes", bytes, more, topic.quotaBytes());
-    }
-
-    /// Refuses new messages while a queue is too large, and its oldest messages are still needed.
-    private void checkBacklog(Topic topic) {
-        if (!QueueWriter.keepsBacklog(keys, topic)) {
-            return;
-        }
-        for (var queue : QUEUES.where(topic.name()).rows(keys, Topic.QUEUES_MAX)) {
-            if (queue.value().sizeBytes() > topic.queueBytesMax()) {
-                var oldest = BATCHES.where(topic.name(), queue.key().queue())
-                        .keys(keys, 1)
-                        .getFirst();
-                if (QueueWriter.neededBy(keys, topic, oldest) instanceof String who) {
-                    throw MessagingRefusal.TOPIC_FULL.because("the topic is full: " + who + " has not received the"
-                            + " oldest messages of " + topic.name() + ". Let it catch up or delete it, or let the topic"
-                            + " delete such messages by choosing a size with ctl topic retention");
-                }
-            }
-        }
     }
 
     private static void checkQuota(Topic topic, String unit, long kept, long more, long quota) {

@@ -288,4 +288,15 @@ final class PublishTest {
                 .extracting(user -> cluster.store.account(User.account(user)).storedBytes)
                 .allMatch(bytes -> bytes > 10_000 && bytes < 11_000);
     }
+
+    @Test
+    void aSenderCannotPrepareOtherContentUnderTheSameId() {
+        messaging.raiseFeatureLevel();
+        var first = new Prepare("t", TOPIC, message("a", ""), 6_000, "sender", null);
+        var other = new Prepare("t", TOPIC, message("b", ""), 6_000, "sender", null);
+        messaging.done(first, first);
+        assertThat(messaging.refusal(other)).isEqualTo(MessagingRefusal.EXISTS);
+        messaging.done(new MessagingOperation.EndPrepared("t", true), first);
+        assertThat(messaging.refusal(other)).isEqualTo(MessagingRefusal.EXISTS);
+    }
 }

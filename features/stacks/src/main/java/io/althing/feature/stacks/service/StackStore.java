@@ -37,6 +37,7 @@ import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Enumeration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -164,7 +165,21 @@ public final class StackStore {
     /// Compresses, encrypts and stores one chunk of an upload. Blocks until the chunk is stored.
     void putChunk(Caller caller, String name, String upload, int index, byte[] plain) {
         Sealed data = seal(caller, name, upload + " " + index, plain);
-        change(caller, name, new StackChange.PutChunk(upload, index, data)).join();
+        if (change(caller, name, new StackChange.PutChunk(upload, index, data)).join()
+                instanceof StackResult.NumberKnown known) {
+            requireRepetition(name, upload + " " + index, known, List.of(data));
+        }
+    }
+
+    /// Refuses a request whose number is known, unless it has the stored content. This method blocks.
+    void requireRepetition(String name, String place, StackResult.NumberKnown known, List<Sealed> sent) {
+        for (int i = 0; i < sent.size(); i++) {
+            if (!Arrays.equals(open(name, place, known.stored().get(i)), open(name, place, sent.get(i)))) {
+                throw RequestErrors.of(
+                        Refusal.Kind.ALREADY_EXISTS.because("an earlier request with this number had other"
+                                + " content, so nothing was stored: use a new upload, or the next number for a batch"));
+            }
+        }
     }
 
     /// Returns one decrypted and decompressed chunk of a version. The caller should have read the

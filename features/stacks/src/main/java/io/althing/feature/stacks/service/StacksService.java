@@ -50,6 +50,7 @@ import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /// Implements the gRPC service `althing.v1.Stacks` for states, locks, journals, runs, plans and
@@ -329,8 +330,21 @@ public final class StacksService extends StacksGrpc.StacksImplBase {
         respond(
                 call,
                 () -> store.asWriter(caller, name, bytes, () -> prepare.apply(caller))
-                        .thenCompose(change -> store.change(caller, name, change))
+                        .thenCompose(change -> changeOnce(caller, name, change))
                         .thenApply(StacksService::changed));
+    }
+
+    /// Sends a change, and compares a repeated batch for the journal with its first attempt.
+    private CompletableFuture<StackResult> changeOnce(Caller caller, String name, StackChange change) {
+        return store.change(caller, name, change).thenCompose(result -> {
+            if (result instanceof StackResult.NumberKnown known && change instanceof StackChange.AppendJournal append) {
+                return store.<StackResult>run(caller, () -> {
+                    store.requireRepetition(name, StackReader.JOURNAL_PLACE, known, append.records());
+                    return StackResult.DONE;
+                });
+            }
+            return CompletableFuture.completedFuture(result);
+        });
     }
 
     private Sealed text(Caller caller, String name, Owner owner, ByteString text) {

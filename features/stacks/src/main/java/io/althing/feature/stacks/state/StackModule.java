@@ -70,7 +70,7 @@ public final class StackModule extends TypedStateMachine<StackOperation> {
         return switch (change) {
             case StackChange.CreateKey(var key) -> new StackResult.Key(dataKey.create(key));
             case StackChange.RewrapKey(var key) -> done(() -> dataKey.rewrap(key));
-            case StackChange.PutChunk chunk -> done(() -> versions.putChunk(chunk));
+            case StackChange.PutChunk chunk -> versions.putChunk(chunk);
             case StackChange.WriteState write -> versions.write(write);
             case StackChange.RestoreState restore -> versions.restore(restore);
             case StackChange.DeleteStack _ -> done(versions::deleteStack);
@@ -79,7 +79,7 @@ public final class StackModule extends TypedStateMachine<StackOperation> {
             case StackChange.Unlock(var id) -> done(() -> locks.unlock(id));
             case StackChange.ForceUnlock(var id) -> done(() -> locks.forceUnlock(id));
             case StackChange.ExpireLock expire -> done(() -> locks.expire(expire.id()));
-            case StackChange.AppendJournal append -> done(() -> versions.append(append));
+            case StackChange.AppendJournal append -> versions.append(append);
             case StackChange.DiscardJournal _ -> done(versions::discardJournal);
             case StackChange.StartRun start -> new StackResult.Changed(runs.start(start));
             case StackChange.ReportRun report -> new StackResult.Changed(runs.report(report));

@@ -2,6 +2,7 @@ package io.althing.feature.stacks.state;
 
 import io.althing.platform.state.Refusal;
 import io.althing.store.command.ModuleResponse;
+import java.util.List;
 
 /// The response to a [StackOperation].
 public sealed interface StackResult extends ModuleResponse {
@@ -11,6 +12,10 @@ public sealed interface StackResult extends ModuleResponse {
     ///
     /// @param number the number of the affected version, run or plan; 0 for other changes
     record Changed(long number) implements StackResult {}
+
+    /// The number of a chunk or of a batch for the journal was used before, so nothing was changed.
+    /// The member must compare the content, because the state machine cannot decrypt it.
+    record NumberKnown(List<StackTables.Sealed> stored) implements StackResult {}
 
     record Key(StackTables.WrappedKey key) implements StackResult {}
 

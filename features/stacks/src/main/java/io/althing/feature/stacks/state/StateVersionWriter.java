@@ -29,6 +29,7 @@ import io.althing.feature.stacks.state.StackTables.Version;
 import io.althing.platform.state.Refusal;
 import io.althing.platform.state.RefusalException;
 import io.althing.platform.state.Row;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 import java.util.List;
@@ -73,10 +74,12 @@ final class StateVersionWriter {
 
     /// Stores the next chunk of an upload. An existing chunk is never overwritten, because a member
     /// inspects the chunks before it proposes the write that turns them into a version.
-    void putChunk(StackChange.PutChunk chunk) {
+    StackResult putChunk(StackChange.PutChunk chunk) {
         var key = new ChunkKey(name, chunk.upload(), chunk.index());
         if (CHUNKS.contains(keys, key)) {
-            return;
+            return comparesRepetitions()
+                    ? new StackResult.NumberKnown(List.of(Objects.requireNonNull(CHUNKS.get(keys, key))))
+                    : StackResult.DONE;
         }
         var part = new Part(name, chunk.upload());
         Upload upload = Objects.requireNonNullElse(UPLOADS.get(keys, part), new Upload(0, 0, false, 0));
@@ -86,6 +89,11 @@ final class StateVersionWriter {
         CHUNKS.put(keys, key, chunk.data());
         long bytes = upload.storedBytes() + chunk.data().bytes().length();
         UPLOADS.put(keys, part, new Upload(chunk.index() + 1, bytes, false, keys.timeAfter(UPLOAD_MILLIS)));
+        return StackResult.DONE;
+    }
+
+    private boolean comparesRepetitions() {
+        return keys.featureLevel() >= FeatureLevel.SECOND;
     }
 
     private RefusalException incomplete() {
@@ -108,7 +116,8 @@ final class StateVersionWriter {
         Upload upload = openUpload(content);
         Version current = StackTables.current(keys, name);
         if (upload == null) {
-            return new StackResult.Changed(StackTables.newest(VERSIONS, keys, name));
+            return new StackResult.Changed(
+                    comparesRepetitions() ? versionOf(content) : StackTables.newest(VERSIONS, keys, name));
         }
         Policy policy = locks.createStack();
         Holder holder = LOCKS.get(keys, name);
@@ -135,6 +144,16 @@ final class StateVersionWriter {
             STACKS.put(keys, name, new Policy(policy.lockExpiryMillis(), policy.requiresLock(), false));
         }
         return add(content, upload, holder, 0);
+    }
+
+    /// Returns the version that an upload has become, or else the newest version.
+    private long versionOf(Content content) {
+        return VERSIONS.where(name)
+                .scan(keys)
+                .filter(row -> row.value().content().upload().equals(content.upload()))
+                .map(row -> row.key().number())
+                .findFirst()
+                .orElseGet(() -> StackTables.newest(VERSIONS, keys, name));
     }
 
     private void checkWriter(@Nullable Holder holder, String lockId, Policy policy) {
@@ -245,10 +264,10 @@ final class StateVersionWriter {
         locks.setExpiry(0);
     }
 
-    void append(StackChange.AppendJournal append) {
+    StackResult append(StackChange.AppendJournal append) {
         Holder holder = locks.requireHeld(append.lockId());
         if (append.batch() <= holder.batches()) {
-            return;
+            return comparesRepetitions() ? lastBatch(append, holder) : StackResult.DONE;
         }
         int index = JOURNAL.where(name).count(keys);
         if (index + append.records().size() > RECORDS_MAX) {
@@ -259,6 +278,19 @@ final class StateVersionWriter {
             JOURNAL.put(keys, new RecordKey(name, index++), record);
         }
         locks.update(holder.with(append.batch(), holder.run()));
+        return StackResult.DONE;
+    }
+
+    /// Returns the records that a repeated batch must have. Only the last batch can be compared.
+    private StackResult lastBatch(StackChange.AppendJournal append, Holder holder) {
+        int size = append.records().size();
+        int first = JOURNAL.where(name).count(keys) - size;
+        if (append.batch() < holder.batches() || first < 0) {
+            throw Refusal.Kind.ALREADY_EXISTS.because(
+                    "the journal of " + name + " has gone past the batch " + append.batch()
+                            + ", so nothing was added: give the next batch the number " + (holder.batches() + 1));
+        }
+        return new StackResult.NumberKnown(JOURNAL.where(name).from(name, first).values(keys, size));
     }
 
     void discardJournal() {

@@ -145,9 +145,11 @@ final class PlacementPass {
         });
         int excess = ENDED.all().count(keys) - TaskLimits.ENDED_MAX;
         each(excess > 0 ? ENDED.all().keys(keys, excess) : List.of(), ended -> {
+            TaskRepetitions.add(keys, ended);
             (ended.isGroup() ? GROUPS : ACTORS).delete(keys, ended.id());
             changes++;
         });
+        TaskRepetitions.deleteExpired(keys);
     }
 
     private void placeGroup(String id, FreeResources free) {

@@ -52,7 +52,7 @@ public final class TaskLimits {
     @Limit(
             of = "dead actors and removed placement groups that are listed",
             beyond = "the oldest is forgotten",
-            harmless = "a forgotten actor counts as dead")
+            harmless = "a forgotten actor counts as dead, and its id is still recognised")
     static final int ENDED_MAX = 200;
 
     /// Amounts of resources are stored as integers in parts of a unit, as in Ray. For example, half

@@ -1,5 +1,6 @@
 package io.althing.feature.tasks.state;
 
+import static io.althing.feature.tasks.state.TaskRepetitions.requireSameContent;
 import static io.althing.feature.tasks.state.TaskTables.ACTORS;
 import static io.althing.feature.tasks.state.TaskTables.CHANGED;
 import static io.althing.feature.tasks.state.TaskTables.COMMON;
@@ -172,6 +173,10 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
     private static void registerNode(TaskOperation.RegisterNode register, Workspace keys) {
         Session session = session(register.session(), register.pool(), keys);
         if (session.node().equals(register.id())) {
+            requireSameContent(
+                    keys,
+                    () -> NODES.get(keys, register.id()) instanceof Node node
+                            && node.offer().equals(register.offer()));
             return;
         }
         if (!session.node().isEmpty() || NODES.contains(keys, register.id())) {
@@ -200,6 +205,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
     private static JobStarted startJob(TaskOperation.StartJob start, Workspace keys) {
         Session session = session(start.session(), start.pool(), keys);
         if (JOBS.get(keys, (long) session.job()) instanceof Job job) {
+            requireSameContent(keys, () -> job.program().equals(start.program()));
             return new JobStarted(session.job(), job);
         }
         TaskLimits.requireBelow(
@@ -233,16 +239,8 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
         }
     }
 
-    /// Checks that a request whose id exists is a retry, and does not collide with another pool.
-    private static void requireSamePool(String stored, String requested) {
-        if (!stored.equals(requested)) {
-            throw Refusal.Kind.ALREADY_EXISTS.because("the id is taken: choose a random id");
-        }
-    }
-
     private static void createActor(TaskOperation.CreateActor create, Workspace keys) {
-        if (ACTORS.get(keys, create.id()) instanceof Actor actor) {
-            requireSamePool(actor.spec().pool(), create.spec().pool());
+        if (!TaskRepetitions.admitsNew(keys, create)) {
             return;
         }
         var spec = create.spec();
@@ -299,8 +297,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
     }
 
     private static void createGroup(TaskOperation.CreateGroup create, Workspace keys) {
-        if (GROUPS.get(keys, create.id()) instanceof Group group) {
-            requireSamePool(group.spec().pool(), create.spec().pool());
+        if (!TaskRepetitions.admitsNew(keys, create)) {
             return;
         }
         var spec = create.spec();

@@ -4,9 +4,11 @@ import static io.althing.feature.tasks.state.TaskLimits.require;
 
 import io.althing.platform.encoding.Validated;
 import io.althing.platform.state.Empty;
+import io.althing.platform.state.Receipts;
 import io.althing.platform.state.Retention;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.SortedMap;
@@ -219,7 +221,7 @@ public final class TaskTables {
             .indexedBy(ENDED, (id, actor) -> ended(false, id, actor.endedRevision))
             .retention(
                     Retention.automatic("The actor or placement group has ended, and 200 others have ended after it.")
-                            .harmlessBecause("The rows are only listed: a forgotten actor counts as dead."));
+                            .harmlessBecause("The rows are only listed. The id stays in the table `ended ids`."));
     public static final Table<String, Creation> CREATIONS =
             table(9, "creations", String.class, Creation.class).retention(Retention.automatic("The actor dies."));
     public static final Table<String, Group> GROUPS = table(10, "groups", String.class, Group.class)
@@ -230,14 +232,21 @@ public final class TaskTables {
             .indexedBy(ENDED, (id, group) -> ended(true, id, group.endedRevision))
             .retention(
                     Retention.automatic("The actor or placement group has ended, and 200 others have ended after it.")
-                            .harmlessBecause("The rows are only listed: a forgotten actor counts as dead."));
+                            .harmlessBecause("The rows are only listed. The id stays in the table `ended ids`."));
     public static final Table<Due, Empty> DUE =
             table(11, "due", Due.class, Empty.class).retention(Retention.automatic("The timer fires."));
     static final Table<String, Pool> POOLS = table(12, "pools", String.class, Pool.class)
             .retention(Retention.automatic("The last session of the pool ends."));
 
+    static final Receipts<TaskRepetitions.EndedKey, TaskRepetitions.Unlisted> ENDED_IDS = new Receipts<>(
+            table(13, "ended ids", TaskRepetitions.EndedKey.class, TaskRepetitions.Unlisted.class)
+                    .retention(Retention.automatic("The actor or placement group has not been listed for 5 minutes.")),
+            14,
+            FeatureLevel.SECOND,
+            TaskRepetitions.Unlisted::sinceMillis);
+
     static final List<Table<?, ?>> ALL =
-            List.of(COMMON, CHANGED, SESSIONS, NODES, JOBS, ACTORS, CREATIONS, GROUPS, DUE, POOLS);
+            List.of(COMMON, CHANGED, SESSIONS, NODES, JOBS, ACTORS, CREATIONS, GROUPS, DUE, POOLS, ENDED_IDS.table());
 
     private TaskTables() {}
 

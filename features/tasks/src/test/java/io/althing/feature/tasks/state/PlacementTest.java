@@ -8,6 +8,7 @@ import io.althing.feature.tasks.state.TaskTables.ActorSpec;
 import io.althing.feature.tasks.state.TaskTables.Phase;
 import io.althing.feature.tasks.state.TaskTables.Strategy;
 import io.althing.store.Store;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
@@ -220,5 +221,42 @@ class PlacementTest {
 
         run(new TaskOperation.Close(1, ""));
         assertThat(keys().liveBytes()).isLessThan(1 << 20);
+    }
+
+    @Test
+    void aRepeatedRequestDoesNotReviveAnActorHoweverManyHaveDiedSince() {
+        apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        for (int i = 0; i <= TaskLimits.ENDED_MAX; i++) {
+            create("a" + i, 0, "", false);
+            run(new TaskOperation.StopActor("a" + i, 0, false, "killed", ""));
+        }
+        timeMillis += 299_000;
+        run(new TaskOperation.Place());
+        assertThat(create("a0", 0, "", false)).contains("Accepted");
+        assertThat(TaskTables.ACTORS.contains(keys(), "a0")).isFalse();
+        assertThat(create("a0", 1, "", false)).contains("other content");
+
+        timeMillis += 20_000;
+        place();
+        assertThat(create("a0", 1, "", false)).as("after its time").contains("Accepted");
+    }
+
+    @Test
+    void anIdCannotBeReusedWithOtherContent() {
+        apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        create("a", 0, "", false);
+        group(Strategy.PACK, 1, 1);
+        var otherGroup =
+                new TaskTables.GroupSpec(1, "", "", Strategy.PACK, List.of(new TaskTables.Bundle(cpus(2))), "");
+        assertThat(create("a", 0, "", false)).contains("Accepted");
+        assertThat(List.of(
+                        create("a", 1, "", false),
+                        run(new TaskOperation.CreateActor("a", actor("a").spec(), Bytes.utf8("other"))),
+                        run(new TaskOperation.CreateGroup("PACK", otherGroup)),
+                        run(new TaskOperation.StartJob(
+                                1, new TaskTables.Program("other", List.of(), new TreeMap<>()), "")),
+                        run(new TaskOperation.RegisterNode(
+                                2, "2", new TaskTables.Offer("", "", "", cpus(5), new TreeMap<>()), ""))))
+                .allMatch(response -> response.contains("other content"));
     }
 }

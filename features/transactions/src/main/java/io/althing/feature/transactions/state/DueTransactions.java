@@ -57,6 +57,7 @@ final class DueTransactions {
         delete(ENDED.all().through(expiredMillis), DELETIONS_MAX, expiredMillis);
         if (log.reader.keepsOutcomes()) {
             OUTCOMES.deleteExpired(keys, keepMillis, OUTCOMES_MAX);
+            TransactionTables.WORK.deleteExpired(keys, keepMillis + TransactionsModule.WORK_KEPT_MILLIS, OUTCOMES_MAX);
         }
     }
 

@@ -399,6 +399,8 @@ public final class TransactionReader {
     public long runDueMillis(long keepMillis) {
         long timerMillis = Math.min(Timer.nextMillis(DEADLINES, keys), Timer.nextMillis(TIMERS, keys));
         long dueMillis = Math.min(timerMillis, OUTCOMES.expiryMillis(keys, keepMillis + OUTCOMES_DELAY_MILLIS));
+        long workKeptMillis = keepMillis + TransactionsModule.WORK_KEPT_MILLIS + OUTCOMES_DELAY_MILLIS;
+        dueMillis = Math.min(dueMillis, TransactionTables.WORK.expiryMillis(keys, workKeptMillis));
         long endedMillis = Timer.nextMillis(ENDED, keys);
         if (endedMillis == Long.MAX_VALUE) {
             return dueMillis;

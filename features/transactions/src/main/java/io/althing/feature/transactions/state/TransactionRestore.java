@@ -15,6 +15,7 @@ public final class TransactionRestore {
     public static TeamRestore rules() {
         var rules = ofTransaction(TeamRestore.of(), TransactionTables.TRANSACTIONS, id -> id);
         rules = ofTransaction(rules, TransactionTables.OUTCOMES.table(), id -> id);
+        rules = ofTransaction(rules, TransactionTables.WORK.table(), TransactionTables.WorkKey::transaction);
         rules = ofTransaction(rules, TransactionTables.NUMBERS, CallKey::transaction);
         rules = ofTransaction(rules, TransactionTables.SPECS, TransactionTables.BranchId::transaction);
         rules = ofTransaction(rules, TransactionTables.BRANCHES, TransactionTables.BranchId::transaction);

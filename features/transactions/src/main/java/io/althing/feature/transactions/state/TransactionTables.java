@@ -32,6 +32,11 @@ final class TransactionTables {
 
     record BarrierEntry(BranchId branch, String action) {}
 
+    /// Identifies a branch in all runs of a transaction's id.
+    record WorkKey(String application, String transaction, String branch) {}
+
+    record Work(long enteredMillis, boolean isUndone) {}
+
     private static final Retention DETAILS = Retention.automatic(
                     "The transaction ended 24 hours ago (`--transaction-retention`), or 20,000 others have"
                             + " ended after it. An unfinished transaction stays.")
@@ -119,8 +124,18 @@ final class TransactionTables {
             FeatureLevel.SECOND,
             StoredOutcome::endedMillis);
 
+    /// The branches for which a participant has entered the barrier. The rows outlast the id of
+    /// their transaction, so that a second run with this id cannot undo the work of the first.
+    static final Receipts<WorkKey, Work> WORK = new Receipts<>(
+            Table.of(20, "barrier work", WorkKey.class, Work.class)
+                    .retention(Retention.automatic(
+                            "The participant entered the barrier 7 days plus `--transaction-retention` ago.")),
+            21,
+            FeatureLevel.SECOND,
+            Work::enteredMillis);
+
     static final List<Table<?, ?>> ALL =
-            List.of(TRANSACTIONS, NUMBERS, SPECS, BRANCHES, RESULTS, BARRIER, LOCKS, OUTCOMES.table());
+            List.of(TRANSACTIONS, NUMBERS, SPECS, BRANCHES, RESULTS, BARRIER, LOCKS, OUTCOMES.table(), WORK.table());
 
     private TransactionTables() {}
 

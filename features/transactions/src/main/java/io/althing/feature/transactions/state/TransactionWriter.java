@@ -3,6 +3,7 @@ package io.althing.feature.transactions.state;
 import static io.althing.feature.transactions.state.TransactionTables.BARRIER;
 import static io.althing.feature.transactions.state.TransactionTables.LOCKS;
 import static io.althing.feature.transactions.state.TransactionTables.NUMBERS;
+import static io.althing.feature.transactions.state.TransactionTables.WORK;
 
 import io.althing.feature.transactions.state.BranchEntry.Stage;
 import io.althing.feature.transactions.state.TransactionTables.BarrierEntry;
@@ -296,11 +297,29 @@ final class TransactionWriter {
         if (enter.isUndo() != isRolledBack) {
             throw TransactionRefusal.TOO_LATE.of(transaction.id());
         }
+        if (log.reader.keepsOutcomes()) {
+            recordWork(transaction, key, enter);
+        }
         boolean needsWork = enter.isUndo() || transaction.hasTries() && transaction.state != TransactionState.ACTIVE;
         if (needsWork && BARRIER.where(key.branch()).isEmpty(keys)) {
             throw (enter.isUndo() ? TransactionRefusal.NOTHING_TO_UNDO : TransactionRefusal.NOT_TRIED)
                     .of(enter.branch());
         }
         BARRIER.add(keys, key);
+    }
+
+    /// Records the work of a branch beyond the end of its transaction, or refuses the action if an
+    /// earlier run with this id has done the work. The current run then gets no entry in the
+    /// barrier, and so has nothing to undo.
+    private void recordWork(TransactionEntry transaction, BarrierEntry entry, TransactionOperation.EnterBarrier enter) {
+        var key = new TransactionTables.WorkKey(transaction.stored().application(), transaction.id(), enter.branch());
+        var earlier = BARRIER.where(entry.branch()).isEmpty(keys) ? WORK.table().get(keys, key) : null;
+        if (earlier == null) {
+            WORK.table().put(keys, key, new TransactionTables.Work(log.calendarMillis(), enter.isUndo()));
+        } else if (!enter.isUndo()) {
+            throw earlier.isUndone()
+                    ? TransactionRefusal.TOO_LATE.of(transaction.id())
+                    : TransactionRefusal.ALREADY_DONE.of(enter.action());
+        }
     }
 }

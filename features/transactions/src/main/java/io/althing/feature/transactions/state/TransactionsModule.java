@@ -47,6 +47,12 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
             harmless = "their ids and outcomes stay for the whole retention")
     public static final int LOCKS_MAX = 200_000;
 
+    @Limit(
+            of = "time beyond `--transaction-retention` for which the cluster's barrier knows the work of a branch",
+            unit = Limit.Unit.MILLISECONDS,
+            beyond = "another run with the same id can undo that work")
+    static final long WORK_KEPT_MILLIS = 7 * 86_400_000L;
+
     public static final TransactionsModule MACHINE = new TransactionsModule();
 
     private TransactionsModule() {

@@ -6,6 +6,8 @@ import static io.althing.feature.transactions.state.TransactionFixture.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.feature.transactions.state.model.TransactionKind;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.Command;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +50,42 @@ class BarrierTest {
         assertThat(log.refusal(CANCEL)).isEqualTo(TransactionRefusal.NOTHING_TO_UNDO);
         assertThat(log.refusal(TRY)).isEqualTo(TransactionRefusal.TOO_LATE);
         log.run();
+        assertThat(log.refusal(TRY)).isEqualTo(TransactionRefusal.TOO_LATE);
+    }
+
+    /// Ends the transaction, and lets the cluster forget its id.
+    private void passRetention() {
+        log.run();
+        log.nowMillis += 2 * TransactionFixture.KEEP_MILLIS;
+        log.run();
+        assertThat(log.reader().find("t")).isNull();
+    }
+
+    @Test
+    void aSecondRunAfterTheRetentionDoesNotUndoTheFirst() {
+        log.apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        log.done(rollBack("t"));
+        passRetention();
+        var saga = TransactionFixture.saga("t", spec("stock"));
+        log.done(saga, enter("forward", false));
+        passRetention();
+
+        log.done(saga);
+        assertThat(log.refusal(enter("forward", false))).isEqualTo(TransactionRefusal.ALREADY_DONE);
+        log.done(rollBack("t"));
+        assertThat(log.refusal(enter("backward", true))).isEqualTo(TransactionRefusal.NOTHING_TO_UNDO);
+
+        log.nowMillis += 7 * 86_400_000L;
+        passRetention();
+        assertThat(log.store.keys(TransactionsModule.NUMBER).liveBytes()).isZero();
+    }
+
+    @Test
+    void aSecondRunAfterTheRetentionDoesNotRelyOnUndoneWork() {
+        log.apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        log.done(TRY, rollBack("t"), CANCEL);
+        passRetention();
+        begin();
         assertThat(log.refusal(TRY)).isEqualTo(TransactionRefusal.TOO_LATE);
     }
 }

@@ -10,9 +10,8 @@ import io.althing.client.transaction.Transactions;
 /// `cancel` can follow a `try` that was refused or failed, so it must check whether anything is
 /// reserved.
 ///
-/// The cluster deletes this barrier with the transaction. So if an id is used again after its
-/// retention, this barrier cannot protect the first run's work. Store [Call#beganMillis()] with the
-/// work, and undo the work only for the same value.
+/// From feature level 2 on, the cluster knows the work of a branch for 7 days longer than the
+/// retention of transactions. In that time, a second run with the same id does not undo that work.
 public record ClusterBarrier(Transactions transactions) implements Barrier {
     @Override
     public Reply run(Call call, Work work) throws Exception {

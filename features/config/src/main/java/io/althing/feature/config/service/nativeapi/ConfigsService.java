@@ -1,5 +1,6 @@
 package io.althing.feature.config.service.nativeapi;
 
+import com.google.protobuf.Message;
 import io.althing.api.v1.ChangeCanaryRequest;
 import io.althing.api.v1.CheckConfigRequest;
 import io.althing.api.v1.CheckConfigResponse;
@@ -83,17 +84,17 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
     }
 
     private CompletableFuture<ConfigChangeResponse> change(
-            Caller caller, String reason, long number, ConfigOperation operation) {
-        return change(caller, reason, number, List.of(operation));
+            Caller caller, String reason, long number, Message sent, ConfigOperation operation) {
+        return change(caller, reason, number, sent, List.of(operation));
     }
 
     /// @param number the number that identifies the request across retries; 0 for none
     private CompletableFuture<ConfigChangeResponse> change(
-            Caller caller, String reason, long number, List<? extends ConfigOperation> operations) {
+            Caller caller, String reason, long number, Message sent, List<? extends ConfigOperation> operations) {
         if (operations.isEmpty()) {
             throw new IllegalArgumentException("the request names no namespace");
         }
-        return access.write(caller, reason, number, operations)
+        return access.write(caller, reason, number, sent, operations)
                 .thenApply(revision ->
                         ConfigChangeResponse.newBuilder().setRevision(revision).build());
     }
@@ -132,6 +133,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                     caller,
                     "",
                     0,
+                    request,
                     request.getReleasesList().stream()
                             .map(each -> new ConfigOperation.Report(
                                     ConfigMessages.namespace(each.getSource().getNamespace()),
@@ -154,6 +156,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                     caller,
                     request.getReason(),
                     request.getRequest(),
+                    request,
                     request.getConfigsList().stream()
                             .map(each -> new ConfigOperation.Publish(
                                     ConfigMessages.namespace(each.getNamespace()),
@@ -185,6 +188,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                         caller,
                         request.getReason(),
                         request.getRequest(),
+                        request,
                         request.getConfigsList().stream()
                                 .map(each -> new ConfigOperation.RollBack(
                                         ConfigMessages.namespace(each.getNamespace()),
@@ -201,6 +205,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                         caller,
                         request.getReason(),
                         request.getRequest(),
+                        request,
                         new ConfigOperation.Remove(
                                 ConfigMessages.namespace(request.getNamespace()),
                                 request.hasIfRelease() ? request.getIfRelease() : ConfigOperation.ANY)));
@@ -215,6 +220,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                     caller,
                     request.getReason(),
                     request.getRequest(),
+                    request,
                     new ConfigOperation.StartCanary(
                             ConfigMessages.namespace(request.getNamespace()),
                             canary(request.getName()),
@@ -238,6 +244,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                     caller,
                     request.getReason(),
                     request.getRequest(),
+                    request,
                     new ConfigOperation.ChangeCanaryRule(
                             ConfigMessages.namespace(request.getNamespace()),
                             canary(request.getName()),
@@ -256,6 +263,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                     caller,
                     request.getReason(),
                     request.getRequest(),
+                    request,
                     new ConfigOperation.EndCanary(
                             ConfigMessages.namespace(request.getNamespace()),
                             canary(request.getName()),
@@ -279,6 +287,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                         caller,
                         "",
                         request.getRequest(),
+                        request,
                         new ConfigOperation.DeleteDraft(
                                 ConfigMessages.namespace(request.getNamespace()), request.getDraft())));
     }
@@ -291,6 +300,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                     caller,
                     request.getComment(),
                     request.getRequest(),
+                    request,
                     new ConfigOperation.ReviewDraft(
                             ConfigMessages.namespace(request.getNamespace()),
                             request.getDraft(),
@@ -306,6 +316,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                         caller,
                         request.getReason(),
                         request.getRequest(),
+                        request,
                         new ConfigOperation.ReleaseDraft(
                                 ConfigMessages.namespace(request.getNamespace()),
                                 request.getDraft(),
@@ -321,6 +332,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                     caller,
                     request.getReason(),
                     request.getRequest(),
+                    request,
                     new ConfigOperation.PutSettings(
                             ConfigMessages.namespace(request.getNamespace()),
                             ConfigMessages.settings(request.getSettings()),

@@ -71,18 +71,17 @@ record DraftSaver(ConfigAccess access) {
         var file = ConfigMessages.file(request.getFile());
         return access.query(caller, ConfigPermission.DRAFT, id, reader -> State.read(reader, id, request.getRequest()))
                 .thenCompose(state -> {
-                    if (state.applied != 0) {
-                        return CompletableFuture.completedFuture(saved(state.applied));
-                    }
                     // An editor who has merged the latest release sends that release's text as the original.
                     boolean isRebased = request.getOriginal().equals(text(state.release));
                     boolean isCurrent = request.getOriginal().equals(state.draftText());
-                    if (state.isOutdated() ? !isRebased : !isCurrent) {
+                    if (state.applied == 0 && (state.isOutdated() ? !isRebased : !isCurrent)) {
                         return CompletableFuture.completedFuture(merged(state, request, isCurrent));
                     }
                     long draft = state.draft == null ? 0 : state.draft.revision();
-                    var save = new ConfigOperation.SaveDraft(id, file, state.releaseRevision(), draft);
-                    return access.write(caller, request.getReason(), request.getRequest(), List.of(save))
+                    // A repetition is sent only to compare its content. No draft has the revision that it expects.
+                    long expected = state.applied == 0 ? draft : Long.MAX_VALUE;
+                    var save = new ConfigOperation.SaveDraft(id, file, state.releaseRevision(), expected);
+                    return access.write(caller, request.getReason(), request.getRequest(), request, List.of(save))
                             .thenApply(DraftSaver::saved)
                             .exceptionallyCompose(
                                     failure -> attempts > 1 && RequestErrors.hasReason(failure, ConfigRefusal.CHANGED)

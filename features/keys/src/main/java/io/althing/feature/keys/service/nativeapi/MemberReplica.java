@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.keys.service.KeysReplica;
 import io.althing.feature.keys.state.ConflictTallies;
 import io.althing.feature.keys.state.KeyName;
+import io.althing.feature.keys.state.KeyOutcomes;
 import io.althing.feature.keys.state.KeysModule;
 import io.althing.feature.keys.state.KeysOperation;
 import io.althing.feature.keys.state.KeysResponse;
@@ -12,6 +13,7 @@ import io.althing.feature.keys.state.TxId;
 import io.althing.feature.messaging.service.nativeapi.CommitCommands;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.node.StorageQuota;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
@@ -35,6 +37,7 @@ import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -45,6 +48,9 @@ import java.util.function.Function;
 public final class MemberReplica implements KeysReplica, MetricsSource {
     private static final long WAIT_MILLIS = 1_000;
     private static final long REPORT_MILLIS = 1_000;
+
+    /// An upper bound for the size of a stored outcome, without the name of its user.
+    private static final long OUTCOME_BYTES = 128;
 
     private final ProtocolContext context;
     private final Member member;
@@ -139,6 +145,35 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
                             + " run 'ctl shards clean-up', or raise --feature-quota-bytes",
                     CommandResult.Failure.FEATURE_FULL.name());
         }
+    }
+
+    @Override
+    public CompletableFuture<Void> requireShare(Caller caller, TxId transaction, int quotaPercentMax) {
+        var store = member.store();
+        KeyspaceUsage usage = store.usage().of(KeysModule.MACHINE.number());
+        long bytesMax = member.quota().bytesMax(usage, store.usage()) / 100 * quotaPercentMax;
+        if (bytesMax <= 0 || usage.liveBytes() < bytesMax) {
+            return CompletableFuture.completedFuture(null);
+        }
+        String user = Objects.requireNonNullElse(caller.user(), KeyOutcomes.ANYONE);
+        long account = store.auth().isEnabled() ? store.auth().permissions(user).account() : 0;
+        long storedBytes = account == 0 ? Long.MAX_VALUE : store.account(account).storedBytes;
+        return read(
+                        caller,
+                        ReadPermission.ANY_USER,
+                        Consistency.LINEARIZABLE,
+                        keys -> KeyOutcomes.isKnown(keys, transaction, user) ? 0 : KeyOutcomes.count(keys))
+                .thenAccept(outcomes -> {
+                    long ownBytes = Math.min(storedBytes, outcomes * (OUTCOME_BYTES + user.length()));
+                    // A user with few outcomes goes on even if sharded keys have filled the quota.
+                    if (ownBytes > bytesMax / 100 && !StorageQuota.hasSpace(bytesMax, usage.liveBytes(), ownBytes)) {
+                        throw RequestErrors.withReason(
+                                ErrorKind.RESOURCE_EXHAUSTED,
+                                "this user has no space left for the outcomes of transactions, and the request had no"
+                                        + " effect: try again in three minutes, or raise --feature-quota-bytes",
+                                CommandResult.Failure.FEATURE_FULL.name());
+                    }
+                });
     }
 
     @Override

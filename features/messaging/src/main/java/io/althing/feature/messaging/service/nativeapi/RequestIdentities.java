@@ -1,21 +1,13 @@
 package io.althing.feature.messaging.service.nativeapi;
 
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.Message;
 import io.althing.api.v1.CommitRequest;
 import io.althing.api.v1.PublishRequest;
 import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.feature.messaging.state.model.RequestIdentity;
 import io.althing.feature.messaging.state.model.RequestIdentity.Sequence;
+import io.althing.platform.encoding.Fingerprints;
 import io.althing.store.auth.Caller;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -24,9 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Derives from a request of the native API how its repetitions are recognised.
-public final class RequestIdentities {
+final class RequestIdentities {
     private static final int PRODUCER_HASH_BYTES = 16;
-    private static final int BUFFER_BYTES = 512;
 
     private RequestIdentities() {}
 
@@ -40,13 +31,13 @@ public final class RequestIdentities {
         }
         // The separator is unambiguous, because a name cannot contain a line break.
         String scoped = Objects.requireNonNullElse(caller.user(), "") + "\n" + name;
-        byte[] hash = sha256().digest(scoped.getBytes(StandardCharsets.UTF_8));
+        byte[] hash = Fingerprints.sha256().digest(scoped.getBytes(StandardCharsets.UTF_8));
         return HexFormat.of().formatHex(hash, 0, PRODUCER_HASH_BYTES);
     }
 
     /// Returns the identity of a request, or null if it has no number.
     static @Nullable RequestIdentity of(Caller caller, PublishRequest request) {
-        return of(Stream.of(number(caller, request)), () -> digest(content(request)));
+        return of(Stream.of(number(caller, request)), () -> Fingerprints.ofRequest(content(request)));
     }
 
     /// Returns the identity of a commit, or null if neither the commit nor its messages have a
@@ -61,7 +52,7 @@ public final class RequestIdentities {
                 Stream.concat(Stream.of(own), parts.stream().map(each -> number(caller, each))),
                 () -> outer != 0
                         ? outer
-                        : digest(request.toBuilder()
+                        : Fingerprints.ofRequest(request.toBuilder()
                                 .clearAnsweredBelow()
                                 .clearMessages()
                                 .addAllMessages(parts.stream()
@@ -82,31 +73,5 @@ public final class RequestIdentities {
     /// Returns a request without the field that may differ between its attempts.
     private static PublishRequest content(PublishRequest request) {
         return request.toBuilder().clearAnsweredBelow().build();
-    }
-
-    /// Returns a hash of a request's type and content, which is never 0. It is taken from the wire
-    /// form, because each attempt gets other defaults, such as the time of its messages.
-    public static long digest(Message request) {
-        MessageDigest digest = sha256();
-        var out = CodedOutputStream.newInstance(
-                new DigestOutputStream(OutputStream.nullOutputStream(), digest), BUFFER_BYTES);
-        // A client may send the entries of a map in another order each time.
-        out.useDeterministicSerialization();
-        try {
-            out.writeStringNoTag(request.getClass().getSimpleName());
-            request.writeTo(out);
-            out.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return ByteBuffer.wrap(digest.digest()).getLong() | 1;
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
-        }
     }
 }

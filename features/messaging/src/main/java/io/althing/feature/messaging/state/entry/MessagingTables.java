@@ -162,7 +162,7 @@ public final class MessagingTables {
                                     + " beyond 1 GiB.")
                     .harmlessBecause(
                             "Unless you choose another size, the size deletes no dead letter, and no message that"
-                                    + " a group has yet to receive."));
+                                    + " a protected group has yet to acknowledge."));
 
     public static final Table<TopicOfGroup, Empty> TOPICS_OF_GROUPS =
             Table.ofKeys(5, "topics of groups", TopicOfGroup.class);

@@ -1,6 +1,7 @@
 package io.althing.feature.messaging.state.entry;
 
 import io.althing.feature.messaging.state.model.Message;
+import io.althing.platform.encoding.Since;
 import org.jspecify.annotations.Nullable;
 
 /// The stored state of a transactional message: either the undecided message, or the decision.
@@ -21,11 +22,12 @@ public sealed interface PreparedEntry {
             Message message,
             int checks,
             long checkMillis,
-            @Nullable Integer queue) implements PreparedEntry {
-        public Decided decided(boolean isCommit) {
-            return new Decided(topic, sender, isCommit);
-        }
-    }
+            @Nullable Integer queue) implements PreparedEntry {}
 
-    record Decided(String topic, String sender, boolean isCommit) implements PreparedEntry {}
+    /// @param fingerprint recognises the content of the message; 0 if it is not known
+    record Decided(
+            String topic,
+            String sender,
+            boolean isCommit,
+            @Since(2) long fingerprint) implements PreparedEntry {}
 }
