@@ -1,21 +1,16 @@
 package io.althing.chaos.migration;
 
-import io.althing.api.v1.BeginMigrationRequest;
 import io.althing.api.v1.Migration;
 import io.althing.api.v1.Migration.Move;
-import io.althing.api.v1.MoveMigrationRequest;
+import io.althing.api.v1.MigrationItem;
+import io.althing.cli.migrate.engine.Ledger;
+import io.althing.cli.migrate.engine.Replication;
 import io.althing.cli.migrate.engine.Sides;
 import io.althing.cli.migrate.engine.Stop;
-import io.althing.simulation.cluster.SimScheduler;
-import io.althing.simulation.run.TraceListener;
-import io.althing.simulation.script.Randomness;
+import io.althing.cli.migrate.engine.Transfer;
 import io.althing.store.command.Command;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// One simulated migration with the real engine. An operator switches and rolls back at random
@@ -23,23 +18,14 @@ import org.jspecify.annotations.Nullable;
 /// late, both sides restart and compact their history, and a side comes back empty, older, or as
 /// another cluster. [Clients] has the checks. When the faults have ended, both sides must become
 /// equal.
-final class MigrationSimulation {
-    private static final long MILLI = 1_000_000;
-    private static final long SECOND = 1_000 * MILLI;
+final class MigrationSimulation extends MigrationWorld {
     private static final long FAULTS_NANOS = 40 * SECOND;
     private static final long SETTLING_NANOS = 60 * SECOND;
 
-    final SimScheduler scheduler;
-    final RandomGenerator random;
     final SourceModel source = new SourceModel();
-    final ClusterModel cluster;
     final Clients clients;
     final boolean sourceResumes;
-    final int requestsPerLoss;
-    boolean hasFaults = true;
 
-    private final List<String> trace = new ArrayList<>();
-    private final SortedMap<String, Integer> counts = new TreeMap<>();
     private final boolean losesData;
     private final SourceModel sourceBackup = new SourceModel();
     private int clusterBackup;
@@ -48,10 +34,7 @@ final class MigrationSimulation {
     private boolean isSettled;
 
     private MigrationSimulation(long seed) {
-        var randomness = new Randomness(seed);
-        this.scheduler = new SimScheduler(randomness, TraceListener.NONE);
-        this.random = randomness.of("migration", 0);
-        this.cluster = new ClusterModel(scheduler::nowMillis);
+        super(seed);
         this.clients = new Clients(source, cluster, random);
         this.sourceResumes = random.nextBoolean();
         this.losesData = random.nextInt(3) > 0;
@@ -62,45 +45,38 @@ final class MigrationSimulation {
     ///
     /// @throws AssertionError if a check fails; its message ends with the last events
     static SortedMap<String, Integer> run(long seed) {
-        var simulation = new MigrationSimulation(seed);
-        try {
-            simulation.run();
-            return simulation.counts;
-        } catch (AssertionError e) {
-            List<String> trace = simulation.trace;
-            throw new AssertionError(
-                    e.getMessage() + ", with the seed " + seed + " at " + simulation.scheduler.nowNanos() / MILLI
-                            + " ms, after:\n"
-                            + String.join("\n", trace.subList(Math.max(0, trace.size() - 14), trace.size())),
-                    e);
-        }
+        return new MigrationSimulation(seed).countEvents();
     }
 
-    void note(String event) {
-        trace.add(scheduler.nowNanos() / MILLI + " ms: " + event);
-        counts.merge(event.replaceAll("\\d+", "N"), 1, Integer::sum);
+    @Override
+    Transfer transfer(Ledger ledger, SimulatedFollower follower) {
+        return new Replication(ledger, new ModelAdapter(source, follower, sourceResumes));
     }
 
+    @Override
+    int restarts() {
+        return cluster.life + source.life;
+    }
+
+    @Override
+    void check() {
+        clients.checkThatNoWriteIsLost();
+    }
+
+    @Override
+    void keep(MigrationItem replaced) {
+        clients.kept.add(replaced.getValue().toStringUtf8());
+    }
+
+    @Override
     boolean isOver() {
         return isSettled || scheduler.nowNanos() > FAULTS_NANOS + SETTLING_NANOS;
     }
 
-    private void every(long meanNanos, Runnable action) {
-        scheduler.after(random.nextLong(2 * meanNanos), () -> {
-            action.run();
-            every(meanNanos, action);
-        });
-    }
-
-    private void run() {
+    @Override
+    void run() {
         source.revision = random.nextInt(1, 2_000);
-        ClusterModel.call(
-                cluster.service::begin,
-                BeginMigrationRequest.newBuilder()
-                        .setName("old")
-                        .setKind("etcd")
-                        .setSource("model")
-                        .build());
+        begin("etcd");
         every(random.nextBoolean() ? 5 * MILLI : 30 * MILLI, () -> {
             if (hasFaults) {
                 clients.act();
@@ -148,13 +124,6 @@ final class MigrationSimulation {
         source.isUp = false;
         source.life++;
         scheduler.after(random.nextLong(SECOND), () -> source.isUp = true);
-    }
-
-    private void restartCluster() {
-        note("the cluster restarts");
-        cluster.isUp = false;
-        cluster.life++;
-        scheduler.after(random.nextLong(SECOND), () -> cluster.isUp = true);
     }
 
     private void loseData() {
@@ -228,17 +197,6 @@ final class MigrationSimulation {
         return Objects.equals(
                 source.get(key) instanceof Side.Entry entry ? entry.value() : null,
                 cluster.get(key) instanceof Side.Entry entry ? entry.value() : null);
-    }
-
-    private void move(Move move) {
-        note("the operator asks for " + move);
-        ClusterModel.call(
-                cluster.service::move,
-                MoveMigrationRequest.newBuilder()
-                        .setName("old")
-                        .setMove(move)
-                        .setTimeoutMillis(random.nextLong(500, 10_000))
-                        .build());
     }
 
     /// Decides about a migration that has stopped, after the operator has tried other things.

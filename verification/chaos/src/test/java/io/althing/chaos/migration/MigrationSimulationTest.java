@@ -11,45 +11,55 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Runs seeds of [MigrationSimulation]. `-Dalthing.seed=N` repeats one of them.
+/// Runs seeds of [MigrationSimulation] and of [ServicesSimulation]. `-Dalthing.seed=N` repeats one
+/// of them.
 class MigrationSimulationTest {
     private static final int EFFORT = Integer.getInteger("althing.effort", 1);
     private static final int MUTANT_SEEDS_MAX = 400;
 
-    private static SortedMap<String, Integer> run(int seeds) {
+    private static SortedMap<String, Integer> run(LongFunction<SortedMap<String, Integer>> simulation, int seeds) {
         SortedMap<String, Integer> counts = new TreeMap<>();
         Long only = Long.getLong("althing.seed");
         (only == null ? LongStream.rangeClosed(1, seeds) : LongStream.of(only))
-                .forEach(seed -> MigrationSimulation.run(seed)
-                        .forEach((event, count) -> counts.merge(event, count, Integer::sum)));
+                .forEach(seed ->
+                        simulation.apply(seed).forEach((event, count) -> counts.merge(event, count, Integer::sum)));
         return counts;
     }
 
     @Test
     void noClientIsMisledAndNoWriteIsLost() {
-        assertThat(run(8 * EFFORT)).containsKeys("follower phase: switched", "follower phase: rolling-back");
+        assertThat(run(MigrationSimulation::run, 8 * EFFORT))
+                .containsKeys("follower phase: switched", "follower phase: rolling-back");
     }
 
     @Test
     void aSeedAlwaysGivesTheSameRun() {
         assertThat(MigrationSimulation.run(3)).isEqualTo(MigrationSimulation.run(3));
+        assertThat(ServicesSimulation.run(3)).isEqualTo(ServicesSimulation.run(3));
+    }
+
+    @Test
+    void callersKeepFindingEachInstance() {
+        assertThat(run(ServicesSimulation::run, 8 * EFFORT))
+                .containsKeys("follower phase: switched", "follower phase: rolling-back");
+    }
+
+    @Test
+    @Tag("thorough")
+    void manySeedsReachEachLossOfARegistry() {
+        assertEachLoss(run(ServicesSimulation::run, 300 * EFFORT));
     }
 
     @Test
     @Tag("thorough")
     void manySeedsReachEachKindOfLoss() {
-        SortedMap<String, Integer> counts = run(500 * EFFORT);
-        for (String side : List.of("the source", "the cluster")) {
-            for (String loss : List.of("older", "empty", "as another")) {
-                for (String phase : List.of("FOLLOWING", "SWITCHED")) {
-                    assertThat(counts).containsKey(side + " comes back " + loss + " in the phase " + phase);
-                }
-            }
-        }
+        SortedMap<String, Integer> counts = run(MigrationSimulation::run, 500 * EFFORT);
+        assertEachLoss(counts);
         assertThat(counts)
                 .containsKeys(
                         "the source comes back older in the phase COPYING",
@@ -74,7 +84,9 @@ class MigrationSimulationTest {
     }
 
     private static boolean isFound(Patch mutant, ClassLoader classes) throws ReflectiveOperationException {
-        var run = classes.loadClass(MigrationSimulation.class.getName()).getDeclaredMethod("run", long.class);
+        Class<?> simulation =
+                mutant.name().startsWith("services-") ? ServicesSimulation.class : MigrationSimulation.class;
+        var run = classes.loadClass(simulation.getName()).getDeclaredMethod("run", long.class);
         run.setAccessible(true);
         for (long seed = 1; seed <= MUTANT_SEEDS_MAX; seed++) {
             try {
@@ -88,5 +100,15 @@ class MigrationSimulationTest {
             }
         }
         return false;
+    }
+
+    private static void assertEachLoss(SortedMap<String, Integer> counts) {
+        for (String side : List.of("the source", "the cluster")) {
+            for (String loss : List.of("older", "empty", "as another")) {
+                for (String phase : List.of("FOLLOWING", "SWITCHED")) {
+                    assertThat(counts).containsKey(side + " comes back " + loss + " in the phase " + phase);
+                }
+            }
+        }
     }
 }

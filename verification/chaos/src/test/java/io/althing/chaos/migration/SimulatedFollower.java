@@ -5,7 +5,6 @@ import io.althing.api.v1.MigrationItem;
 import io.althing.cli.migrate.engine.Follower;
 import io.althing.cli.migrate.engine.FollowerHost;
 import io.althing.cli.migrate.engine.Ledger;
-import io.althing.cli.migrate.engine.Replication;
 import io.althing.client.error.AlthingException;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,7 +23,7 @@ final class SimulatedFollower implements FollowerHost {
         private static final long serialVersionUID = 1L;
     }
 
-    private final MigrationSimulation run;
+    private final MigrationWorld run;
     private final RandomGenerator random;
     private final long endNanos;
     private final boolean mayFreeze;
@@ -33,7 +32,7 @@ final class SimulatedFollower implements FollowerHost {
     /// Creates a follower that is killed after a time.
     ///
     /// @param mayFreeze whether it may stand still while another follower takes over
-    SimulatedFollower(MigrationSimulation run, long lifeNanos, boolean mayFreeze) {
+    SimulatedFollower(MigrationWorld run, long lifeNanos, boolean mayFreeze) {
         this.run = run;
         this.random = run.random;
         this.endNanos = nanos() + lifeNanos;
@@ -45,11 +44,7 @@ final class SimulatedFollower implements FollowerHost {
         var calls = new ModelCalls(run.cluster, request -> () -> sendToCluster(request));
         var ledger = new Ledger(calls, migration, this, token());
         try {
-            log("ends: "
-                    + new Follower(
-                                    ledger,
-                                    new Replication(ledger, new ModelAdapter(run.source, this, run.sourceResumes)))
-                            .run(false));
+            log("ends: " + new Follower(ledger, run.transfer(ledger, this)).run(false));
         } catch (Killed _) {
             log("is killed");
         } catch (IOException | AlthingException e) {
@@ -74,10 +69,10 @@ final class SimulatedFollower implements FollowerHost {
         pause(Duration.ofNanos(random.nextLong(MILLI, 8 * MILLI)));
         int fate = run.hasFaults ? random.nextInt(run.requestsPerLoss) : -1;
         if (fate == 0 && canBeLate) {
-            int lives = run.cluster.life + run.source.life;
+            int lives = run.restarts();
             run.scheduler.after(random.nextLong(3_000 * MILLI), () -> {
                 try {
-                    if (lives == run.cluster.life + run.source.life) {
+                    if (lives == run.restarts()) {
                         request.get();
                     }
                 } catch (AlthingException _) {
@@ -87,7 +82,7 @@ final class SimulatedFollower implements FollowerHost {
             return null;
         }
         T response = request.get();
-        run.clients.checkThatNoWriteIsLost();
+        run.check();
         return fate == 1 ? null : response;
     }
 
@@ -121,6 +116,6 @@ final class SimulatedFollower implements FollowerHost {
 
     @Override
     public void keep(List<MigrationItem> replaced) {
-        replaced.forEach(item -> run.clients.kept.add(item.getValue().toStringUtf8()));
+        replaced.forEach(run::keep);
     }
 }

@@ -5,16 +5,15 @@ import io.althing.api.v1.ConfigFile;
 import io.althing.api.v1.MigratedCanary;
 import io.althing.api.v1.MigratedConfig;
 import io.althing.api.v1.MigrationItem;
+import io.althing.cli.migrate.engine.Attempts;
 import io.althing.cli.migrate.engine.Findings;
 import io.althing.cli.migrate.engine.Findings.Level;
 import io.althing.cli.migrate.engine.Items;
 import io.althing.cli.migrate.engine.MigrationSource;
-import io.althing.cli.migrate.engine.Waits;
 import io.althing.cli.migrate.live.SourceSystem.Location;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -34,13 +33,11 @@ public abstract class DatabaseSource implements MigrationSource {
     private static final Pattern SECRET = Pattern.compile("\\{cipher:[1-9][0-9]{0,8}:[A-Za-z0-9_-]{38,}}");
     private static final Pattern NAME = Pattern.compile("([^/\\p{Cntrl}]{1,256}/){4}[^/\\p{Cntrl}]{1,256}");
 
-    private record Rejection(int itemHash, long nanos) {}
-
     protected final SourceDatabase database;
     protected final WriteGate gate;
     protected final ConfigPrefix prefix;
     private final Consumer<String> warnings;
-    private final Map<ByteString, Rejection> rejected = new HashMap<>();
+    private final Attempts<ByteString> rejected = new Attempts<>();
 
     protected DatabaseSource(
             SourceDatabase database, Location location, ConfigPrefix prefix, Consumer<String> warnings) {
@@ -140,22 +137,21 @@ public abstract class DatabaseSource implements MigrationSource {
         List<ByteString> deferred = new ArrayList<>();
         List<MigrationItem> due = new ArrayList<>();
         for (MigrationItem item : items) {
-            if (rejected.get(item.getName()) instanceof Rejection last
-                    && last.itemHash() == item.hashCode()
-                    && !Waits.hasPassed(RETRY, last.nanos())) {
-                deferred.add(item.getName());
-            } else {
+            if (rejected.isDue(item.getName(), item.hashCode(), System.nanoTime())) {
                 due.add(item);
+            } else {
+                deferred.add(item.getName());
             }
         }
         Map<ByteString, String> obstacles = due.isEmpty() ? Map.of() : store(due);
         for (MigrationItem item : due) {
-            Rejection last = rejected.remove(item.getName());
+            boolean isKnown = rejected.isRepeated(item.getName(), item.hashCode());
+            rejected.names().remove(item.getName());
             if (obstacles.get(item.getName()) instanceof String obstacle) {
                 deferred.add(item.getName());
-                if (rejected.size() < REJECTED_MAX) {
-                    rejected.put(item.getName(), new Rejection(item.hashCode(), System.nanoTime()));
-                    if (last == null || last.itemHash() != item.hashCode()) {
+                if (rejected.names().size() < REJECTED_MAX) {
+                    rejected.note(item.getName(), item.hashCode(), System.nanoTime() + RETRY.toNanos(), obstacle);
+                    if (!isKnown) {
                         warnings.accept("WARNING: " + Items.shown(item.getName()) + " is not copied back, because it "
                                 + obstacle + ": a rollback is refused until you change that");
                     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -42,6 +43,20 @@ public final class Waits {
         }
     }
 
+    /// Work for one element of a collection.
+    public interface Task<E, T> {
+        T run(E element) throws IOException;
+    }
+
+    /// Runs a task for each element on at most `threads` threads, and returns the results in order.
+    public static <E, T> List<T> each(Collection<E> elements, int threads, Task<E, T> task) throws IOException {
+        return all(
+                elements.stream()
+                        .<Callable<T>>map(element -> () -> task.run(element))
+                        .toList(),
+                threads);
+    }
+
     /// Runs tasks on at most `threads` threads, and returns their results in order.
     public static <T> List<T> all(List<Callable<T>> tasks, int threads) throws IOException {
         try (ExecutorService pool =
@@ -58,11 +73,7 @@ public final class Waits {
         }
     }
 
-    static Duration since(long nanos) {
-        return Duration.ofNanos(System.nanoTime() - nanos);
-    }
-
     public static boolean hasPassed(Duration time, long sinceNanos) {
-        return since(sinceNanos).compareTo(time) >= 0;
+        return System.nanoTime() - sinceNanos >= time.toNanos();
     }
 }

@@ -11,6 +11,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /// The real surroundings of a follower.
 record FollowerProcess(CommonOptions options, Migration migration) implements FollowerHost {
@@ -27,6 +30,22 @@ record FollowerProcess(CommonOptions options, Migration migration) implements Fo
     @Override
     public void pause(Duration time) throws IOException {
         Waits.pause(time);
+    }
+
+    @Override
+    public <E, T> List<T> each(List<E> elements, Waits.Task<E, T> task, Runnable meanwhile) throws IOException {
+        try (ExecutorService worker = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<List<T>> results = worker.submit(() -> Waits.each(elements, TASKS_MAX, task));
+            try {
+                do {
+                    Waits.pause(Duration.ofMillis(10));
+                    meanwhile.run();
+                } while (!results.isDone());
+                return Waits.result(results);
+            } finally {
+                results.cancel(true);
+            }
+        }
     }
 
     @Override

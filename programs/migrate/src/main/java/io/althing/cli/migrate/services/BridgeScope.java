@@ -1,5 +1,6 @@
 package io.althing.cli.migrate.services;
 
+import io.althing.cli.migrate.engine.FollowerHost;
 import io.althing.cli.migrate.engine.Items;
 import io.althing.cli.migrate.engine.Waits;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 
 /// What one migration of services copies, and how it marks its copies.
 ///
@@ -20,18 +20,12 @@ record BridgeScope(String mark, String prefix, Duration keep) {
     /// The name of the metadata that every copy has.
     static final String MARK = "althing-migration";
 
-    /// The maximum number of concurrent requests to one registry.
-    static final int REQUESTS_MAX = 8;
+    static final String OTHER_COPIES = "the copies of other migrations are not copied again";
 
     /// The maximum number of instances on one side, including copies.
     static final int INSTANCES_MAX = 100_000;
 
     private static final int READABLE_LENGTH_MAX = 100;
-
-    /// Reads the instances of one service.
-    interface ServiceReader<S> {
-        List<Registration> read(S service) throws IOException;
-    }
 
     /// The service `consul` lists the servers of its own side, so it is never copied.
     boolean includes(String service) {
@@ -50,15 +44,11 @@ record BridgeScope(String mark, String prefix, Duration keep) {
     }
 
     /// Reads services concurrently, and stops if they have too many instances.
-    static <S> List<Registration> readAll(Collection<S> services, ServiceReader<S> reader) throws IOException {
+    static <S> List<Registration> readAll(Collection<S> services, Waits.Task<S, List<Registration>> reader)
+            throws IOException {
         List<Registration> all = new ArrayList<>();
-        for (List<S> part : Items.split(List.copyOf(services), 4 * REQUESTS_MAX)) {
-            Waits.all(
-                            part.stream()
-                                    .<Callable<List<Registration>>>map(each -> () -> reader.read(each))
-                                    .toList(),
-                            REQUESTS_MAX)
-                    .forEach(all::addAll);
+        for (List<S> part : Items.split(List.copyOf(services), 4 * FollowerHost.TASKS_MAX)) {
+            Waits.each(part, FollowerHost.TASKS_MAX, reader).forEach(all::addAll);
             requireFew(all.size());
         }
         return all;

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /// One side of a migration of services: the source or the cluster.
 ///
-/// Each copy has the mark of its [BridgeScope], so that no bridge copies it again. A copy that is
-/// not renewed for [BridgeScope#keep] must expire. Several threads may write different copies at
-/// the same time, but not during a [#read].
-interface BridgedRegistry extends AutoCloseable {
+/// Each copy has the mark of its [BridgeScope], so that no follower copies it again. A copy that
+/// is not renewed for [BridgeScope#keep] must expire. Several threads may write different copies
+/// at the same time, but not during a [#read].
+public interface BridgedRegistry extends AutoCloseable {
 
     /// Announces the services of the other side, for a registry that cannot list all of its own.
     default void expect(Set<String> services) {}
@@ -35,6 +35,11 @@ interface BridgedRegistry extends AutoCloseable {
     /// Removes a copy, but not an instance that has taken its place.
     void remove(Registration copy) throws IOException;
 
+    /// Registers a persistent instance of the source as an instance of the cluster.
+    default void adopt(Registration persistent) throws IOException {
+        throw new IllegalStateException("only the cluster adopts instances");
+    }
+
     @Override
-    void close();
+    default void close() {}
 }

@@ -90,7 +90,7 @@ final class ClusterRegistry implements BridgedRegistry {
                     Role role = lease != 0 && listed.getLease() == lease ? Role.COPY : Role.STALE_COPY;
                     found.add(new Registration(each.endpoint(), each.description(), role, id.getName(), id.getNode()));
                 } else {
-                    omissions.accept(Bridge.OTHER_COPIES, each.endpoint().toString());
+                    omissions.accept(BridgeScope.OTHER_COPIES, each.endpoint().toString());
                 }
             });
         }
@@ -158,11 +158,8 @@ final class ClusterRegistry implements BridgedRegistry {
                 DeregisterInstanceRequest.newBuilder().setId(idOf(copy)).build()));
     }
 
-    /// Registers a persistent instance of the source as an instance of the cluster.
-    void adopt(Registration persistent) throws IOException {
+    @Override
+    public void adopt(Registration persistent) throws IOException {
         await(calls.register(system.adoption(persistent)));
     }
-
-    @Override
-    public void close() {}
 }

@@ -180,7 +180,7 @@ final class ConsulRegistry implements BridgedRegistry {
             return Optional.empty();
         }
         if (mark != null && !mark.equals(scope.mark())) {
-            omissions.accept(Bridge.OTHER_COPIES, endpoint.toString());
+            omissions.accept(BridgeScope.OTHER_COPIES, endpoint.toString());
             return Optional.empty();
         }
         List<JsonElement> checks = elements(field(entry, "Checks"));

@@ -122,7 +122,7 @@ final class NacosRegistry implements BridgedRegistry {
         Map<String, String> metadata = texts(field(listed, "metadata"));
         String mark = metadata.get(BridgeScope.MARK);
         if (mark != null && !mark.equals(scope.mark())) {
-            omissions.accept(Bridge.OTHER_COPIES, endpoint.toString());
+            omissions.accept(BridgeScope.OTHER_COPIES, endpoint.toString());
             return Optional.empty();
         }
         boolean isEphemeral = text(listed, EPHEMERAL).equals("true");

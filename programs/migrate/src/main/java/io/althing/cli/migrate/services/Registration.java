@@ -1,6 +1,8 @@
 package io.althing.cli.migrate.services;
 
+import com.google.protobuf.ByteString;
 import io.althing.api.v1.InstanceHealth;
+import io.althing.api.v1.MigrationItem;
 import java.util.List;
 import java.util.Map;
 
@@ -8,12 +10,12 @@ import java.util.Map;
 ///
 /// @param copyId the id of this copy, or the id that a copy of this instance gets
 /// @param location what the registry needs to find the instance again, such as its node
-record Registration(Endpoint endpoint, Description description, Role role, String copyId, String location) {
+public record Registration(Endpoint endpoint, Description description, Role role, String copyId, String location) {
     /// Where callers reach an instance. Registrations with equal endpoints are the same instance.
     ///
     /// @param service the name that the service has in the cluster
     /// @param cluster the cluster of a Nacos instance; otherwise empty
-    record Endpoint(String service, String host, int port, String cluster) {
+    public record Endpoint(String service, String host, int port, String cluster) {
         @Override
         public String toString() {
             return service + " at " + host + ":" + port
@@ -22,7 +24,7 @@ record Registration(Endpoint endpoint, Description description, Role role, Strin
     }
 
     /// What a copy must have in common with its original, besides the endpoint.
-    record Description(
+    public record Description(
             List<String> tags,
             Map<String, String> metadata,
             double weight,
@@ -34,7 +36,7 @@ record Registration(Endpoint endpoint, Description description, Role role, Strin
         }
     }
 
-    enum Role {
+    public enum Role {
         /// An application has registered the instance on this side.
         OWN,
         /// As [#OWN], but no running application would register the instance again.
@@ -53,5 +55,13 @@ record Registration(Endpoint endpoint, Description description, Role role, Strin
 
     boolean looksLike(Registration other) {
         return endpoint.equals(other.endpoint) && description.equals(other.description);
+    }
+
+    /// Returns an item from which `migrate recover` shows the instance, but does not write it.
+    MigrationItem asItem() {
+        return MigrationItem.newBuilder()
+                .setName(ByteString.copyFromUtf8(endpoint + ": " + description))
+                .setHold(MigrationItem.Hold.OWNED)
+                .build();
     }
 }

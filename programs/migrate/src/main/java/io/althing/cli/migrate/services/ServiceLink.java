@@ -28,7 +28,6 @@ final class ServiceLink implements SourceKind.Link {
     private final Althing althing;
     private final BridgedRegistry source;
     private final ClusterRegistry cluster;
-    private final Bridge bridge;
     private long compared;
 
     ServiceLink(RegistrySystem system, SourceSystem.Location location, Althing althing, CommonOptions options) {
@@ -41,7 +40,6 @@ final class ServiceLink implements SourceKind.Link {
         this.althing = althing;
         this.source = system.open(location.address(), scope, options);
         this.cluster = new ClusterRegistry(althing, system, scope);
-        this.bridge = new Bridge(source, cluster, scope.keep(), System::nanoTime);
     }
 
     private static List<String> servers(String addresses) {
@@ -52,7 +50,7 @@ final class ServiceLink implements SourceKind.Link {
     private Snapshot read(BiConsumer<String, String> omissions) throws IOException {
         for (int left = servers(location.address()).size() - 1; ; left--) {
             try {
-                return bridge.read(omissions);
+                return Snapshot.read(source, cluster, omissions);
             } catch (IOException e) {
                 if (left == 0) {
                     throw e;
@@ -108,7 +106,7 @@ final class ServiceLink implements SourceKind.Link {
 
     @Override
     public Transfer transfer(Ledger ledger) {
-        return new ServiceTransfer(ledger, bridge, cluster, system.interval());
+        return new ServiceTransfer(ledger, source, cluster, system.keep(), system.interval());
     }
 
     @Override

@@ -1,9 +1,11 @@
 package io.althing.cli.migrate.services;
 
 import io.althing.api.v1.MigrationInstances;
+import io.althing.cli.migrate.engine.Part.Match;
 import io.althing.cli.migrate.services.Registration.Description;
 import io.althing.cli.migrate.services.Registration.Endpoint;
 import io.althing.cli.migrate.services.Registration.Role;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -37,6 +40,39 @@ record Snapshot(List<Registration> source, List<Registration> cluster) {
             return (original == null ? copies.getFirst() : original).endpoint();
         }
 
+        /// Returns the copy that only needs to be renewed; null if there is none.
+        @Nullable
+        Registration intactCopy() {
+            return copies.stream()
+                    .filter(each -> original != null && each.role() == Role.COPY && each.looksLike(original))
+                    .findFirst()
+                    .orElse(null);
+        }
+
+        /// Returns `MISSING` if a copy must be written, and `DIFFERENT` if one must be removed.
+        Match match() {
+            return original == null
+                    ? Match.DIFFERENT
+                    : Match.of(intactCopy() != null, copies.stream().allMatch(each -> each.role() == Role.COPY));
+        }
+
+        /// Writes or renews the copy. Other copies are removed only when an intact one is listed.
+        void writeTo(BridgedRegistry registry) throws IOException {
+            Registration intact = intactCopy();
+            if (original != null && (intact == null || !registry.renew(intact))) {
+                registry.put(
+                        original,
+                        copies.stream()
+                                .min(Comparator.comparing(Registration::role))
+                                .orElse(null));
+            }
+            for (Registration copy : copies) {
+                if (original == null || intact != null && copy.role() == Role.STALE_COPY) {
+                    registry.remove(copy);
+                }
+            }
+        }
+
         /// Returns what is wrong with the copies, or an empty string.
         String difference() {
             if (original == null) {
@@ -54,6 +90,16 @@ record Snapshot(List<Registration> source, List<Registration> cluster) {
                     ? ""
                     : "the copy has another address, weight, tags or metadata";
         }
+    }
+
+    /// Reads both registries completely, so that one that does not respond never looks empty.
+    ///
+    /// @param omissions as for [BridgedRegistry#read]; several threads may call it
+    static Snapshot read(BridgedRegistry source, BridgedRegistry cluster, BiConsumer<String, String> omissions)
+            throws IOException {
+        List<Registration> inCluster = cluster.read(omissions);
+        source.expect(inCluster.stream().map(each -> each.endpoint().service()).collect(Collectors.toSet()));
+        return new Snapshot(source.read(omissions), inCluster);
     }
 
     Collection<Pair> towardsCluster() {

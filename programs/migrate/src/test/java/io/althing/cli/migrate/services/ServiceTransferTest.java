@@ -4,12 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.api.v1.InstanceHealth;
+import io.althing.api.v1.Migration;
+import io.althing.api.v1.MigrationItem;
 import io.althing.cli.migrate.JsonServer;
+import io.althing.cli.migrate.engine.ClusterCalls;
+import io.althing.cli.migrate.engine.FollowerHost;
+import io.althing.cli.migrate.engine.Ledger;
+import io.althing.cli.migrate.engine.Transfer;
 import io.althing.cli.migrate.services.Registration.Description;
 import io.althing.cli.migrate.services.Registration.Endpoint;
 import io.althing.cli.migrate.services.Registration.Role;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -23,14 +31,43 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// The bridge between two registries in memory, in virtual time. An instance is named by its port.
-class BridgeTest {
+/// Rounds between two registries in memory, in virtual time. An instance is named by its port.
+class ServiceTransferTest {
     private static final Duration KEEP = Duration.ofSeconds(120);
 
     private volatile long nowNanos;
     private final FakeRegistry source = new FakeRegistry();
     private final FakeRegistry cluster = new FakeRegistry();
-    private Bridge bridge = newBridge();
+    private final List<String> kept = new ArrayList<>();
+    private ServiceTransfer transfer = newTransfer();
+
+    private final class FakeHost implements FollowerHost {
+        @Override
+        public long nanos() {
+            return nowNanos;
+        }
+
+        @Override
+        public long millis() {
+            return 0;
+        }
+
+        @Override
+        public void pause(Duration time) {}
+
+        @Override
+        public String token() {
+            return "";
+        }
+
+        @Override
+        public void log(String line) {}
+
+        @Override
+        public void keep(List<MigrationItem> replaced) {
+            replaced.forEach(item -> kept.add(item.getName().toStringUtf8()));
+        }
+    }
 
     private final class FakeRegistry implements BridgedRegistry {
         final Map<Integer, Registration> own = new ConcurrentHashMap<>();
@@ -98,17 +135,26 @@ class BridgeTest {
         public void close() {}
     }
 
-    private Bridge newBridge() {
-        return new Bridge(source, cluster, KEEP, () -> nowNanos);
+    private ServiceTransfer newTransfer() {
+        Migration migration = Migration.getDefaultInstance();
+        var reports = (ClusterCalls) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ClusterCalls.class}, (_, _, _) -> migration);
+        return new ServiceTransfer(
+                new Ledger(reports, migration, new FakeHost(), ""), source, cluster, KEEP, Duration.ZERO);
     }
 
-    private Bridge.Pass passAfter(int seconds) throws IOException {
+    private Snapshot read() throws IOException {
+        return Snapshot.read(source, cluster, (_, _) -> {});
+    }
+
+    private Transfer.Outcome passAfter(int seconds) throws IOException {
         nowNanos += Duration.ofSeconds(seconds).toNanos();
-        return bridge.pass();
+        return transfer.copy(Transfer.Round.ROUTINE);
     }
 
     private void failAfter(int seconds) {
         assertThatThrownBy(() -> passAfter(seconds)).hasMessage("down");
+        transfer.failed(new IOException("down"));
     }
 
     @Test
@@ -121,14 +167,14 @@ class BridgeTest {
             switch (random.nextInt(5)) {
                 case 0, 1 -> side.register(port);
                 case 2, 3 -> side.own.remove(port);
-                default -> bridge = newBridge();
+                default -> transfer = newTransfer();
             }
             passAfter(1 + random.nextInt(29));
             Set<Integer> registered = new TreeSet<>(source.own.keySet());
             registered.addAll(cluster.own.keySet());
             assertThat(source.called()).as("seed %d, step %d", seed, i).containsExactlyElementsOf(registered);
             assertThat(cluster.called()).as("seed %d, step %d", seed, i).containsExactlyElementsOf(registered);
-            assertThat(bridge.read().differences()).isEmpty();
+            assertThat(read().differences()).isEmpty();
         }
     }
 
@@ -165,7 +211,7 @@ class BridgeTest {
         source.own.clear();
         assertThat(passAfter(1).isComplete()).isFalse();
         source.register(1);
-        passAfter(28);
+        passAfter(29);
         assertThat(cluster.called()).containsExactly(1, 2);
         assertThat(passAfter(1).isComplete()).isTrue();
         assertThat(cluster.called()).containsExactly(1);
@@ -191,7 +237,8 @@ class BridgeTest {
         source.register(2, InstanceHealth.CRITICAL, Role.OWN);
         cluster.register(1);
         cluster.register(2);
-        assertThat(passAfter(1).snapshot().unmoved()).isEmpty();
+        passAfter(1);
+        assertThat(read().unmoved()).isEmpty();
         assertThat(source.called()).containsExactly(1);
         assertThat(cluster.copies).isEmpty();
     }
@@ -201,23 +248,36 @@ class BridgeTest {
         cluster.register(1);
         cluster.register(2);
         source.rejected = Set.of(1);
-        assertThat(passAfter(1).problems()).containsExactly("web at h:1: rejected");
-        assertThat(passAfter(1).problems()).hasSize(1);
+        assertThat(passAfter(1).obstacle()).endsWith("1, such as web at h:1: rejected");
+        assertThat(passAfter(1).obstacle()).endsWith("1, such as web at h:1: rejected");
         assertThat(source.puts).hasValue(2);
-        assertThat(bridge.read().differences().values())
-                .containsExactly("web at h:1, in the source: the copy is missing");
+        assertThat(read().differences().values()).containsExactly("web at h:1, in the source: the copy is missing");
         source.rejected = Set.of();
         passAfter(5);
-        assertThat(passAfter(1).problems()).isEmpty();
+        assertThat(passAfter(1).obstacle()).isEmpty();
         assertThat(source.called()).containsExactly(1, 2);
     }
 
     @Test
     void aLargeRegistryIsCopiedInSeveralPasses() throws IOException {
-        IntStream.rangeClosed(0, Copier.WRITES_MAX).forEach(source::register);
+        IntStream.rangeClosed(0, ServiceTransfer.WRITES_MAX).forEach(source::register);
         assertThat(passAfter(1).isComplete()).isFalse();
-        assertThat(cluster.copies).hasSize(Copier.WRITES_MAX);
+        assertThat(cluster.copies).hasSize(ServiceTransfer.WRITES_MAX);
         assertThat(passAfter(1).isComplete()).isTrue();
-        assertThat(cluster.copies).hasSize(Copier.WRITES_MAX + 1);
+        assertThat(cluster.copies).hasSize(ServiceTransfer.WRITES_MAX + 1);
+    }
+
+    @Test
+    void aNewFollowerHoldsAndKeepsWhatTheSourceHasLostAndRefusesToSwitch() throws IOException {
+        source.register(1, InstanceHealth.PASSING, Role.PERSISTENT);
+        passAfter(1);
+        source.own.clear();
+        transfer = newTransfer();
+        assertThat(transfer.prepareSwitch()).contains("may have lost instances", "in 30 s");
+        assertThat(cluster.called()).containsExactly(1);
+        assertThat(kept).singleElement().asString().contains("web at h:1", "weight=1.0");
+        passAfter(30);
+        assertThat(transfer.prepareSwitch()).isEmpty();
+        assertThat(cluster.called()).isEmpty();
     }
 }
