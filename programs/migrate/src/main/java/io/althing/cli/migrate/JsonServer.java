@@ -225,6 +225,26 @@ public final class JsonServer implements AutoCloseable {
         return object instanceof JsonObject fields && fields.has(name) ? fields.get(name) : JsonNull.INSTANCE;
     }
 
+    /// Parses a text, and returns `JsonNull` if it is no JSON.
+    public static JsonElement json(String text) {
+        try {
+            return JsonParser.parseString(text);
+        } catch (JsonParseException _) {
+            return JsonNull.INSTANCE;
+        }
+    }
+
+    /// Returns the elements of a JSON array. The list is empty for any other value.
+    public static List<JsonElement> elements(JsonElement array) {
+        return array instanceof JsonArray items ? items.asList() : List.of();
+    }
+
+    /// Returns a field of an object, or `absent` if it is not a small natural number.
+    public static int number(JsonElement object, String name, int absent) {
+        String text = text(object, name);
+        return text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : absent;
+    }
+
     /// Returns the elements of a JSON array of objects.
     ///
     /// @param what the kind of element in the plural, for the error message

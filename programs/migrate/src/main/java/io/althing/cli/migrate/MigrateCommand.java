@@ -14,13 +14,13 @@ import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.error.AlthingException;
+import java.io.Closeable;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -41,6 +41,7 @@ public abstract class MigrateCommand extends ClusterCommand {
     private final String addressLabel;
     private final String fileDescription;
     private final String description;
+    private final List<Closeable> resources = new ArrayList<>();
     private @Nullable Path file;
     private String address = "";
     private boolean isDry;
@@ -98,9 +99,9 @@ public abstract class MigrateCommand extends ClusterCommand {
         return "overwrites it";
     }
 
-    /// Closes the resources that the read methods have opened. It is called once, when the command
-    /// ends.
-    protected void close() throws IOException {}
+    protected final void closeAtEnd(Closeable resource) {
+        resources.add(resource);
+    }
 
     @Override
     public void declare(Arguments arguments) {
@@ -148,7 +149,9 @@ public abstract class MigrateCommand extends ClusterCommand {
         try {
             return super.call();
         } finally {
-            close();
+            while (!resources.isEmpty()) {
+                resources.removeLast().close();
+            }
         }
     }
 
@@ -243,7 +246,7 @@ public abstract class MigrateCommand extends ClusterCommand {
     private List<Pass<?>> pass(Inventory inventory, String activity, Set<Match> toWrite) throws IOException {
         List<Pass<?>> runs = new ArrayList<>();
         for (Part<?> part : inventory.parts()) {
-            long total = part.items() instanceof Collection<?> all ? all.size() : 0;
+            long total = part.count();
             try (var line = new ProgressLine(commonOptions.terminal(), activity + " " + part.kind())) {
                 runs.add(Pass.of(
                         part, toWrite, done -> line.at(done, total, done + (total > 0 ? " of " + total : ""))));

@@ -55,6 +55,14 @@ public final class TargetPort implements HasArguments {
                 uri.getScheme() + "://" + uri.getHost() + ":" + (uri.getPort() < 0 ? defaultPort : uri.getPort()));
     }
 
+    /// Parses the address of the running source, which must not be the cluster's.
+    public URI source(String given) throws IOException {
+        if (parse(given).equals(uri())) {
+            throw new IOException("the source and the cluster are both at " + uri() + ": give --to");
+        }
+        return parse(given);
+    }
+
     /// Returns the address at which the cluster serves the protocol.
     ///
     /// @throws IOException if the user's password would be sent to another machine unencrypted

@@ -119,11 +119,9 @@ final class ApolloData {
                     "access keys",
                     List.copyOf(accessKeys.entrySet()),
                     Map.Entry::getKey,
-                    each -> althing.kv()
-                            .get(each.getKey())
-                            .await()
-                            .map(found -> Part.Match.of(true, found.value().equals(Bytes.of(each.getValue()))))
-                            .orElse(Part.Match.MISSING),
+                    each -> Part.Match.of(
+                            althing.kv().get(each.getKey()).await(),
+                            found -> found.value().equals(Bytes.of(each.getValue()))),
                     each -> althing.kv().put(each.getKey(), each.getValue()).await()));
             inventory.mention("the demand for signatures", "give each application a user, and turn authentication on");
         }

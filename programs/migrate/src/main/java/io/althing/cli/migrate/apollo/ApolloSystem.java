@@ -1,6 +1,5 @@
 package io.althing.cli.migrate.apollo;
 
-import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommonOptions;
 import io.althing.cli.migrate.database.ConfigPrefix;
@@ -10,19 +9,10 @@ import io.althing.cli.migrate.live.SourceSystem;
 import java.util.Locale;
 
 /// Connects the commands of a live migration to the database of one of Apollo's environments.
-public final class ApolloSystem implements SourceSystem {
-    @Override
-    public String kind() {
-        return "apollo";
+public final class ApolloSystem extends SourceSystem {
+    public ApolloSystem() {
+        super("apollo", SourceDatabase.ADDRESS_LABEL);
     }
-
-    @Override
-    public String addressLabel() {
-        return SourceDatabase.ADDRESS_LABEL;
-    }
-
-    @Override
-    public void declare(Arguments arguments) {}
 
     @Override
     public MigrationSource open(Location location, CommonOptions options) {

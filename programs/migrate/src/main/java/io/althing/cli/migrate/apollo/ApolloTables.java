@@ -1,16 +1,14 @@
 package io.althing.cli.migrate.apollo;
 
+import static io.althing.cli.migrate.JsonServer.elements;
 import static io.althing.cli.migrate.JsonServer.field;
+import static io.althing.cli.migrate.JsonServer.json;
 import static io.althing.cli.migrate.JsonServer.text;
 import static io.althing.cli.migrate.database.ConfigPrefix.DEFAULT;
 import static io.althing.cli.migrate.database.SourceDatabase.quoted;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import io.althing.cli.migrate.database.ConfigPrefix.Name;
 import io.althing.cli.migrate.database.MySqlConnection.Row;
@@ -22,7 +20,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads namespaces from Apollo's database, which ignores the case of names and marks rows as
@@ -215,7 +212,7 @@ record ApolloTables(SourceDatabase database) {
 
         /// A rule for another application selects no client, unless the namespace is public.
         private ApolloNamespace.Branch branch(Name name, Row child, boolean isPublic) throws IOException {
-            List<JsonElement> rules = elements(json(child.text(6)))
+            List<JsonElement> rules = elements(json(child.text(6))).stream()
                     .filter(rule -> isPublic || text(rule, "clientAppId").equalsIgnoreCase(name.application()))
                     .toList();
             return ApolloNamespace.Branch.of(
@@ -225,21 +222,9 @@ record ApolloTables(SourceDatabase database) {
 
     private static List<String> texts(List<JsonElement> rules, String list) {
         return rules.stream()
-                .flatMap(rule -> elements(field(rule, list)))
+                .flatMap(rule -> elements(field(rule, list)).stream())
                 .filter(JsonPrimitive.class::isInstance)
                 .map(JsonElement::getAsString)
                 .toList();
-    }
-
-    private static Stream<JsonElement> elements(JsonElement array) {
-        return array instanceof JsonArray list ? list.asList().stream() : Stream.empty();
-    }
-
-    private static JsonElement json(String text) {
-        try {
-            return JsonParser.parseString(text);
-        } catch (JsonParseException _) {
-            return JsonNull.INSTANCE;
-        }
     }
 }

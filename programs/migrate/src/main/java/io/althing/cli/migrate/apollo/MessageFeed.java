@@ -48,11 +48,6 @@ final class MessageFeed implements NameFeed {
     }
 
     @Override
-    public boolean isResumed() {
-        return false;
-    }
-
-    @Override
     public Set<ByteString> take(boolean isComplete) throws IOException {
         messages.take(row -> {
             String[] names = row.text(1).split("\\+", -1);
@@ -79,10 +74,5 @@ final class MessageFeed implements NameFeed {
         }
         changed.clear();
         return names;
-    }
-
-    @Override
-    public long position() {
-        return messages.position();
     }
 }

@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -196,11 +195,7 @@ final class ConsulHttp implements AutoCloseable {
     /// Reads the keys that exist, 64 with each request.
     Map<String, JsonObject> entries(List<String> keys) throws IOException {
         Map<String, JsonObject> found = new HashMap<>();
-        Waits.all(
-                        Items.split(keys, OPERATIONS_MAX).stream()
-                                .<Callable<List<JsonObject>>>map(part -> () -> existing(part))
-                                .toList(),
-                        REQUESTS_MAX)
+        Waits.each(Items.split(keys, OPERATIONS_MAX), REQUESTS_MAX, this::existing)
                 .forEach(entries -> entries.forEach(entry -> found.put(text(entry, "Key"), entry)));
         return found;
     }

@@ -26,7 +26,6 @@ public final class ConsulMigration extends MigrateCommand {
     private final TargetPort targetPort = new TargetPort(commonOptions, "consul", "http", 8500);
     private final PermanenceOption permanence = new PermanenceOption();
     private boolean isWithoutAcls;
-    private final List<ConsulHttp> clients = new ArrayList<>();
 
     public ConsulMigration(Terminal terminal) {
         super(
@@ -47,14 +46,10 @@ public final class ConsulMigration extends MigrateCommand {
     }
 
     private ConsulHttp connect(URI address, String token) throws IOException {
-        clients.add(new ConsulHttp(new JsonServer(targetPort, address.toString(), commonOptions.timeout()), token));
-        clients.getLast().requireAccess();
-        return clients.getLast();
-    }
-
-    @Override
-    protected void close() {
-        clients.forEach(ConsulHttp::close);
+        var client = new ConsulHttp(new JsonServer(targetPort, address.toString(), commonOptions.timeout()), token);
+        closeAtEnd(client::close);
+        client.requireAccess();
+        return client;
     }
 
     @Override
@@ -71,10 +66,7 @@ public final class ConsulMigration extends MigrateCommand {
 
     @Override
     protected void readRunning(String address, Althing althing, Inventory inventory) throws IOException {
-        URI uri = targetPort.parse(address);
-        if (uri.equals(targetPort.uri())) {
-            throw new IOException("the source and the cluster are both at " + uri + ": give --to");
-        }
+        URI uri = targetPort.source(address);
         var data = new ConsulData();
         try {
             ConsulHttp source = connect(uri, sourcePassword());

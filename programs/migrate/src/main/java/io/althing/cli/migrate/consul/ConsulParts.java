@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 
 /// The parts of a Consul migration for keys, prepared queries and the catalog. [#key], [#query] and
 /// [#registration] reduce an item to the fields that must be equal in the source and the cluster.
@@ -27,22 +26,7 @@ final class ConsulParts {
                         "keys",
                         keys,
                         (JsonObject key) -> text(key, "Key"),
-                        batch -> {
-                            // Compare as strings, because Gson may compare numbers as doubles, which cannot hold 64-bit
-                            // flags.
-                            List<Callable<Match>> reads = batch.stream()
-                                    .<Callable<Match>>map(key ->
-                                            () -> target.list("kv/" + ConsulHttp.encoded(text(key, "Key"))).stream()
-                                                    .map(found -> Match.of(
-                                                            true,
-                                                            key(found)
-                                                                    .toString()
-                                                                    .equals(key.toString())))
-                                                    .findFirst()
-                                                    .orElse(Match.MISSING))
-                                    .toList();
-                            return Waits.all(reads, ConsulHttp.REQUESTS_MAX);
-                        },
+                        batch -> Waits.each(batch, ConsulHttp.REQUESTS_MAX, key -> compare(key, target)),
                         batch -> {
                             List<JsonObject> sets =
                                     batch.stream().map(JsonObject::deepCopy).toList();
@@ -56,6 +40,12 @@ final class ConsulParts {
                         ConsulHttp.OPERATIONS_MAX,
                         key -> (long) text(key, "Key").length()
                                 + text(key, "Value").length());
+    }
+
+    /// Compares strings, because Gson may compare numbers as doubles, which lose bits of the flags.
+    private static Match compare(JsonObject key, ConsulHttp target) throws IOException {
+        List<JsonObject> found = target.list("kv/" + ConsulHttp.encoded(text(key, "Key")));
+        return Match.of(found.stream().findFirst(), each -> key(each).toString().equals(key.toString()));
     }
 
     static JsonObject query(JsonObject query) {
@@ -79,9 +69,7 @@ final class ConsulParts {
                 "prepared queries",
                 queries,
                 query -> text(query, "Name"),
-                query -> namesake(query, target)
-                        .map(found -> Match.of(true, query(found).equals(query)))
-                        .orElse(Match.MISSING),
+                query -> Match.of(namesake(query, target), found -> query(found).equals(query)),
                 query -> {
                     String id = namesake(query, target)
                             .map(found -> "/" + text(found, "ID"))

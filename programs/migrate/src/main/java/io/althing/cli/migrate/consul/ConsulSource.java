@@ -16,10 +16,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -137,15 +135,8 @@ final class ConsulSource implements MigrationSource {
 
     @Override
     public List<MigrationItem> read(List<ByteString> names) throws IOException {
-        Map<ByteString, MigrationItem> found = new HashMap<>();
-        if (!names.isEmpty()) {
-            items(servers.entries(names.stream().map(ByteString::toStringUtf8).toList())
-                            .values())
-                    .forEach(item -> found.put(item.getName(), item));
-        }
-        return names.stream()
-                .map(name -> found.getOrDefault(name, Items.absent(name)))
-                .toList();
+        List<String> keys = names.stream().map(ByteString::toStringUtf8).toList();
+        return Items.forNames(names, items(servers.entries(keys).values()));
     }
 
     @Override
@@ -189,7 +180,7 @@ final class ConsulSource implements MigrationSource {
 
     @Override
     public void check(Findings findings) throws IOException {
-        for (JsonObject member : ConsulData.objects(servers.get("agent/members"))) {
+        for (JsonObject member : servers.list("agent/members")) {
             findings.add(
                     Level.NOTE,
                     "agents with the version "
@@ -205,7 +196,7 @@ final class ConsulSource implements MigrationSource {
                 "service-defaults", "proxy-defaults", "service-router", "service-splitter", "service-resolver")) {
             report(findings, "config/" + kind, "Name", "the cluster has no service mesh, and no configuration entries");
         }
-        for (JsonObject token : ConsulData.objects(servers.get("acl/tokens"))) {
+        for (JsonObject token : servers.list("acl/tokens")) {
             if (text(token, "Legacy").equals("true")
                     || String.valueOf(token.get("Policies")).contains("global-management")) {
                 findings.add(
@@ -218,7 +209,7 @@ final class ConsulSource implements MigrationSource {
 
     private void report(Findings findings, String path, String field, String text) throws IOException {
         try {
-            ConsulData.objects(servers.get(path)).forEach(each -> findings.add(Level.WARNING, text, text(each, field)));
+            servers.list(path).forEach(each -> findings.add(Level.WARNING, text, text(each, field)));
         } catch (IOException e) {
             findings.add(Level.NOTE, "these could not be checked", path + " (" + e.getMessage() + ")");
         }

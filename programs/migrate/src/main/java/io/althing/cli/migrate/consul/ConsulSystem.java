@@ -1,6 +1,5 @@
 package io.althing.cli.migrate.consul;
 
-import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommonOptions;
 import io.althing.cli.migrate.JsonServer;
 import io.althing.cli.migrate.TargetPort;
@@ -10,7 +9,7 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 
 /// Connects the commands of a live migration to Consul.
-public final class ConsulSystem implements SourceSystem {
+public final class ConsulSystem extends SourceSystem {
     /// Consul redirects a path that is not in its shortest form, and refuses unprintable
     /// characters.
     private static final Pattern NO_URL =
@@ -24,18 +23,9 @@ public final class ConsulSystem implements SourceSystem {
         return !NO_URL.matcher(name).find();
     }
 
-    @Override
-    public String kind() {
-        return "consul";
+    public ConsulSystem() {
+        super("consul", "URL,...");
     }
-
-    @Override
-    public String addressLabel() {
-        return "URL,...";
-    }
-
-    @Override
-    public void declare(Arguments arguments) {}
 
     @Override
     public MigrationSource open(Location location, CommonOptions options) {

@@ -52,11 +52,6 @@ final class KeyFeed implements NameFeed {
     }
 
     @Override
-    public boolean isResumed() {
-        return false;
-    }
-
-    @Override
     public Set<ByteString> take(boolean isComplete) throws IOException {
         Set<ByteString> names = new HashSet<>();
         long index = isComplete ? consul.lastChange() : listedIndex;
@@ -68,10 +63,5 @@ final class KeyFeed implements NameFeed {
             });
         }
         return names;
-    }
-
-    @Override
-    public long position() {
-        return listedIndex;
     }
 }

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -35,8 +34,7 @@ record KeyPolicies(ConsulHttp servers) {
         String byDefault = JsonServer.text(config, "ACLDefaultPolicy")
                 + JsonServer.text(JsonServer.field(config, "ACLResolverSettings"), "ACLDefaultPolicy");
         var plan = new JsonArray();
-        for (JsonObject listed :
-                byDefault.equals("deny") ? ConsulData.objects(servers.get("acl/policies")) : List.<JsonObject>of()) {
+        for (JsonObject listed : byDefault.equals("deny") ? servers.list("acl/policies") : List.<JsonObject>of()) {
             if (!text(listed, "ID").equals(MANAGEMENT)
                     && servers.get("acl/policy/" + text(listed, "ID")) instanceof JsonObject whole) {
                 String closed = readOnly(text(whole, "Rules"), prefix);
@@ -88,7 +86,7 @@ record KeyPolicies(ConsulHttp servers) {
     List<String> edited(ByteString plan) throws IOException {
         Set<String> existing = existingIds();
         List<String> names = new ArrayList<>();
-        for (JsonObject change : ConsulData.objects(JsonParser.parseString(plan.toStringUtf8()))) {
+        for (JsonObject change : changes(plan)) {
             if (existing.contains(text(change, "ID"))
                     && servers.get("acl/policy/" + text(change, "ID") + "?consistent") instanceof JsonObject policy
                     && !text(policy, "Rules").equals(text(change, "Rules"))) {
@@ -99,7 +97,7 @@ record KeyPolicies(ConsulHttp servers) {
     }
 
     private Set<String> existingIds() throws IOException {
-        return ConsulData.objects(servers.get("acl/policies?consistent")).stream()
+        return servers.list("acl/policies?consistent").stream()
                 .map(each -> text(each, "ID"))
                 .collect(Collectors.toSet());
     }
@@ -126,26 +124,24 @@ record KeyPolicies(ConsulHttp servers) {
     /// @param skipsOthers whether to skip a policy that has other rules than expected, or is
     ///     deleted
     void apply(ByteString plan, boolean isUndo, boolean skipsOthers) throws IOException {
-        Waits.all(
-                ConsulData.objects(JsonParser.parseString(plan.toStringUtf8())).stream()
-                        .<Callable<Boolean>>map(change -> () -> {
-                            String path = "acl/policy/" + text(change, "ID");
-                            if (!(policy(text(change, "ID"), skipsOthers) instanceof JsonObject policy)) {
-                                return false;
-                            }
-                            boolean isExpected =
-                                    text(policy, "Rules").equals(text(change, isUndo ? "ReadOnlyRules" : "Rules"));
-                            if (isExpected) {
-                                JsonObject next = ConsulData.pick(policy, "ID", "Name", "Description", "Datacenters");
-                                next.addProperty("Rules", text(change, isUndo ? "Rules" : "ReadOnlyRules"));
-                                servers.send("PUT", path, next);
-                            } else if (!skipsOthers) {
-                                throw new IOException(
-                                        "the ACL policy " + text(policy, "Name") + " has just changed: try again");
-                            }
-                            return isExpected;
-                        })
-                        .toList(),
-                ConsulHttp.REQUESTS_MAX);
+        Waits.each(changes(plan), ConsulHttp.REQUESTS_MAX, change -> {
+            String path = "acl/policy/" + text(change, "ID");
+            if (!(policy(text(change, "ID"), skipsOthers) instanceof JsonObject policy)) {
+                return false;
+            }
+            boolean isExpected = text(policy, "Rules").equals(text(change, isUndo ? "ReadOnlyRules" : "Rules"));
+            if (isExpected) {
+                JsonObject next = ConsulData.pick(policy, "ID", "Name", "Description", "Datacenters");
+                next.addProperty("Rules", text(change, isUndo ? "Rules" : "ReadOnlyRules"));
+                servers.send("PUT", path, next);
+            } else if (!skipsOthers) {
+                throw new IOException("the ACL policy " + text(policy, "Name") + " has just changed: try again");
+            }
+            return isExpected;
+        });
+    }
+
+    private static List<JsonObject> changes(ByteString plan) {
+        return ConsulData.objects(JsonParser.parseString(plan.toStringUtf8()));
     }
 }

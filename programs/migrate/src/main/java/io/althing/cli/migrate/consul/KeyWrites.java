@@ -132,7 +132,7 @@ final class KeyWrites {
 
     /// Returns the id of the session that holds the stand-ins; empty if there is none.
     String session() throws IOException {
-        return ConsulData.objects(servers.get("session/node/" + node + "?consistent")).stream()
+        return servers.list("session/node/" + node + "?consistent").stream()
                 .map(each -> text(each, "ID"))
                 .sorted()
                 .findFirst()

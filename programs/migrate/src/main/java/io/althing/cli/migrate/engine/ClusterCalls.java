@@ -13,6 +13,7 @@ import io.althing.api.v1.ReportMigrationRequest;
 import io.althing.api.v1.WriteMigrationItemsRequest;
 import io.althing.api.v1.WriteMigrationItemsResponse;
 import io.althing.client.migration.Migrations;
+import java.util.List;
 import java.util.Optional;
 
 /// The blocking calls of the service `Migrations` that the engine needs. They throw the SDK's
@@ -32,10 +33,12 @@ public interface ClusterCalls {
 
     MigrationChangesResponse changes(MigrationChangesRequest request);
 
+    default List<Migration> all() {
+        return list(ListMigrationsRequest.getDefaultInstance()).getMigrationsList();
+    }
+
     default Optional<Migration> find(String name) {
-        return list(ListMigrationsRequest.getDefaultInstance()).getMigrationsList().stream()
-                .filter(each -> each.getName().equals(name))
-                .findFirst();
+        return all().stream().filter(each -> each.getName().equals(name)).findFirst();
     }
 
     static ClusterCalls of(Migrations calls) {

@@ -6,7 +6,9 @@ import io.althing.cli.terminal.EscapedText;
 import io.althing.client.kv.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /// Orders, groups and compares the items of a migration.
@@ -32,6 +34,15 @@ public final class Items {
 
     public static List<ByteString> names(List<MigrationItem> items) {
         return items.stream().map(MigrationItem::getName).toList();
+    }
+
+    /// Returns an item for each name: the one that was found, or an absent one.
+    public static List<MigrationItem> forNames(List<ByteString> names, List<MigrationItem> found) {
+        Map<ByteString, MigrationItem> byName = new HashMap<>();
+        found.forEach(item -> byName.put(item.getName(), item));
+        return names.stream()
+                .map(name -> byName.getOrDefault(name, absent(name)))
+                .toList();
     }
 
     /// Returns a name in a form that is safe to print.
@@ -73,11 +84,15 @@ public final class Items {
             String present = passive.getAbsent() == isForward ? "source" : "cluster";
             return active.getAbsent() == passive.getAbsent() ? "" : "only in the " + present;
         }
-        MigrationItem.Hold expected = switch (active.getHold()) {
+
+        return passive.getHold() == holdOfCopy(active) ? source.difference(active, passive) : "the holder differs";
+    }
+
+    public static MigrationItem.Hold holdOfCopy(MigrationItem item) {
+        return switch (item.getHold()) {
             case OWNED -> MigrationItem.Hold.STAND_IN;
             case STAND_IN -> MigrationItem.Hold.OWNED;
             case FREE, UNRECOGNIZED -> MigrationItem.Hold.FREE;
         };
-        return passive.getHold() == expected ? source.difference(active, passive) : "the holder differs";
     }
 }

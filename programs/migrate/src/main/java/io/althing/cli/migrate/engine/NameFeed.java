@@ -21,7 +21,9 @@ public interface NameFeed extends AutoCloseable {
 
     /// Returns whether the feed continues from the requested position. Otherwise it began when it
     /// was opened.
-    boolean isResumed();
+    default boolean isResumed() {
+        return false;
+    }
 
     /// Removes and returns the collected names.
     ///
@@ -29,8 +31,11 @@ public interface NameFeed extends AutoCloseable {
     ///     this call
     Set<ByteString> take(boolean isComplete) throws IOException;
 
-    /// Returns the position up to which [#take] has returned all changes.
-    long position();
+    /// Returns the position up to which [#take] has returned all changes; 0 if no later feed can
+    /// continue from there.
+    default long position() {
+        return 0;
+    }
 
     @Override
     default void close() {}

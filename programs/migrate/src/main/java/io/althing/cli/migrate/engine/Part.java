@@ -1,22 +1,28 @@
 package io.althing.cli.migrate.engine;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /// One kind of data that a [Pass] copies, such as keys or users.
 ///
 /// @param kind the name of this kind of data in the plural
-/// @param items the items in the order in which they must be written. An iterator that reads from
-///     the source reports errors with an [java.io.UncheckedIOException]
+/// @param items the items in the order in which they must be written
+/// @param count the number of items; 0 if it is not known in advance
 /// @param name returns the name of an item for the output, which must not contain secrets
+/// @param comparison compares each item of a batch with the cluster, and changes nothing
+/// @param writer writes a batch that is missing in the cluster, or that must be replaced
 /// @param sizeBytes estimates the size of an item, to keep a batch within 256 KiB
 public record Part<T>(
         String kind,
-        Iterable<T> items,
+        Reader<T> items,
+        long count,
         Function<T, String> name,
-        Comparison<List<T>, List<Match>> comparison,
+        Waits.Task<List<T>, List<Match>> comparison,
         Writer<List<T>> writer,
         int batchItemsMax,
         ToLongFunction<T> sizeBytes,
@@ -30,14 +36,18 @@ public record Part<T>(
         public static Match of(boolean exists, boolean isEqual) {
             return exists ? (isEqual ? EQUAL : DIFFERENT) : MISSING;
         }
+
+        public static <F> Match of(Optional<F> found, Predicate<F> isEqual) {
+            return of(found.isPresent(), found.filter(isEqual).isPresent());
+        }
     }
 
-    /// Compares an item, or each item of a batch, with the cluster. It must not change anything.
-    public interface Comparison<T, R> {
-        R of(T items) throws IOException;
+    /// Reads items one after the other, so that they need not fit into memory.
+    public interface Reader<T> {
+        void forEach(Writer<T> receiver) throws IOException;
     }
 
-    /// Writes an item or a batch that is missing in the cluster, or that must be replaced.
+    /// Receives an item or a batch.
     public interface Writer<T> {
         void write(T items) throws IOException;
     }
@@ -45,31 +55,36 @@ public record Part<T>(
     /// Returns a part whose items are compared and written in batches of 64.
     public static <T> Part<T> of(
             String kind,
-            Iterable<T> items,
+            Collection<T> items,
             Function<T, String> name,
-            Comparison<List<T>, List<Match>> comparison,
+            Waits.Task<List<T>, List<Match>> comparison,
             Writer<List<T>> writer) {
-        return new Part<>(kind, items, name, comparison, writer, 64, _ -> 0, _ -> {});
+        Reader<T> all = receiver -> {
+            for (T item : items) {
+                receiver.write(item);
+            }
+        };
+        return new Part<>(kind, all, items.size(), name, comparison, writer, 64, _ -> 0, _ -> {});
     }
 
     /// Returns a part whose items are compared and written one at a time.
     public static <T> Part<T> single(
-            String kind, List<T> items, Function<T, String> name, Comparison<T, Match> comparison, Writer<T> writer) {
+            String kind, List<T> items, Function<T, String> name, Waits.Task<T, Match> comparison, Writer<T> writer) {
         return Part.<T>of(
                         kind,
                         items,
                         name,
-                        one -> List.of(comparison.of(one.getFirst())),
+                        one -> List.of(comparison.run(one.getFirst())),
                         one -> writer.write(one.getFirst()))
                 .inBatchesOf(1, _ -> 0);
     }
 
     public Part<T> inBatchesOf(int itemsMax, ToLongFunction<T> size) {
-        return new Part<>(kind, items, name, comparison, writer, itemsMax, size, preparation);
+        return new Part<>(kind, items, count, name, comparison, writer, itemsMax, size, preparation);
     }
 
     /// Adds work that runs once before the first write. It learns whether items will be replaced.
     public Part<T> preparedBy(Writer<Boolean> work) {
-        return new Part<>(kind, items, name, comparison, writer, batchItemsMax, sizeBytes, work);
+        return new Part<>(kind, items, count, name, comparison, writer, batchItemsMax, sizeBytes, work);
     }
 }

@@ -21,6 +21,8 @@ public final class Pass<T> {
     private final Set<Match> toWrite;
     private final Map<Match, Long> counts = new EnumMap<>(Match.class);
     private final Map<Match, List<String>> examples = new EnumMap<>(Match.class);
+    private final List<T> batch = new ArrayList<>();
+    private long batchBytes;
     private long written;
 
     private Pass(Part<T> part, Set<Match> toWrite) {
@@ -39,27 +41,22 @@ public final class Pass<T> {
     }
 
     private void run(LongConsumer progress) throws IOException {
-        Iterable<T> items = part.items();
-        List<T> batch = new ArrayList<>();
-        long bytes = 0;
-        for (T item : items) {
+        part.items().forEach(item -> {
             long size = part.sizeBytes().applyAsLong(item);
-            if (!batch.isEmpty() && (batch.size() >= part.batchItemsMax() || bytes + size > BATCH_BYTES_MAX)) {
-                handle(List.copyOf(batch));
+            if (!batch.isEmpty() && (batch.size() >= part.batchItemsMax() || batchBytes + size > BATCH_BYTES_MAX)) {
+                handleBatch();
                 progress.accept(total());
-                batch.clear();
-                bytes = 0;
             }
             batch.add(item);
-            bytes += size;
-        }
+            batchBytes += size;
+        });
         if (!batch.isEmpty()) {
-            handle(batch);
+            handleBatch();
         }
     }
 
-    private void handle(List<T> batch) throws IOException {
-        List<Match> matches = part.comparison().of(batch);
+    private void handleBatch() throws IOException {
+        List<Match> matches = part.comparison().run(batch);
         List<T> due = new ArrayList<>();
         for (int i = 0; i < batch.size(); i++) {
             Match match = matches.get(i);
@@ -75,6 +72,8 @@ public final class Pass<T> {
             part.writer().write(due);
             written += due.size();
         }
+        batch.clear();
+        batchBytes = 0;
     }
 
     /// Prepares the cluster if this pass has found items that need to be written.

@@ -6,7 +6,6 @@ import io.althing.api.v1.Migration.Phase;
 import io.althing.api.v1.MigrationProgress;
 import io.althing.cli.migrate.engine.SideComparison.Difference;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
@@ -126,8 +125,6 @@ public final class Replication implements Transfer {
                     }),
                     Set.of(Part.Match.MISSING, Part.Match.DIFFERENT),
                     _ -> {});
-        } catch (UncheckedIOException e) {
-            throw Objects.requireNonNull(e.getCause());
         }
         current.feeds.needsCatchUp = false;
         current.feeds.needsComparison = false;

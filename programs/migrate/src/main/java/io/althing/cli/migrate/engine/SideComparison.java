@@ -3,14 +3,12 @@ package io.althing.cli.migrate.engine;
 import com.google.protobuf.ByteString;
 import io.althing.api.v1.MigrationItem;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 
 /// Compares all items of both sides, one batch at a time. It scans both sides, and keeps each item
 /// until the other scan returns the same name. If too many items wait, it looks the oldest ones up
@@ -93,36 +91,28 @@ public final class SideComparison implements AutoCloseable {
         return compared.get();
     }
 
-    /// Copies a batch of differences.
-    interface Copy {
-        void run(List<Difference> batch) throws IOException;
-    }
-
     /// Returns the differences as a part, so that a [Pass] can copy them in batches.
     ///
     /// @param progress is called after each batch of the comparison
-    Part<Difference> asPart(Copy copy, Runnable progress) {
-        Iterable<Difference> all = () -> Stream.iterate(true, _ -> !isDone, _ -> true)
-                .flatMap(_ -> {
-                    try {
-                        List<Difference> found = next();
-                        progress.run();
-                        return found.stream();
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                })
-                .iterator();
-        return Part.of(
-                        "items",
-                        all,
-                        (Difference each) -> Items.shown(each.active().getName()),
-                        batch -> Collections.nCopies(batch.size(), Part.Match.DIFFERENT),
-                        copy::run)
-                .inBatchesOf(
-                        BATCH_ITEMS,
-                        each -> each.active().getSerializedSize()
-                                + each.passive().getSerializedSize());
+    Part<Difference> asPart(Part.Writer<List<Difference>> copy, Runnable progress) {
+        Part.Reader<Difference> all = receiver -> {
+            while (!isDone) {
+                for (Difference each : next()) {
+                    receiver.write(each);
+                }
+                progress.run();
+            }
+        };
+        return new Part<>(
+                "items",
+                all,
+                0,
+                each -> Items.shown(each.active().getName()),
+                batch -> Collections.nCopies(batch.size(), Part.Match.DIFFERENT),
+                copy,
+                BATCH_ITEMS,
+                each -> each.active().getSerializedSize() + each.passive().getSerializedSize(),
+                _ -> {});
     }
 
     /// Compares the next batch. Items that the passive side lacks come in the order of the active

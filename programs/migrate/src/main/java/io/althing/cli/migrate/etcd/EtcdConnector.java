@@ -17,20 +17,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The options with which commands connect to a running etcd.
-public final class EtcdConnector implements SourceSystem {
+public final class EtcdConnector extends SourceSystem {
     private String user = "";
     private @Nullable Path authorities;
     private @Nullable Path certificate;
     private @Nullable Path key;
 
-    @Override
-    public String kind() {
-        return "etcd";
-    }
-
-    @Override
-    public String addressLabel() {
-        return "URL,...";
+    public EtcdConnector() {
+        super("etcd", "URL,...");
     }
 
     @Override

@@ -29,13 +29,10 @@ final class EtcdParts {
                                     .map(pair -> kv.get(pair.key()))
                                     .toList();
                             return IntStream.range(0, batch.size())
-                                    .mapToObj(i -> answers.get(i)
-                                            .await()
-                                            .map(found -> Match.of(
-                                                    true,
-                                                    found.value()
-                                                            .equals(batch.get(i).value())))
-                                            .orElse(Match.MISSING))
+                                    .mapToObj(i -> Match.of(
+                                            answers.get(i).await(),
+                                            found -> found.value()
+                                                    .equals(batch.get(i).value())))
                                     .toList();
                         },
                         batch -> {

@@ -24,7 +24,6 @@ import io.althing.client.rpc.Answer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -149,11 +148,7 @@ final class EtcdSource implements MigrationSource {
                 seen(done.revision());
                 done.results().forEach(result -> pairs.addAll(((Result.Found) result).entries()));
             }
-            Map<ByteString, MigrationItem> found = new HashMap<>();
-            items(pairs).forEach(item -> found.put(item.getName(), item));
-            return names.stream()
-                    .map(name -> found.getOrDefault(name, Items.absent(name)))
-                    .toList();
+            return Items.forNames(names, items(pairs));
         });
     }
 

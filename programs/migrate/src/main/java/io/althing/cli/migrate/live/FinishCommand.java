@@ -8,6 +8,7 @@ import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
+import io.althing.client.migration.Migrations;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -94,12 +95,7 @@ final class FinishCommand extends ClusterCommand {
         if (!isForced && obstacle(migration) instanceof String obstacle) {
             throw CommandFailure.failed(obstacle);
         }
-        Migration last = althing.migrations()
-                .finish(FinishMigrationRequest.newBuilder()
-                        .setName(migration.getName())
-                        .setForced(isForced)
-                        .build())
-                .await();
+        Migration last = finish(althing.migrations(), migration.getName(), isForced);
         String state = stateOfSource(last.getProgress());
         commonOptions.print(
                 "finished " + last.getName()
@@ -108,5 +104,10 @@ final class FinishCommand extends ClusterCommand {
                                 : ": the names are writable here" + state),
                 "name",
                 last.getName());
+    }
+
+    static Migration finish(Migrations calls, String name, boolean isForced) {
+        var request = FinishMigrationRequest.newBuilder().setName(name).setForced(isForced);
+        return calls.finish(request.build()).await();
     }
 }

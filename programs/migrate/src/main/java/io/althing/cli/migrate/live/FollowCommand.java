@@ -1,7 +1,6 @@
 package io.althing.cli.migrate.live;
 
 import io.althing.api.v1.BeginMigrationRequest;
-import io.althing.api.v1.FinishMigrationRequest;
 import io.althing.api.v1.Migration;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
@@ -89,12 +88,7 @@ final class FollowCommand extends SourceCommand {
             if (ledger.progress().getStopped()) {
                 throw CommandFailure.failed("the migration has stopped: `ctl migrate status` shows your choices");
             }
-            althing.migrations()
-                    .finish(FinishMigrationRequest.newBuilder()
-                            .setName(name)
-                            .setForced(true)
-                            .build())
-                    .await();
+            FinishCommand.finish(althing.migrations(), name, true);
         } else if (hasLostMigration(althing, ledger)) {
             throw CommandFailure.failed("the cluster has lost the migration " + name
                     + ", because it is empty, restored or another cluster. The source was"

@@ -1,12 +1,12 @@
 package io.althing.cli.migrate.live;
 
-import io.althing.api.v1.ListMigrationsRequest;
 import io.althing.api.v1.Migration;
 import io.althing.api.v1.MigrationDifferences;
 import io.althing.api.v1.MigrationInstances;
 import io.althing.api.v1.MigrationProgress;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
+import io.althing.cli.migrate.engine.ClusterCalls;
 import io.althing.cli.migrate.engine.Ledger;
 import io.althing.cli.migrate.engine.Sides;
 import io.althing.cli.migrate.engine.Waits;
@@ -101,10 +101,7 @@ final class MigrationStatus extends ClusterCommand {
 
     @Override
     protected void execute(Althing althing) {
-        List<Migration> all = althing.migrations()
-                .list(ListMigrationsRequest.getDefaultInstance())
-                .await()
-                .getMigrationsList();
+        List<Migration> all = ClusterCalls.of(althing.migrations()).all();
         if (all.isEmpty()) {
             commonOptions.printNote("there is no live migration: `ctl migrate follow` begins one");
         }

@@ -1,11 +1,11 @@
 package io.althing.cli.migrate.live;
 
-import io.althing.api.v1.ListMigrationsRequest;
 import io.althing.api.v1.Migration;
 import io.althing.api.v1.MoveMigrationRequest;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.migrate.engine.ClusterCalls;
 import io.althing.cli.migrate.engine.Sides;
 import io.althing.cli.migrate.engine.Waits;
 import io.althing.cli.terminal.Terminal;
@@ -62,10 +62,9 @@ final class MoveCommand extends ClusterCommand {
 
     /// Returns the migration with a name, or the only one if the name is empty.
     static Migration select(Migrations calls, String name) {
-        List<Migration> all =
-                calls.list(ListMigrationsRequest.getDefaultInstance()).await().getMigrationsList().stream()
-                        .filter(each -> name.isEmpty() || each.getName().equals(name))
-                        .toList();
+        List<Migration> all = ClusterCalls.of(calls).all().stream()
+                .filter(each -> name.isEmpty() || each.getName().equals(name))
+                .toList();
         if (all.size() != 1) {
             throw CommandFailure.failed(
                     (all.isEmpty() ? "there is no such migration" : "there are several migrations, so name one")

@@ -2,7 +2,6 @@ package io.althing.cli.migrate.live;
 
 import com.google.protobuf.ByteString;
 import io.althing.api.v1.BeginMigrationRequest;
-import io.althing.api.v1.FinishMigrationRequest;
 import io.althing.api.v1.Migration;
 import io.althing.api.v1.MigrationItem;
 import io.althing.api.v1.ReadMigrationItemsRequest;
@@ -132,11 +131,7 @@ final class ReplacedItems extends ClusterCommand {
                         Items.shown(left.getFirst()) + " cannot be written: create its parent first");
             }
         } finally {
-            calls.finish(FinishMigrationRequest.newBuilder()
-                            .setName(own.getName())
-                            .setForced(true)
-                            .build())
-                    .await();
+            FinishCommand.finish(calls, own.getName(), true);
         }
     }
 }

@@ -34,7 +34,7 @@ abstract class SourceCommand extends ClusterCommand {
         arguments.name(system.kind(), description);
         arguments.option(
                 "--from",
-                system.addressLabel(),
+                system.addressLabel,
                 "the servers of the source; by default those of the migration",
                 value -> address = value);
         arguments.option(
@@ -77,7 +77,7 @@ abstract class SourceCommand extends ClusterCommand {
 
     final SourceKind.Link link(Althing althing) throws IOException {
         if (address.isEmpty()) {
-            throw CommandFailure.misused("give the source with --from " + system.addressLabel());
+            throw CommandFailure.misused("give the source with --from " + system.addressLabel);
         }
         return system.link(new SourceSystem.Location(name, address, prefix()), althing, commonOptions);
     }

@@ -13,9 +13,12 @@ import java.io.IOException;
 import java.util.Map;
 
 /// A kind of source, with its own command-line options. Each command has its own instance.
-public interface SourceKind extends HasArguments {
+public abstract class SourceKind implements HasArguments {
+    private final String kind;
+    protected final String addressLabel;
+
     /// An open connection to both sides.
-    interface Link extends AutoCloseable {
+    public interface Link extends AutoCloseable {
         /// Reports what would not work in the cluster.
         void check(Findings findings, boolean hasBegun) throws IOException;
 
@@ -36,17 +39,27 @@ public interface SourceKind extends HasArguments {
         void close();
     }
 
-    /// Returns the name of the subcommand, which is also the kind of the `MigrationTarget`.
-    String kind();
+    /// Creates a kind.
+    ///
+    /// @param kind the name of the subcommand, which is also the kind of the `MigrationTarget`
+    /// @param addressLabel the placeholder for the value of `--from` in the help text
+    protected SourceKind(String kind, String addressLabel) {
+        this.kind = kind;
+        this.addressLabel = addressLabel;
+    }
 
-    /// Returns the placeholder for the value of `--from` in the help text.
-    String addressLabel();
+    public final String kind() {
+        return kind;
+    }
+
+    @Override
+    public void declare(Arguments arguments) {}
 
     /// Declares the options that only `migrate follow` has.
-    default void declareForFollower(Arguments arguments) {}
+    public void declareForFollower(Arguments arguments) {}
 
     /// Throws a `CommandFailure` if a new migration needs an option that was not given.
-    default void requireConsent() {}
+    public void requireConsent() {}
 
-    Link link(Location location, Althing althing, CommonOptions options) throws IOException;
+    public abstract Link link(Location location, Althing althing, CommonOptions options) throws IOException;
 }

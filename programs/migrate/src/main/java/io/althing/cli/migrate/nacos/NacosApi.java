@@ -247,9 +247,7 @@ public final class NacosApi implements AutoCloseable {
                     namespace.equals("*") ? id(text(each, isFirst ? "tenant" : "namespaceId")) : namespace,
                     text(each, isFirst ? "group" : "groupName"),
                     text(each, "dataId"))));
-            // Some servers answer a request beyond the last page with the first or the last page again.
-            String total = text(page, "totalCount");
-            if (items.size() < PAGE_FILES || !total.matches("[0-9]{1,9}") || all.size() >= Integer.parseInt(total)) {
+            if (items.size() < PAGE_FILES || all.size() >= JsonServer.number(page, "totalCount", 0)) {
                 return all;
             }
         }
@@ -321,10 +319,9 @@ public final class NacosApi implements AutoCloseable {
         try {
             JsonElement page = get("/ns/catalog/services", "/ns/service/list", query);
             for (JsonElement each : list(field(page, hasFirstApi() ? "serviceList" : "pageItems"), "services")) {
-                String count = text(each, "ipCount");
                 counts.merge(
                         new Service(namespace, text(each, "groupName"), text(each, "name")),
-                        count.matches("[0-9]{1,9}") ? Integer.parseInt(count) : Integer.MAX_VALUE,
+                        JsonServer.number(each, "ipCount", Integer.MAX_VALUE),
                         Math::max);
             }
         } catch (JsonServer.Refused e) {

@@ -99,13 +99,10 @@ public final class NacosMigration extends MigrateCommand {
 
     @Override
     protected void readRunning(String address, Althing althing, Inventory inventory) throws IOException {
-        URI uri = targetPort.parse(address);
-        if (uri.equals(targetPort.uri())) {
-            throw new IOException("the source and the cluster are both at " + uri + ": give --to");
-        }
+        URI uri = targetPort.source(address);
         List<File> files = new ArrayList<>();
         List<Instance> instances = new ArrayList<>();
-        try (var source = login.open(address, commonOptions)) {
+        try (var source = login.open(uri.toString(), commonOptions)) {
             var namespaces = source.namespaces().stream()
                     .filter(each -> namespace == null || each.id().equals(namespace))
                     .toList();
@@ -148,6 +145,7 @@ public final class NacosMigration extends MigrateCommand {
                     "/nacos",
                     commonOptions.userName(),
                     commonOptions.user().isEmpty() ? "" : commonOptions.password());
+            closeAtEnd(target::close);
             if (!target.isAlthing()) {
                 throw targetPort.notAMember();
             }
@@ -276,12 +274,5 @@ public final class NacosMigration extends MigrateCommand {
                                 entry.app(),
                                 "desc",
                                 entry.description()));
-    }
-
-    @Override
-    protected void close() {
-        if (target != null) {
-            target.close();
-        }
     }
 }

@@ -11,18 +11,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// The options with which the commands of a live migration connect to Nacos and its database.
-public final class NacosSystem implements SourceSystem {
+public final class NacosSystem extends SourceSystem {
 
     private final NacosLogin login = new NacosLogin();
 
-    @Override
-    public String kind() {
-        return "nacos";
-    }
-
-    @Override
-    public String addressLabel() {
-        return "URL,...," + SourceDatabase.ADDRESS_LABEL;
+    public NacosSystem() {
+        super("nacos", "URL,...," + SourceDatabase.ADDRESS_LABEL);
     }
 
     @Override
@@ -46,7 +40,7 @@ public final class NacosSystem implements SourceSystem {
                 .filter(each -> !SourceDatabase.isAddress(each))
                 .collect(Collectors.joining(","));
         if (servers.isEmpty()) {
-            throw CommandFailure.misused("give Nacos' servers too, for the way back: --from " + addressLabel());
+            throw CommandFailure.misused("give Nacos' servers too, for the way back: --from " + addressLabel);
         }
         return new NacosSource(database, login.open(servers, options), location, prefix, options::printNote);
     }

@@ -1,13 +1,11 @@
 package io.althing.cli.migrate.nacos;
 
+import static io.althing.cli.migrate.JsonServer.json;
 import static io.althing.cli.migrate.JsonServer.text;
 import static io.althing.cli.migrate.database.ConfigPrefix.DEFAULT;
 import static io.althing.cli.migrate.database.SourceDatabase.quoted;
 
 import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
 import io.althing.api.v1.ConfigFile;
 import io.althing.api.v1.ConfigFormat;
 import io.althing.api.v1.MigratedConfig;
@@ -165,14 +163,6 @@ record NacosTables(SourceDatabase database, String publicTenant, boolean hasGray
             }
         }
         return configs;
-    }
-
-    private static JsonElement json(String text) {
-        try {
-            return JsonParser.parseString(text);
-        } catch (JsonParseException _) {
-            return JsonNull.INSTANCE;
-        }
     }
 
     /// Returns the files in which the cluster stores the names of the tenants.

@@ -79,10 +79,7 @@ public final class RedisMigration extends MigrateCommand {
 
     @Override
     protected void readRunning(String address, Althing althing, Inventory inventory) throws IOException {
-        URI uri = targetPort.parse(address);
-        if (uri.equals(targetPort.uri())) {
-            throw new IOException("the source and the cluster are both at " + uri + ": give --to");
-        }
+        URI uri = targetPort.source(address);
         List<RedisEntry> entries = new ArrayList<>();
         try (var source = new RespConnection(uri, targetPort.tls(), user, sourcePassword(), commonOptions.timeout())) {
             String info = source.ask(command("INFO")).getFirst().utf8();
@@ -170,6 +167,7 @@ public final class RedisMigration extends MigrateCommand {
             String password = commonOptions.user().isEmpty() ? "" : commonOptions.password();
             target = new RespConnection(
                     targetPort.uri(), targetPort.tls(), commonOptions.userName(), password, commonOptions.timeout());
+            closeAtEnd(target::close);
             if (!target.ask(command("INFO")).getFirst().utf8().contains("server_name:althing")) {
                 throw targetPort.notAMember();
             }
@@ -177,13 +175,6 @@ public final class RedisMigration extends MigrateCommand {
         inventory.add(new Entries(moved, target).part());
         inventory.mention(
                 "users, scripts and functions", "add users with `ctl user`; clients load their scripts again");
-    }
-
-    @Override
-    protected void close() throws IOException {
-        if (target != null) {
-            target.close();
-        }
     }
 
     private record Entries(List<RedisEntry> items, RespConnection target) {

@@ -61,13 +61,12 @@ final class DelayedMessages {
         SourceBroker broker = delivered.broker();
         for (int level = 1; level <= LEVEL_SECONDS.size(); level++) {
             var queue = SourceQueue.of(broker, BY_LEVEL, level - 1);
-            for (BrokerMessage message :
-                    queue.from(queue.within(SourceCatalog.number(delivered.offsets(), Integer.toString(level), 0)))) {
-                add(queue, message, message.storedMillis() + 1_000L * LEVEL_SECONDS.get(level - 1));
-            }
+            long start = queue.within(SourceCatalog.number(delivered.offsets(), Integer.toString(level), 0));
+            long delayMillis = 1_000L * LEVEL_SECONDS.get(level - 1);
+            queue.readFrom(start, message -> add(queue, message, message.storedMillis() + delayMillis));
         }
         var timers = SourceQueue.of(broker, SourceBroker.TIMERS, 0);
-        for (BrokerMessage message : timers.from(timers.ends().first())) {
+        timers.readFrom(timers.ends().first(), message -> {
             String due = message.property("TIMER_OUT_MS");
             String recalled = message.property("TIMER_DEL_UNIQKEY");
             if (!recalled.isEmpty()) {
@@ -76,7 +75,7 @@ final class DelayedMessages {
             } else if (due.matches("\\d{1,18}") && Long.parseLong(due) >= delivered.timersDoneMillis()) {
                 add(timers, message, Long.parseLong(due));
             }
-        }
+        });
     }
 
     /// Adds one delayed message. A broker stores a message with a distant due time several times;
@@ -136,7 +135,7 @@ final class DelayedMessages {
                             item.topic(),
                             item.targetQueue(),
                             item.due(),
-                            item.queue().from(item.offset()).iterator().next().convert())
+                            item.queue().page(item.offset()).getFirst().convert())
                     .commit()
                     .await();
         }

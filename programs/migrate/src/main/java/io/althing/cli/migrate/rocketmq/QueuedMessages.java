@@ -7,17 +7,13 @@ import io.althing.client.Althing;
 import io.althing.client.messaging.NewMessage;
 import io.althing.client.messaging.ReceivedMessage;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.NoSuchElementException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,48 +26,26 @@ record QueuedMessages(Althing althing, List<TopicCopy> topics) {
     record Queued(QueueCopy queue, long offset, NewMessage message) {}
 
     Part<Queued> part() {
-        return Part.of(
-                        "messages",
-                        items(),
-                        (Queued item) ->
-                                item.queue().topic() + "/" + item.queue().number() + "/" + item.offset(),
-                        this::compare,
-                        this::write)
-                .inBatchesOf(500, item -> TopicCopy.sizeOf(item.message()));
+        return new Part<>(
+                "messages",
+                this::read,
+                0,
+                item -> item.queue().topic() + "/" + item.queue().number() + "/" + item.offset(),
+                this::compare,
+                this::write,
+                500,
+                item -> TopicCopy.sizeOf(item.message()),
+                _ -> {});
     }
 
-    private Iterable<Queued> items() {
-        var queues = topics.stream().flatMap(topic -> topic.queues().stream()).toList();
-        // Iterate by hand, because the iterator of a flatMap stream would read a whole queue into memory.
-        return () -> new Iterator<>() {
-            private int index = -1;
-            private Iterator<BrokerMessage> messages = Collections.emptyIterator();
-
-            @Override
-            public boolean hasNext() {
-                while (!messages.hasNext() && index + 1 < queues.size()) {
-                    QueueCopy queue = queues.get(++index);
-                    messages = queue.source().queue().from(queue.start()).iterator();
-                }
-                return messages.hasNext();
+    private void read(Part.Writer<Queued> receiver) throws IOException {
+        for (TopicCopy topic : topics) {
+            for (QueueCopy queue : topic.queues()) {
+                queue.source().queue().readFrom(queue.start(), message -> {
+                    var copy = message.convert().property(TopicCopy.SOURCE_OFFSET, Long.toString(message.offset()));
+                    receiver.write(new Queued(queue, message.offset() - queue.shift(), copy));
+                });
             }
-
-            @Override
-            public Queued next() {
-                if (!hasNext()) {
-                    throw new NoSuchElementException();
-                }
-                return copy(queues.get(index), messages.next());
-            }
-        };
-    }
-
-    private static Queued copy(QueueCopy queue, BrokerMessage message) {
-        try {
-            var copy = message.convert().property(TopicCopy.SOURCE_OFFSET, Long.toString(message.offset()));
-            return new Queued(queue, message.offset() - queue.shift(), copy);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 

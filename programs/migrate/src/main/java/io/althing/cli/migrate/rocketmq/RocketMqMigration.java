@@ -57,16 +57,16 @@ public final class RocketMqMigration extends MigrateCommand {
 
     @Override
     protected void readFile(Path file, Althing althing, Inventory inventory) throws IOException {
-        BrokerFiles.openAll(file, brokers::add);
+        BrokerFiles.openAll(file, this::add);
         read(althing, inventory);
     }
 
     @Override
     protected void readRunning(String address, Althing althing, Inventory inventory) throws IOException {
-        close();
+        brokers.clear();
         // The first name server is enough, because each one knows all brokers.
         RunningBroker.connectAll(
-                address.split(";", 2)[0], new RunningBroker.Login(accessKey, sourcePassword()), brokers::add);
+                address.split(";", 2)[0], new RunningBroker.Login(accessKey, sourcePassword()), this::add);
         read(althing, inventory);
     }
 
@@ -170,10 +170,8 @@ public final class RocketMqMigration extends MigrateCommand {
         return isAhead ? Match.DIFFERENT : Match.of(offsets.equals(progress.offsets()), true);
     }
 
-    @Override
-    protected void close() throws IOException {
-        while (!brokers.isEmpty()) {
-            brokers.removeLast().close();
-        }
+    private void add(SourceBroker broker) {
+        brokers.add(broker);
+        closeAtEnd(broker);
     }
 }

@@ -1,8 +1,7 @@
 package io.althing.cli.migrate.rocketmq;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import io.althing.cli.migrate.JsonServer;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -58,12 +57,8 @@ interface SourceBroker extends Closeable {
     ///
     /// @param origin the file or server that the JSON comes from, for the error message
     static JsonObject parse(byte[] json, String origin) throws IOException {
-        try {
-            if (JsonParser.parseString(new String(json, StandardCharsets.UTF_8)) instanceof JsonObject object) {
-                return object;
-            }
-        } catch (JsonParseException _) {
-            // Reported below.
+        if (JsonServer.json(new String(json, StandardCharsets.UTF_8)) instanceof JsonObject object) {
+            return object;
         }
         throw new IOException(origin + " is damaged, or not of RocketMQ: it is no object in JSON");
     }

@@ -1,10 +1,9 @@
 package io.althing.cli.migrate.rocketmq;
 
+import io.althing.cli.migrate.engine.Part;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Iterator;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /// One queue of a topic on one RocketMQ broker.
 record SourceQueue(SourceBroker broker, String topic, int number, SourceBroker.Ends ends) {
@@ -17,31 +16,25 @@ record SourceQueue(SourceBroker broker, String topic, int number, SourceBroker.E
         return Math.clamp(offset, ends.first(), Math.max(ends.first(), ends.next()));
     }
 
-    /// Returns the messages from an offset to the end of the queue. They are read lazily.
-    Iterable<BrokerMessage> from(long start) {
-        return () -> new Iterator<>() {
-            private final Deque<BrokerMessage> read = new ArrayDeque<>();
-            private long next = start;
-
-            @Override
-            public boolean hasNext() {
-                return next < ends.next();
+    /// Reads the messages from an offset to the end of the queue.
+    void readFrom(long start, Part.Writer<BrokerMessage> receiver) throws IOException {
+        for (long next = start; next < ends.next(); ) {
+            for (BrokerMessage message : page(next)) {
+                receiver.write(message);
+                next++;
             }
+        }
+    }
 
-            @Override
-            public BrokerMessage next() {
-                try {
-                    if (read.isEmpty()) {
-                        read.addAll(broker.messages(topic, number, next));
-                    }
-                    if (read.isEmpty() || read.getFirst().offset() != next++) {
-                        throw new IOException(broker.name() + " has deleted messages of " + topic + " meanwhile");
-                    }
-                    return read.removeFirst();
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            }
-        };
+    /// Returns at least one message, and all in the order of their offsets without a gap.
+    List<BrokerMessage> page(long offset) throws IOException {
+        List<BrokerMessage> page = broker.messages(topic, number, offset).stream()
+                .limit(ends.next() - offset)
+                .toList();
+        if (page.isEmpty()
+                || IntStream.range(0, page.size()).anyMatch(i -> page.get(i).offset() != offset + i)) {
+            throw new IOException(broker.name() + " has deleted messages of " + topic + " meanwhile");
+        }
+        return page;
     }
 }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// The plan for copying the messages of one topic. Each queue of each broker becomes one queue in
@@ -54,11 +55,9 @@ record TopicCopy(TopicSettings settings, List<QueueCopy> queues) {
                     source,
                     existing == null ? null : existing.queues().get(number),
                     althing);
-            long bytes = 0;
-            for (BrokerMessage message : source.queue().from(copy.start())) {
-                bytes += sizeOf(message.convert());
-            }
-            largestBytes = Math.max(largestBytes, bytes);
+            var bytes = new AtomicLong();
+            source.queue().readFrom(copy.start(), message -> bytes.addAndGet(sizeOf(message.convert())));
+            largestBytes = Math.max(largestBytes, bytes.get());
             queues.add(copy);
         }
         var settings = TopicSettings.of(name)

@@ -135,7 +135,7 @@ final class ClusterRegistry implements BridgedRegistry {
         await(calls.reportHealth(ReportHealthRequest.newBuilder()
                 .setId(id)
                 .setHealth(health)
-                .setOutput("the health of this instance in " + system.title())
+                .setOutput("the health of this instance in " + system.title)
                 .build()));
     }
 

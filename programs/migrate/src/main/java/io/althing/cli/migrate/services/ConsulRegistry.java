@@ -1,13 +1,14 @@
 package io.althing.cli.migrate.services;
 
+import static io.althing.cli.migrate.JsonServer.elements;
 import static io.althing.cli.migrate.JsonServer.encoded;
 import static io.althing.cli.migrate.JsonServer.field;
 import static io.althing.cli.migrate.JsonServer.list;
+import static io.althing.cli.migrate.JsonServer.number;
 import static io.althing.cli.migrate.JsonServer.text;
 import static io.althing.cli.migrate.JsonServer.texts;
 
 import com.google.gson.Gson;
-import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.althing.api.v1.InstanceHealth;
@@ -207,15 +208,6 @@ final class ConsulRegistry implements BridgedRegistry {
                 ConsulServices.role(description.health(), isInMaintenance),
                 scope.copyId(id, on + "\n" + name),
                 on));
-    }
-
-    private static List<JsonElement> elements(JsonElement array) {
-        return array instanceof JsonArray items ? items.asList() : List.of();
-    }
-
-    private static int number(JsonElement object, String name, int absent) {
-        String text = text(object, name);
-        return text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : absent;
     }
 
     private static InstanceHealth health(List<JsonElement> checks) {

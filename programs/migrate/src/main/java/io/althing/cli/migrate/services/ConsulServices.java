@@ -4,7 +4,6 @@ import io.althing.api.v1.Instance;
 import io.althing.api.v1.InstanceHealth;
 import io.althing.api.v1.InstanceState;
 import io.althing.api.v1.ServiceInstance;
-import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommonOptions;
 import io.althing.cli.migrate.JsonServer;
 import io.althing.cli.migrate.TargetPort;
@@ -33,23 +32,14 @@ public final class ConsulServices extends RegistrySystem {
     /// Consul allows 64 entries, and the mark is one of them.
     private static final int METADATA_MAX = 63;
 
-    @Override
-    public String kind() {
-        return "consul-services";
-    }
-
-    @Override
-    String title() {
-        return "Consul";
+    public ConsulServices() {
+        super("consul-services", "Consul");
     }
 
     @Override
     String limits() {
         return "a copy has another node and another ID, and lacks tagged addresses and the definitions of checks";
     }
-
-    @Override
-    public void declare(Arguments arguments) {}
 
     @Override
     BridgedRegistry open(String addresses, BridgeScope scope, CommonOptions options) {

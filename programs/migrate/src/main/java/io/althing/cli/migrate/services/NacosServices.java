@@ -45,14 +45,8 @@ public final class NacosServices extends RegistrySystem {
     private final NacosLogin login = new NacosLogin();
     private List<String> namespaces = List.of();
 
-    @Override
-    public String kind() {
-        return "nacos-services";
-    }
-
-    @Override
-    String title() {
-        return "Nacos";
+    public NacosServices() {
+        super("nacos-services", "Nacos");
     }
 
     @Override

@@ -16,16 +16,19 @@ import java.util.function.BiConsumer;
 /// A kind of old registry, with its own command-line options. It also translates between the
 /// cluster's instances and those that the clients of this system see. Each command has its own
 /// instance.
-abstract class RegistrySystem implements SourceKind {
+abstract class RegistrySystem extends SourceKind {
     private static final int KEEP_SECONDS_MAX = 3_600;
     private static final int INTERVAL_MILLIS_MAX = 5_000;
+
+    /// The name of the system for people.
+    final String title;
 
     private int keepSeconds = 120;
     private int intervalMillis = 1_000;
 
-    @Override
-    public String addressLabel() {
-        return "URL,...";
+    RegistrySystem(String kind, String title) {
+        super(kind, "URL,...");
+        this.title = title;
     }
 
     @Override
@@ -64,9 +67,6 @@ abstract class RegistrySystem implements SourceKind {
         return Duration.ofMillis(intervalMillis);
     }
 
-    /// Returns the name of the system for people.
-    abstract String title();
-
     /// Returns what `migrate check` says about all sources of this kind.
     abstract String limits();
 
@@ -83,6 +83,6 @@ abstract class RegistrySystem implements SourceKind {
     /// Returns the request that makes a persistent instance of the source an instance of the
     /// cluster, as if a client of this system had registered it there.
     RegisterInstanceRequest adoption(Registration persistent) {
-        throw new IllegalStateException(title() + " has no persistent instances");
+        throw new IllegalStateException(title + " has no persistent instances");
     }
 }

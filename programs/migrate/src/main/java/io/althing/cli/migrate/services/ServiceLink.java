@@ -1,9 +1,9 @@
 package io.althing.cli.migrate.services;
 
-import io.althing.api.v1.ListMigrationsRequest;
 import io.althing.api.v1.Migration;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommonOptions;
+import io.althing.cli.migrate.engine.ClusterCalls;
 import io.althing.cli.migrate.engine.Findings;
 import io.althing.cli.migrate.engine.Findings.Level;
 import io.althing.cli.migrate.engine.Ledger;
@@ -70,7 +70,7 @@ final class ServiceLink implements SourceKind.Link {
             findings.add(Level.WARNING, "the follower cannot fail over: give several servers in --from");
         }
         describe(snapshot.towardsCluster(), "the cluster", findings);
-        describe(snapshot.towardsSource(), system.title(), findings);
+        describe(snapshot.towardsSource(), system.title, findings);
         findings.add(
                 Level.NOTE,
                 "instances that are registered on both sides, and need no copy: "
@@ -89,10 +89,7 @@ final class ServiceLink implements SourceKind.Link {
 
     @Override
     public void requireBeginning(boolean isReplacing) throws IOException {
-        for (Migration other : althing.migrations()
-                .list(ListMigrationsRequest.getDefaultInstance())
-                .await()
-                .getMigrationsList()) {
+        for (Migration other : ClusterCalls.of(althing.migrations()).all()) {
             if (other.getKind().equals(system.kind())
                     && !Collections.disjoint(servers(other.getSource()), servers(location.address()))
                     && (location.prefix().startsWith(other.getPrefix())

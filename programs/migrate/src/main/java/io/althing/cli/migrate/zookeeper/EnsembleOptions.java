@@ -9,18 +9,12 @@ import io.althing.cli.migrate.live.SourceSystem;
 import java.util.List;
 
 /// The options with which commands connect to a running ZooKeeper ensemble.
-public final class EnsembleOptions implements SourceSystem {
+public final class EnsembleOptions extends SourceSystem {
     private final PermanenceOption permanence = new PermanenceOption();
     private List<String> logins = List.of();
 
-    @Override
-    public String kind() {
-        return "zookeeper";
-    }
-
-    @Override
-    public String addressLabel() {
-        return "HOST:PORT,...";
+    public EnsembleOptions() {
+        super("zookeeper", "HOST:PORT,...");
     }
 
     @Override

@@ -77,11 +77,6 @@ final class TreeFeed implements NameFeed, Watcher {
     }
 
     @Override
-    public boolean isResumed() {
-        return false;
-    }
-
-    @Override
     public Set<ByteString> take(boolean isComplete) throws IOException {
         if (isComplete) {
             ensemble.call(current -> Waits.result(ensemble.sync(current)));
@@ -94,11 +89,6 @@ final class TreeFeed implements NameFeed, Watcher {
             paths = new HashSet<>();
             return taken;
         }
-    }
-
-    @Override
-    public long position() {
-        return ensemble.zxid();
     }
 
     @Override

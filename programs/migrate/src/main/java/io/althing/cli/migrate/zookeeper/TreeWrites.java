@@ -166,12 +166,7 @@ final class TreeWrites {
         return !item.getAbsent()
                 && !before.getAbsent()
                 && !isReplaced(item, before)
-                && before.getHold()
-                        == switch (item.getHold()) {
-                            case OWNED -> MigrationItem.Hold.STAND_IN;
-                            case STAND_IN -> MigrationItem.Hold.OWNED;
-                            case FREE, UNRECOGNIZED -> MigrationItem.Hold.FREE;
-                        };
+                && before.getHold() == Items.holdOfCopy(item);
     }
 
     /// Returns whether the source's node is a leaf that an update would give a higher version than
