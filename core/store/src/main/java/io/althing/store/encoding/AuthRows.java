@@ -12,6 +12,7 @@ import io.althing.store.data.ByteWriter;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Objects;
@@ -35,22 +36,32 @@ public final class AuthRows {
         differences(ROLE, before.roles(), after.roles(), AuthRows::encode, difference);
     }
 
+    /// Compares two sorted maps in one pass.
     private static <T> void differences(
             byte kind,
             SortedMap<String, T> before,
             SortedMap<String, T> after,
             Function<T, byte[]> encode,
             RowWriter difference) {
-        for (Map.Entry<String, T> each : after.entrySet()) {
-            if (!Objects.equals(before.get(each.getKey()), each.getValue())) {
-                difference.write(key(kind, each.getKey()), encode.apply(each.getValue()));
+        var deleted = new ArrayList<String>();
+        var olds = new ArrayDeque<>(before.entrySet());
+        after.forEach((name, value) -> {
+            T old = null;
+            while (old == null && !olds.isEmpty() && olds.element().getKey().compareTo(name) <= 0) {
+                Map.Entry<String, T> next = olds.remove();
+                if (next.getKey().equals(name)) {
+                    old = next.getValue();
+                } else {
+                    deleted.add(next.getKey());
+                }
             }
-        }
-        for (String name : before.keySet()) {
-            if (!after.containsKey(name)) {
-                difference.write(key(kind, name), null);
+            if (!Objects.equals(old, value)) {
+                difference.write(key(kind, name), encode.apply(value));
             }
-        }
+        });
+        olds.forEach(old -> deleted.add(old.getKey()));
+        // The state hash depends on the order of the rows, so the deletions must stay last.
+        deleted.forEach(name -> difference.write(key(kind, name), null));
     }
 
     public static AuthState load(Engine engine) {
