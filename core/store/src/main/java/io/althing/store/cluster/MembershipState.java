@@ -95,9 +95,10 @@ public final class MembershipState {
     }
 
     public boolean isPeerUrlInUse(List<String> peerUrls, long exceptId) {
+        Set<String> wanted = new TreeSet<>(peerUrls);
         return members.values().stream()
                 .filter(member -> member.id() != exceptId && !removed.contains(member.id()))
-                .anyMatch(member -> member.peerUrls().stream().anyMatch(peerUrls::contains));
+                .anyMatch(member -> member.peerUrls().stream().anyMatch(wanted::contains));
     }
 
     /// Returns the client URLs of all members that have not been removed.

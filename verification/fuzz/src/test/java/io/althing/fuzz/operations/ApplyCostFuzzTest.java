@@ -71,18 +71,19 @@ class ApplyCostFuzzTest {
     }
 
     private List<Cost> fastestCosts(CostScenario scenario) throws IOException {
-        List<Cost> costs = run(scenario);
+        List<Cost> costs = run(scenario, scenario.isOnDisk());
         for (int i = 1; i < RUNS && costs.stream().anyMatch(Cost::isFarAboveCharge); i++) {
-            var again = run(scenario).iterator();
+            // The engine in memory copies the neighbours of a changed row, which is slow beside a huge row. Members do
+            // not use that engine, so RocksDB must confirm a finding.
+            var again = run(scenario, true).iterator();
             costs.replaceAll(cost -> cost.orFaster(again.next()));
         }
         return costs;
     }
 
-    private List<Cost> run(CostScenario scenario) throws IOException {
-        var home = scenario.isOnDisk()
-                ? new RocksDbDirectory(Files.createTempDirectory(directory, "store"))
-                : new MemoryDirectory();
+    private List<Cost> run(CostScenario scenario, boolean isOnDisk) throws IOException {
+        var home =
+                isOnDisk ? new RocksDbDirectory(Files.createTempDirectory(directory, "store")) : new MemoryDirectory();
         try (var meter = new ApplyMeter(home.open(), scenario.start())) {
             scenario.requests().accept(meter);
             return meter.costs;
