@@ -145,6 +145,7 @@ public final class AlthingServer implements AutoCloseable {
             RunningMember member = MemberStartup.start(options, runtime.environment());
             undo.push(member::disconnect);
             schemas.store();
+            ForcedNewCluster.recordStart(config, clusterBootstrap);
             var cipher = new CompletableFuture<FileCipher>();
             SiteLinks siteLinks = SiteLinks.open(config, member, cipher);
             undo.push(siteLinks::close);

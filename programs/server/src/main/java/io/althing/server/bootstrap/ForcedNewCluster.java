@@ -25,6 +25,7 @@ import io.althing.store.StoreSnapshot;
 import io.althing.store.data.StoreSize;
 import io.althing.store.engine.RocksDbDirectory;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -45,6 +46,9 @@ public final class ForcedNewCluster {
             + " snapshot restore --help`), or continue without the damaged data: run `althing serve` once with this"
             + " member's flags and --accept-data-loss";
 
+    /// The file with the id of a forced cluster whose member has since started without the flag.
+    private static final String FLAG_REMOVED = "force-flag-removed";
+
     private final ServerConfig config;
     private final ClusterBootstrap old;
     private final QuorumLossRecovery recovery;
@@ -58,8 +62,8 @@ public final class ForcedNewCluster {
     }
 
     /// Converts the data directory so that this member is the only member of a new cluster. Does
-    /// nothing if the directory has been converted before, because the flag may still be set at
-    /// later starts.
+    /// nothing if each start since an earlier conversion had the flag, because the operator has then
+    /// only forgotten to remove it.
     public static void create(ServerConfig config) throws MemberStartException {
         StoredIdentity storedIdentity;
         try {
@@ -68,11 +72,11 @@ public final class ForcedNewCluster {
         } catch (CorruptDataException e) {
             throw damaged(e);
         }
-        BootstrapInfo.ReplacedMember founder = storedIdentity.bootstrap().replacedMember();
-        if (founder != null && founder.clusterId() != storedIdentity.identity().clusterId()) {
+        if (isFlagLeftOver(config, ClusterBootstrap.of(storedIdentity))) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "event=force_new_cluster note=\"the new cluster exists; nothing was changed; remove the flag\"");
+                    "event=force_new_cluster note=\"the new cluster exists; nothing was changed; remove the flag. If"
+                            + " the majority is lost again, start once without the flag, and then with it\"");
             return;
         }
         var forced = new ForcedNewCluster(config, ClusterBootstrap.of(storedIdentity));
@@ -80,6 +84,35 @@ public final class ForcedNewCluster {
             throw damaged(damage);
         }
         forced.rebuild(null);
+    }
+
+    /// Records a successful start without the flag, so that the flag takes effect if it is set
+    /// again.
+    public static void recordStart(ServerConfig config, ClusterBootstrap member) {
+        if (config.isForceNewCluster() || !isFlagLeftOver(config, member)) {
+            return;
+        }
+        try {
+            Files.writeString(config.dataDirectory().resolve(FLAG_REMOVED), Long.toHexString(member.clusterId()));
+        } catch (IOException e) {
+            // A full disk must not prevent the start. The next start tries again.
+            LOG.log(System.Logger.Level.WARNING, "event=force_flag_removal_not_recorded reason=\"{0}\"", e);
+        }
+    }
+
+    /// Returns whether this member has forced its cluster, and has not started without the flag
+    /// since.
+    private static boolean isFlagLeftOver(ServerConfig config, ClusterBootstrap member) {
+        BootstrapInfo.ReplacedMember founder = member.bootstrapInfo().replacedMember();
+        if (founder == null || founder.clusterId() == member.clusterId()) {
+            return false;
+        }
+        try {
+            return !Files.readString(config.dataDirectory().resolve(FLAG_REMOVED))
+                    .equals(Long.toHexString(member.clusterId()));
+        } catch (IOException _) {
+            return true;
+        }
     }
 
     /// Converts a damaged data directory like [#create], with the data that is still intact.

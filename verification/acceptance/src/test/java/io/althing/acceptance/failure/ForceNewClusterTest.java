@@ -95,6 +95,18 @@ class ForceNewClusterTest {
         }
     }
 
+    @Test
+    @Tag("thorough")
+    void theFlagWorksAgainAfterAStartWithoutIt() throws Exception {
+        try (TestCluster cluster = TestCluster.ofProcesses(root, 1).startAll()) {
+            continueWithLastMember(cluster);
+            cluster.restart(0);
+            cluster.awaitServing(0);
+
+            continueWithLastMember(cluster);
+        }
+    }
+
     private void continueWithLastMember(TestCluster cluster) throws Exception {
         long before;
         try (Client client = client(cluster, 0)) {
