@@ -96,9 +96,12 @@ final class RocksDbOptions implements AutoCloseable {
                 .setCompressionType(compression)
                 .setWriteBufferSize(fileBytes)
                 .setArenaBlockSize(Math.min(MIB, fileBytes / 32))
-                // A merge then reads about six files: four flushed ones and the first level, or one file and what it
-                // overlaps in the next level.
-                .setTargetFileSizeBase(fileBytes)
+                // New rows mostly overlap only the end of a level, but a merge rewrites whole files. So the files of
+                // the upper levels are small. Those of the lower levels are larger, so that few files must be open.
+                .setTargetFileSizeBase(fileBytes / 4)
+                .setTargetFileSizeMultiplier(2)
+                // A merge then reads about six times fileBytes: four flushed files and the first level, or one file and
+                // what it overlaps in the next level.
                 .setMaxBytesForLevelBase(2 * fileBytes)
                 .setMaxCompactionBytes(3 * fileBytes)
                 .setSoftPendingCompactionBytesLimit(0)

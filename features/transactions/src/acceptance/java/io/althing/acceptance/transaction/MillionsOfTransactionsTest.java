@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("thorough")
 class MillionsOfTransactionsTest {
     private static final int MEASURED = 100_000;
+    private static final int TURNS = 3;
     private static final int PROGRESS_EVERY = 200_000;
 
     @Test
@@ -60,9 +61,22 @@ class MillionsOfTransactionsTest {
         return transfer(name, store, MEASURED);
     }
 
-    /// Opens one store at a time, so that neither is charged for the background work of the other.
+    /// Returns the rate of the full store as a share of the rate of new stores. They take turns,
+    /// because the speed of a machine varies. The background work of one store ends during the
+    /// warm-up of the next.
+    private static double compareWithNewStores(FinishedTransactions full, Path folder) {
+        double fullMicros = 0;
+        double newMicros = 0;
+        for (int turn = 0; turn < TURNS; turn++) {
+            fullMicros += measure("full store", full);
+            try (var fresh = new FinishedTransactions(folder.resolve("new-" + turn))) {
+                newMicros += measure("new store", fresh);
+            }
+        }
+        return newMicros / fullMicros;
+    }
+
     public static void main(String[] arguments) {
-        double fullMicros;
         try (var full = new FinishedTransactions(Path.of(arguments[0], "full"))) {
             var firstResponse = full.beginFirst();
             full.transfer();
@@ -73,16 +87,14 @@ class MillionsOfTransactionsTest {
                             + " bytes each, after " + processorMicros() / 1_000_000 + " s of processor time");
                 }
             }
-            transfer("compiling", full, TransactionsModule.OVER_MAX);
-            fullMicros = measure("full store", full);
+            transfer("compiling", full, MEASURED);
+            double share = compareWithNewStores(full, Path.of(arguments[0]));
             assertThat(full.beginFirst()).isEqualTo(firstResponse);
             assertThat(full.reader().find(FinishedTransactions.id(0)))
                     .extracting(Transaction::state)
                     .isEqualTo(TransactionState.COMMITTED);
             assertThat((long) full.reader().totals().over()).isEqualTo(full.count);
-        }
-        try (var fresh = new FinishedTransactions(Path.of(arguments[0], "new"))) {
-            assertThat(measure("new store", fresh) / fullMicros).isGreaterThanOrEqualTo(0.9);
+            assertThat(share).isGreaterThanOrEqualTo(0.9);
         }
     }
 }
