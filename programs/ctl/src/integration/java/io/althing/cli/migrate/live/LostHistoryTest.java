@@ -2,7 +2,12 @@ package io.althing.cli.migrate.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.althing.cli.command.Arguments;
+import io.althing.cli.command.CommonOptions;
+import io.althing.cli.migrate.etcd.EtcdConnector;
+import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.error.AccessDeniedException;
 import io.althing.client.error.AlthingException;
@@ -19,6 +24,7 @@ import io.althing.testkit.migration.OldSystem;
 import io.althing.testkit.migration.StoreClient;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -194,6 +200,36 @@ class LostHistoryTest {
             assertThat(app.kv().put("app/key", "back").await().revision()).isGreaterThan(last.modRevision());
             assertThat(endOfWatch(app, last.modRevision())).isInstanceOf(CompactedException.class);
             assertThat(endOfWatch(here, last.modRevision())).hasMessageContaining("watch them there");
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void theAdapterLogsInAgainWhenAnEmptyEtcdWaitsForTheIndexOfItsToken(@TempDir Path folder) throws Exception {
+        var connector = new EtcdConnector();
+        Arguments.commandLine(connector).parseArgs("--from-user", "root");
+        var options = new CommonOptions(new Terminal(
+                InputStream.nullInputStream(),
+                System.out,
+                System.err,
+                Map.of("ALTHING_FROM_PASSWORD", OldSystem.SECRET),
+                null));
+        try (var old = OldSystem.start(OldSystem.Kind.ETCD, 1, folder)) {
+            try (StoreClient client = old.connect(true)) {
+                for (int i = 0; i < 200; i++) {
+                    client.write(i, "old");
+                }
+            }
+            try (var source = connector.open(
+                    new SourceSystem.Location(
+                            "etcd", old.options().get(old.options().indexOf("--from") + 1), ""),
+                    options)) {
+                source.replaceMark("", "first");
+                old.comeBackEmpty(folder);
+                // This call may succeed, if etcd gives up its wait just before the client does.
+                var _ = catchThrowable(source::mark);
+                assertThat(source.mark()).isEmpty();
+            }
         }
     }
 }

@@ -74,7 +74,9 @@ public final class EtcdConnector extends SourceSystem {
     @Override
     public MigrationSource open(Location location, CommonOptions options) throws IOException {
         return new EtcdSource(
-                connect(location.address(), options), location, () -> hasAuthentication(location.address(), options));
+                () -> connect(location.address(), options),
+                location,
+                () -> hasAuthentication(location.address(), options));
     }
 
     /// etcd 3.4 has no call that reports this. So the test is whether it refuses a client without a

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// Makes a prefix of etcd read-only by changing the permissions of its roles. An alarm would also
 /// stop writes, but it would stop those of the way back too.
@@ -38,8 +39,7 @@ final class EtcdRoles {
     private static final String NONE = "NONE";
     private static final Bytes NO_END = Keys.all().end();
 
-    private final Althing etcd;
-    private final Access access;
+    private final Supplier<Althing> etcd;
 
     /// The roles that may still write each held key.
     private final Map<Bytes, Set<String>> held = new HashMap<>();
@@ -47,18 +47,21 @@ final class EtcdRoles {
     /// One line of a plan.
     private record Change(String role, Keys keys, String before, String after) {}
 
-    EtcdRoles(Althing etcd) {
+    EtcdRoles(Supplier<Althing> etcd) {
         this.etcd = etcd;
-        this.access = etcd.access();
+    }
+
+    private Access access() {
+        return etcd.get().access();
     }
 
     /// Returns an empty plan if only `root` may write the keys.
     ByteString plan(Keys closed) {
         StringBuilder plan = new StringBuilder();
-        for (String role : access.roles().await()) {
+        for (String role : access().roles().await()) {
             Map<Keys, String> before = new LinkedHashMap<>();
             if (!role.equals("root")) {
-                access.permissionsOf(role)
+                access().permissionsOf(role)
                         .await()
                         .forEach(each -> before.put(each.keys(), each.kind().name()));
             }
@@ -145,8 +148,9 @@ final class EtcdRoles {
 
     private void grantHeld(List<Change> changes, Predicate<Bytes> isCopied) throws IOException {
         List<Change> grants = new ArrayList<>();
-        for (var lease :
-                etcd.leases().list().await().stream().map(etcd.leases()::find).toList()) {
+        for (var lease : etcd.get().leases().list().await().stream()
+                .map(etcd.get().leases()::find)
+                .toList()) {
             for (Bytes key : lease.await().map(LeaseState::keys).orElse(List.of())) {
                 for (Change change : changes) {
                     if (isCopied.test(key)
@@ -169,13 +173,13 @@ final class EtcdRoles {
 
     private void findHeld(List<Change> changes, Predicate<Bytes> isCopied) {
         held.clear();
-        List<String> existing = access.roles().await();
+        List<String> existing = access().roles().await();
         for (String role : changes.stream()
                 .map(Change::role)
                 .distinct()
                 .filter(existing::contains)
                 .toList()) {
-            for (Permission each : access.permissionsOf(role).await()) {
+            for (Permission each : access().permissionsOf(role).await()) {
                 Bytes key = each.keys().from();
                 if (each.keys().equals(rangeOfHeld(key))
                         && isCopied.test(key)
@@ -222,17 +226,17 @@ final class EtcdRoles {
     private boolean set(String role, Keys keys, String kind) {
         try {
             if (kind.equals(NONE)) {
-                access.revoke(role, keys).await();
+                access().revoke(role, keys).await();
             } else {
-                access.grant(role, new Permission(Permission.Kind.valueOf(kind), keys))
+                access().grant(role, new Permission(Permission.Kind.valueOf(kind), keys))
                         .await();
                 // etcd replaces a permission only if it is the first one with this start key, and otherwise adds one.
-                if (access.permissionsOf(role).await().stream()
+                if (access().permissionsOf(role).await().stream()
                                 .filter(each -> each.keys().equals(keys))
                                 .count()
                         > 1) {
-                    access.revoke(role, keys).await();
-                    access.grant(role, new Permission(Permission.Kind.valueOf(kind), keys))
+                    access().revoke(role, keys).await();
+                    access().grant(role, new Permission(Permission.Kind.valueOf(kind), keys))
                             .await();
                 }
             }

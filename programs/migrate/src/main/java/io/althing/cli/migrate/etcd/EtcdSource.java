@@ -2,6 +2,7 @@ package io.althing.cli.migrate.etcd;
 
 import com.google.protobuf.ByteString;
 import io.althing.api.v1.MigrationItem;
+import io.althing.cli.migrate.JsonServer;
 import io.althing.cli.migrate.engine.Findings;
 import io.althing.cli.migrate.engine.Findings.Level;
 import io.althing.cli.migrate.engine.Items;
@@ -10,6 +11,7 @@ import io.althing.cli.migrate.engine.NameFeed;
 import io.althing.cli.migrate.live.SourceSystem;
 import io.althing.client.Althing;
 import io.althing.client.error.AlthingException;
+import io.althing.client.error.UnavailableException;
 import io.althing.client.kv.Bytes;
 import io.althing.client.kv.Condition;
 import io.althing.client.kv.Delete;
@@ -46,7 +48,7 @@ final class EtcdSource implements MigrationSource {
 
     private static final int RESERVATION = 1_000;
 
-    private final Althing etcd;
+    private final JsonServer.Work<Althing> connector;
     private final EtcdRoles roles;
     private final SourceSystem.Location location;
     private final BooleanSupplier hasAuthentication;
@@ -56,20 +58,20 @@ final class EtcdSource implements MigrationSource {
     private final Bytes fillerKey;
     private final AtomicLong revision = new AtomicLong();
 
+    private volatile Althing etcd;
+
     /// The revision at which this follower wrote its marks.
     private long markRevision;
-
-    private interface Call<T> {
-        T run() throws IOException;
-    }
 
     /// Creates a source.
     ///
     /// @param hasAuthentication finds out whether etcd enforces the permissions of its roles
-    EtcdSource(Althing etcd, SourceSystem.Location location, BooleanSupplier hasAuthentication) {
+    EtcdSource(JsonServer.Work<Althing> connector, SourceSystem.Location location, BooleanSupplier hasAuthentication)
+            throws IOException {
         this.hasAuthentication = hasAuthentication;
-        this.etcd = etcd;
-        this.roles = new EtcdRoles(etcd);
+        this.connector = connector;
+        this.etcd = connector.run();
+        this.roles = new EtcdRoles(() -> etcd);
         this.location = location;
         this.keys = Keys.prefix(location.prefix());
         Bytes own = OWN_KEYS.plus(location.migration());
@@ -78,7 +80,7 @@ final class EtcdSource implements MigrationSource {
         this.fillerKey = own.plus("/filler");
     }
 
-    private <T> T call(Call<T> call) throws IOException {
+    private <T> T call(JsonServer.Work<T> call) throws IOException {
         try {
             return call.run();
         } catch (AlthingException e) {
@@ -155,7 +157,17 @@ final class EtcdSource implements MigrationSource {
     @Override
     public String mark() throws IOException {
         return call(() -> {
-            Result.Found found = etcd.kv().get(Get.key(markKey)).await();
+            Result.Found found;
+            try {
+                found = etcd.kv().get(Get.key(markKey)).await();
+            } catch (UnavailableException e) {
+                // A login token names an index of etcd's log. An etcd that has gone back does not reject the token,
+                // but waits for that index. So the next attempt needs a new login.
+                Althing old = etcd;
+                etcd = connector.run();
+                old.close();
+                throw e;
+            }
             // A restored etcd has a lower revision than this object has seen.
             revision.set(found.revision());
             return found.entries().stream()
