@@ -2,6 +2,7 @@ package io.althing.golden;
 
 import static io.althing.feature.registry.state.RegistryOperation.ANY;
 
+import io.althing.feature.registry.state.HistoryMark;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryOperation.ConfirmDrain;
@@ -33,6 +34,7 @@ import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.TaggedAddress;
+import io.althing.store.cluster.FeatureLevel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +75,9 @@ record RegistryScenario(Recording log) {
         log.write(DatacentersModule.MACHINE, new DatacenterRequest.Forget("west", revision));
         var copied = List.of(node(NODE), instance("shop", "kept", 0), check("ttl", CheckKind.TTL));
         var east = new Datacenter("east", 5, 9, log.laterMillis(), 800, "");
+        if (log.member.store().membership().featureLevel() >= FeatureLevel.SECOND) {
+            east = east.withMark(new HistoryMark(1_000, 8));
+        }
         log.write(DatacentersModule.MACHINE, new DatacenterRequest.Update(east, 0, copied));
     }
 

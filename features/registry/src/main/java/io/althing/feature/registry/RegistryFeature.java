@@ -116,7 +116,7 @@ public final class RegistryFeature implements Feature {
                 .named("service/{service}", "instances", "tags", "overrides", "adjustments")
                 .named(RegistryView::permissionKeyOfCheck, "checks")
                 .transientRows("links", "confirmed drains", "check runners", "failures", "losses", "overdue")
-                .shared("node changes", "changes");
+                .shared("node changes", "changes", "epochs");
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.althing.store.module.Workspace;
 /// a row without a value, which is written again on every change, so that clients can watch it.
 final class ChangeRevisions {
     private final Workspace keys;
+    private boolean hasChanges;
 
     ChangeRevisions(Workspace keys) {
         this.keys = keys;
@@ -41,7 +42,12 @@ final class ChangeRevisions {
         changed(CHANGES, subject);
     }
 
+    boolean hasChanges() {
+        return hasChanges;
+    }
+
     private <K> void changed(Table<K, Empty> table, K key) {
+        hasChanges = true;
         Row<K, Empty> row = table.row(keys, key);
         if (row == null || row.modRevision() < keys.nextRevision()) {
             table.add(keys, key);

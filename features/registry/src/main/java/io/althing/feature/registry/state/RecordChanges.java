@@ -38,7 +38,7 @@ final class RecordChanges {
     final InstanceWriter instances;
     final ExpiryBrake brake;
     final LinkedLeases linkedLeases;
-    private final ChangeRevisions revisions;
+    final ChangeRevisions revisions;
     private final CheckWriter checks;
 
     /// The nodes that may have become empty since the last [#deleteEmptySharedNodes].

@@ -132,6 +132,15 @@ final class RegistryTables {
     static final Table<Subject, Empty> CHANGES =
             Table.ofKeys(20, "changes", Subject.class).retention(Retention.fixedRows(Subject.values().length));
 
+    static final int EPOCHS_MAX = 256;
+
+    /// The epochs of [HistoryMark], the newest first. A row's revision is that of the epoch's last
+    /// change.
+    static final Table<Long, Epoch> EPOCHS = Table.of(23, "epochs", Long.class, Epoch.class)
+            .since(2)
+            .retention(Retention.limitedTo(EPOCHS_MAX, "The first change under a new leader displaces the oldest row.")
+                    .harmlessBecause("A data centre whose copy is older keeps that copy, and raises an alert."));
+
     static final List<Table<?, ?>> TABLES = List.of(
             NODES,
             NODE_CHANGES,
@@ -147,7 +156,8 @@ final class RegistryTables {
             FAILURES,
             LOSSES,
             OVERDUE,
-            CHANGES);
+            CHANGES,
+            EPOCHS);
 
     private RegistryTables() {}
 
@@ -189,6 +199,10 @@ final class RegistryTables {
             return new NameOnNode(node, new Spelling(AsciiCase.lower(name), name), owner);
         }
     }
+
+    /// @param lostRevision marks the last promotion that may have lost writes. A promoted standby
+    ///     can have the same term as its former primary
+    record Epoch(long term, long lostRevision, long beginMillis) {}
 
     record Tag(String service, String tag) {}
 

@@ -114,6 +114,9 @@ final class RegistryWriter {
             changes.deleteEmptySharedNodes();
         }
         changes.instances.tags.write();
+        if (!isCopy && changes.revisions.hasChanges()) {
+            HistoryMark.recordChange(keys);
+        }
     }
 
     private static void checkRevision(Supplier<@Nullable Registered<?>> read, long ifRevision, String name) {

@@ -3,15 +3,18 @@ package io.althing.feature.registry.service.datacenter;
 import io.althing.api.v1.InstanceId;
 import io.althing.api.v1.ReadRegistryRequest;
 import io.althing.api.v1.ReadRegistryResponse;
+import io.althing.feature.registry.state.HistoryMark;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.datacenter.CopyComparison;
 import io.althing.feature.registry.state.datacenter.Datacenter;
+import io.althing.feature.registry.state.datacenter.DatacentersModule;
 import io.althing.feature.registry.state.datacenter.RegistryExport;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,31 +138,46 @@ final class DatacenterFollower {
                 response.getRevision(),
                 currentMillis,
                 entries.isEmpty() || before.roundTripMicros() == 0 ? roundTripMicros : before.roundTripMicros(),
-                "");
+                "",
+                markOf(response));
         return response.getIsList() ? addPage(known, reached, entries, response) : apply(known, reached, entries);
+    }
+
+    private @Nullable HistoryMark markOf(ReadRegistryResponse response) {
+        boolean canStore = context.read(DatacentersModule.MACHINE, keys -> keys.featureLevel() >= FeatureLevel.SECOND);
+        return canStore && response.hasMark()
+                ? new HistoryMark(
+                        response.getMark().getEpochMillis(), response.getMark().getRevision())
+                : null;
     }
 
     /// Returns null if the source continues the copy. A source that was seen at a lower revision stays
     /// refused, because it writes other changes at the same revisions.
     private static @Nullable String whyStopped(Datacenter before, ReadRegistryResponse response) {
         boolean isSame = response.getCluster() == before.cluster();
-        if (before.problem().startsWith(WENT_BACK) || (isSame && response.getRevision() < before.revision())) {
+        boolean lacksChanges = response.getRevision() < before.revision() || response.getLacksKnownMark();
+        if (before.problem().startsWith(WENT_BACK) || (isSame && lacksChanges)) {
             return WENT_BACK;
         }
-        return isSame || !before.hasCopy() ? null : Datacenter.STOPPED + "its source is another cluster now";
+        boolean isSuccessor = response.getPredecessor() == before.cluster();
+        return isSame || isSuccessor || !before.hasCopy()
+                ? null
+                : Datacenter.STOPPED + "its source is another cluster now";
     }
 
     private ReadRegistryRequest request(Datacenter before) {
+        var request = ReadRegistryRequest.newBuilder();
+        if (before.mark() instanceof HistoryMark(long epochMillis, long revision)) {
+            request.getKnownMarkBuilder().setEpochMillis(epochMillis).setRevision(revision);
+        }
         PartialList partial = list;
         return partial == null
-                ? ReadRegistryRequest.newBuilder()
-                        .setKnownCluster(before.cluster())
+                ? request.setKnownCluster(before.cluster())
                         .setKnownRevision(before.isStopped() ? 0 : before.revision())
                         .setKnownPermissions(permissions)
                         .setWaitMillis(WAIT.toMillis())
                         .build()
-                : ReadRegistryRequest.newBuilder()
-                        .setKnownCluster(partial.cluster())
+                : request.setKnownCluster(partial.cluster())
                         .setKnownRevision(partial.revision())
                         .setAfter(partial.next())
                         .build();
@@ -244,7 +262,8 @@ final class DatacenterFollower {
                     }
                     return changes;
                 })
-                .thenCompose(changes -> writeIf(isLast || !changes.isEmpty(), known, after, changes))
+                .thenCompose(changes ->
+                        writeIf(isLast || !changes.isEmpty(), known, after.withMark(reached.mark()), changes))
                 .thenApply(isWritten -> isWritten ? continueAfter(begun, response) : RETRY_MILLIS);
     }
 

@@ -7,6 +7,8 @@ import io.althing.api.v1.ListDatacentersRequest;
 import io.althing.api.v1.ListDatacentersResponse;
 import io.althing.api.v1.ReadRegistryRequest;
 import io.althing.api.v1.ReadRegistryResponse;
+import io.althing.api.v1.RegistryMark;
+import io.althing.feature.registry.state.HistoryMark;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
@@ -31,6 +33,7 @@ import io.althing.platform.read.StateAccess;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
+import io.althing.store.cluster.SiteState;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
@@ -125,7 +128,7 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
         ReadRegistryResponse first(KeyspaceView keys, ReadRegistryRequest request) {
             var auth = context.member().store().auth();
             long known = request.getKnownRevision();
-            ReadRegistryResponse unchanged = ReadRegistryResponse.newBuilder()
+            ReadRegistryResponse unchanged = marked(keys, compareHistory(keys, request))
                     .setCluster(context.member().status().clusterId())
                     .setDatacenter(Datacenters.of(context).local())
                     // This revision of the permissions is taken before the registry is read. So if the permissions
@@ -136,6 +139,7 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
                     .build();
             boolean isListDue = request.hasAfter()
                     || known <= 0
+                    || unchanged.getLacksKnownMark()
                     || request.getKnownCluster() != unchanged.getCluster()
                     // After a change of permissions, entries that the caller may no longer read must leave its
                     // copy.
@@ -190,7 +194,7 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
         private ReadRegistryResponse page(
                 KeyspaceView keys, ReadRegistryResponse unchanged, @Nullable InstanceId after) {
             var page = RegistryExport.list(new RegistryView(keys), this::mayRead, after);
-            var response = unchanged.toBuilder()
+            var response = marked(keys, unchanged.toBuilder())
                     .setIsList(true)
                     .setRevision(keys.revision())
                     .setOperations(encode(page.operations()));
@@ -207,11 +211,30 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
             List<RegistryOperation> operations = RegistryExport.changes(new RegistryView(keys), this::mayRead, changed);
             return operations == null
                     ? page(keys, unchanged, null)
-                    : unchanged.toBuilder()
+                    : marked(keys, unchanged.toBuilder())
                             .setRevision(events.getLast().pair().modRevision())
                             .setOperations(encode(operations))
                             .build();
         }
+    }
+
+    /// Begins a response that says whether this cluster continues the caller's copy.
+    private ReadRegistryResponse.Builder compareHistory(KeyspaceView keys, ReadRegistryRequest request) {
+        SiteState site = context.member().store().sites().own();
+        RegistryMark known = request.getKnownMark();
+        boolean hasAll = request.hasKnownMark()
+                ? new HistoryMark(known.getEpochMillis(), known.getRevision()).isIn(keys)
+                : site.lostWrites().revision() == 0;
+        return ReadRegistryResponse.newBuilder()
+                .setLacksKnownMark(request.hasKnownMark() && !hasAll)
+                .setPredecessor(hasAll ? site.predecessor() : 0);
+    }
+
+    private static ReadRegistryResponse.Builder marked(KeyspaceView keys, ReadRegistryResponse.Builder response) {
+        if (HistoryMark.latest(keys) instanceof HistoryMark(long epochMillis, long revision)) {
+            response.getMarkBuilder().setEpochMillis(epochMillis).setRevision(revision);
+        }
+        return response;
     }
 
     private static ByteString encode(List<RegistryOperation> operations) {

@@ -164,6 +164,20 @@ class DatacenterFollowerTest {
     }
 
     @Test
+    void aSuccessorContinuesTheCopyAndASourceWithoutTheLastChangeStopsIt() {
+        follower("dc2", _ -> response("dc2", "first").setIsList(true).build()).step();
+        var successor = response("dc2", "second").setIsList(true).setCluster(6).setPredecessor(5);
+        follower("dc2", _ -> successor.build()).step();
+        assertThat(nodes("dc2")).containsExactly("second");
+
+        var wentBack =
+                response("dc2").setIsList(true).setCluster(6).setRevision(20).setLacksKnownMark(true);
+        follower("dc2", _ -> wentBack.build()).step();
+        assertThat(nodes("dc2")).containsExactly("second");
+        assertThat(find("dc2").problem()).contains("gone back");
+    }
+
+    @Test
     void aCopyThatDoesNotFitIsReportedUntilThereIsSpace() {
         var follower = follower("large", _ -> response("large", "n1").build());
         var full = new MemberAlarm(SoloMember.ID, MemberAlarm.Kind.DISK_FULL);
