@@ -27,6 +27,9 @@ final class Cancellations {
     /// Each new row deletes up to this many expired rows, so that the table shrinks again.
     private static final int DELETIONS_MAX = 16;
 
+    /// The end of a session deletes up to this many displaced rows. Any others expire.
+    private static final int SESSION_DELETIONS_MAX = 10_000;
+
     record CancelledKey(OwnerId ownerId, long request) {}
 
     private Cancellations() {}
@@ -48,6 +51,12 @@ final class Cancellations {
                 keep(keys, oldest.key(), oldest.value());
             }
             CANCELLED.delete(keys, oldest.key());
+        }
+    }
+
+    static void sessionEnded(Workspace keys, long session) {
+        if (CANCELLED.where(session).delete(keys, Integer.MAX_VALUE) > 0 && keepsPast(keys)) {
+            PAST_CANCELLATIONS.table().where(session).delete(keys, SESSION_DELETIONS_MAX);
         }
     }
 

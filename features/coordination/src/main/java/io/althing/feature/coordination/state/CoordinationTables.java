@@ -68,7 +68,8 @@ public final class CoordinationTables {
     /// The cancellations that have left [#CANCELLED], with the time at which they left it.
     static final Receipts<Cancellations.CancelledKey, Long> PAST_CANCELLATIONS = new Receipts<>(
             Table.of(19, "past cancellations", Cancellations.CancelledKey.class, Long.class)
-                    .retention(Retention.automatic("The row is 10 minutes old. Later cancellations then remove it.")),
+                    .retention(Retention.automatic(
+                            "The session ends, or a later cancellation finds the row 10 minutes old.")),
             20,
             FeatureLevel.SECOND,
             Long::longValue);

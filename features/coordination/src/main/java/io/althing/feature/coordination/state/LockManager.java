@@ -1,6 +1,5 @@
 package io.althing.feature.coordination.state;
 
-import static io.althing.feature.coordination.state.CoordinationTables.CANCELLED;
 import static io.althing.feature.coordination.state.CoordinationTables.FORCED_RELEASES;
 import static io.althing.feature.coordination.state.CoordinationTables.HOLDS;
 import static io.althing.feature.coordination.state.CoordinationTables.OPEN_BARRIERS;
@@ -360,7 +359,7 @@ final class LockManager {
                 putHold(each.resource(), delayOwner, queries.usage(each.resource()), null, hold.withoutTimer());
             }
         }
-        CANCELLED.where(session).delete(keys, Integer.MAX_VALUE);
+        Cancellations.sessionEnded(keys, session);
         SESSIONS.delete(keys, session);
         FORCED_RELEASES.delete(keys, session);
     }

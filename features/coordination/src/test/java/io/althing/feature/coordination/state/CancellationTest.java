@@ -72,6 +72,8 @@ class CancellationTest {
     @Test
     void cancellationsAreDeletedWithTheirSession() {
         coordinationFixture.open(1);
+        coordinationFixture.apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        cancelForGood(who(1), 6);
         cancelForGood(who(1), 7);
         coordinationFixture.close(1);
         cancelForGood(who(1), 8);
