@@ -174,10 +174,24 @@ final class DueMessages {
                 topic = found;
                 knownRevision = row.createRevision();
             }
+            if (next.notBeforeMillis() > keys.dateMillis()) {
+                keys.runOnAccount(sender, () -> postpone(row.key().number(), next));
+                continue;
+            }
             messages.add(next.message());
             bytes += next.message().sizeBytes();
         }
         send(topic, queue, messages, account);
+    }
+
+    /// Lets a restored message wait for its date. Its number is from another cluster, and so may be
+    /// in use here.
+    private void postpone(long number, ScheduledMessage message) {
+        var key = new ScheduledKey(message.notBeforeMillis(), number);
+        while (SCHEDULED.contains(keys, key)) {
+            key = new ScheduledKey(key.dueMillis(), key.number() + 1);
+        }
+        SCHEDULED.put(keys, key, message);
     }
 
     /// Appends messages to a topic, and clears the list. The messages still count towards the

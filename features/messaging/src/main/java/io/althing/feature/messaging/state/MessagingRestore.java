@@ -2,6 +2,8 @@ package io.althing.feature.messaging.state;
 
 import io.althing.feature.messaging.state.entry.DueTask;
 import io.althing.feature.messaging.state.entry.MessagingTables;
+import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledMessage;
 import io.althing.feature.messaging.state.entry.QueueEnd;
 import io.althing.feature.messaging.state.entry.StoredSubscription;
 import io.althing.feature.messaging.state.entry.TopicBacklog;
@@ -42,7 +44,7 @@ public final class MessagingRestore {
             })
             .exportedAs(MessagingTables.SUBSCRIPTIONS, MessagingRestore::rewound)
             .rewritten(MessagingTables.SUBSCRIPTIONS, MessagingRestore::subscription)
-            .copied(MessagingTables.SCHEDULED)
+            .exportedAs(MessagingTables.SCHEDULED, MessagingRestore::withEndOfDelay)
             .rewritten(MessagingTables.PREPARED, (keys, id, wanted) -> {
                 if (!MessagingTables.PREPARED.contains(keys, id)) {
                     new DueTask.ForgetPrepared(id).runAt(keys.timeAfter(PreparedWriter.KEPT_MILLIS), keys);
@@ -137,6 +139,15 @@ public final class MessagingRestore {
         }
         new DueTask.DeleteOld(key.topic(), key.queue()).runAt(dueMillis, keys);
         return dueMillis;
+    }
+
+    private static ScheduledMessage withEndOfDelay(KeyspaceView keys, Row<ScheduledKey, ScheduledMessage> row) {
+        ScheduledMessage stored = row.value();
+        if (row.key().dueMillis() >= 0 || stored.notBeforeMillis() != 0) {
+            return stored;
+        }
+        long endMillis = keys.time().dateOf(row.key().dueMillis() - ScheduledKey.DELAYS);
+        return new ScheduledMessage(stored.topic(), stored.message(), stored.queue(), endMillis);
     }
 
     /// Returns the subscription with the offsets of its oldest unacknowledged messages.

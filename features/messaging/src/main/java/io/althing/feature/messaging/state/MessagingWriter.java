@@ -171,7 +171,7 @@ final class MessagingWriter {
                     publish.delayMillis() == 0
                             ? new ScheduledKey(publish.deliverAtMillis(), number)
                             : ScheduledKey.after(keys.time(), publish.delayMillis(), number),
-                    new ScheduledMessage(topic.name(), message, queue));
+                    new ScheduledMessage(topic.name(), message, queue, 0));
         }
         if (hasWindow) {
             windows.rememberScheduled(publish.producer(), publish.sequence(), first);

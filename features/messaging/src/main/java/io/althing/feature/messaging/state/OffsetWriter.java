@@ -159,7 +159,7 @@ final class OffsetWriter {
                     keys,
                     MessagingTables.ScheduledKey.after(
                             keys.time(), Math.min(back.delayMillis(), Delays.RETRY_MAX), writer.number()),
-                    new MessagingTables.ScheduledMessage(retries.name(), message, null));
+                    new MessagingTables.ScheduledMessage(retries.name(), message, null, 0));
         }
     }
 

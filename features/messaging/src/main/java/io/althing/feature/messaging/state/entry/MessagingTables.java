@@ -6,6 +6,7 @@ import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.platform.encoding.Lazy;
+import io.althing.platform.encoding.Since;
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Retention;
 import io.althing.platform.state.Table;
@@ -110,8 +111,13 @@ public final class MessagingTables {
     /// A delayed message that is waiting for its delivery time.
     ///
     /// @param queue the queue that the sender has chosen; null if the cluster chooses
+    /// @param notBeforeMillis for a message from an export, the date at which its delay ends, because
+    ///     its key may have the steady time of another cluster; otherwise 0
     public record ScheduledMessage(
-            String topic, Message message, @Nullable Integer queue) {}
+            String topic,
+            Message message,
+            @Nullable Integer queue,
+            @Since(2) long notBeforeMillis) {}
 
     /// The timer at which the sender of a prepared message must be asked for its decision.
     public record SenderCheck(long dueMillis, String transaction) implements Timer {}
