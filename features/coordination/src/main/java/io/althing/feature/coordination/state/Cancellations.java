@@ -60,8 +60,12 @@ final class Cancellations {
         }
     }
 
+    static void deleteExpired(Workspace keys, int limit) {
+        PAST_CANCELLATIONS.deleteExpired(keys, KEPT_MILLIS, limit);
+    }
+
     private static void keep(Workspace keys, OwnerId who, long request) {
-        PAST_CANCELLATIONS.deleteExpired(keys, KEPT_MILLIS, DELETIONS_MAX);
+        deleteExpired(keys, DELETIONS_MAX);
         PAST_CANCELLATIONS.table().put(keys, new CancelledKey(who, request), keys.calendarMillis());
     }
 

@@ -11,6 +11,7 @@ import io.althing.feature.coordination.state.CoordinationTables.SessionDescripti
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.cluster.AuditAction;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.WorkClass;
@@ -26,6 +27,8 @@ public final class CoordinationModule extends TypedStateMachine<CoordinationRequ
 
     public static final CoordinationModule MACHINE = new CoordinationModule();
 
+    private static final int RECLAIMED_MAX = 64;
+
     private CoordinationModule() {
         super(NUMBER, "coordination", CoordinationRequest.class, CoordinationTables.ALL);
     }
@@ -35,6 +38,11 @@ public final class CoordinationModule extends TypedStateMachine<CoordinationRequ
         long caller = sessionOf(request);
         if (keys.hasLease(caller) && !keys.hasClientLease(caller)) {
             throw Rejections.sessionLost(caller);
+        }
+        if (keys.isGrowthLimited() && takesSpace(request) && keys.featureLevel() >= FeatureLevel.SECOND) {
+            // These tables have no timer, so their expired rows could keep the feature full forever.
+            Cancellations.deleteExpired(keys, RECLAIMED_MAX);
+            Counters.deleteExpired(keys, RECLAIMED_MAX);
         }
         var lockManager = new LockManager(keys);
         return switch (request) {

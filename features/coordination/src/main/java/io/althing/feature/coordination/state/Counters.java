@@ -125,7 +125,11 @@ public final class Counters {
     private static void keep(Bytes name, Past past, Workspace keys) {
         long period = keys.timeMillis() / PERIOD_MILLIS;
         PAST_CHANGES.put(keys, new PastKey(period, name, past.request), past);
-        PAST_CHANGES.all().before(period - 1).delete(keys, 2);
+        deleteExpired(keys, 2);
+    }
+
+    static void deleteExpired(Workspace keys, int limit) {
+        PAST_CHANGES.all().before(keys.timeMillis() / PERIOD_MILLIS - 1).delete(keys, limit);
     }
 
     /// Returns the greatest number that this cluster, or a primary before it, may have issued.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
+import io.althing.store.command.GrowthLimit;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -105,5 +106,36 @@ class CancellationTest {
             cancelForGood(new OwnerId(1, "owner " + i), 7);
         }
         assertThat(List.of(acquire(who(1), 7), acquire(who(1), 8))).containsOnly(new CoordinationResponse.Cancelled());
+    }
+
+    @Test
+    void expiredCancellationsDoNotKeepTheFeatureFull() {
+        coordinationFixture.applyAt(1_000, new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        coordinationFixture.open(1, 2);
+        for (int request = 1; request <= 50; request++) {
+            cancelForGood(who(1), request);
+        }
+        assertThatSpaceReturnsAt(601_000);
+    }
+
+    @Test
+    void expiredChangesOfCountersDoNotKeepTheFeatureFull() {
+        coordinationFixture.applyAt(1_000, new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        coordinationFixture.open(2);
+        for (int request = 1; request <= 2 * Counters.REMEMBERED; request++) {
+            coordinationFixture.ask(new CoordinationRequest.ChangeCounter(
+                    Bytes.utf8("visits"), request, CoordinationRequest.CounterChange.ADD, 1, 0));
+        }
+        assertThatSpaceReturnsAt(2 * Counters.PERIOD_MILLIS);
+    }
+
+    private void assertThatSpaceReturnsAt(long millis) {
+        var acquire = new CoordinationRequest.Acquire(
+                who(2), 1, List.of(LOCK), CoordinationRequest.AcquireOptions.WAIT, Bytes.EMPTY);
+        var whileFull = CoordinationModule.MACHINE.command(acquire).limitedBy(GrowthLimit.RESERVE_FULL);
+        coordinationFixture.applyAt(millis - 1_000, whileFull);
+        assertThat(coordinationFixture.holders(LOCK)).isEmpty();
+        coordinationFixture.applyAt(millis + 1_000, whileFull);
+        assertThat(coordinationFixture.holders(LOCK)).containsExactly(2L);
     }
 }

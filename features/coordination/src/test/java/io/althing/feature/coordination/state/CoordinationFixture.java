@@ -31,6 +31,12 @@ final class CoordinationFixture {
         return new OwnerId(session, "main");
     }
 
+    CommandResult applyAt(long nowMillis, Command command) {
+        var commandResults = store.apply(1, ++index, nowMillis, List.of(command));
+        store.publish();
+        return commandResults.getFirst();
+    }
+
     CommandResult apply(Command command) {
         var commandResults = store.apply(1, ++index, List.of(command));
         store.publish();

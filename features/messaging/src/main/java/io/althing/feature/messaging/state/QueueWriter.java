@@ -62,7 +62,8 @@ final class QueueWriter {
             queues.computeIfAbsent(queue, _ -> new ArrayList<>()).add(message);
         }
         var offsets = new TreeMap<Integer, Long>();
-        queues.forEach((queue, each) -> offsets.put(queue, append(topic, queue, each)));
+        var backlog = new TopicBacklog(keys, topic);
+        queues.forEach((queue, each) -> offsets.put(queue, append(topic, queue, each, backlog)));
         return chosen.stream()
                 .map(queue -> new Position(queue, offsets.merge(queue, 1L, Long::sum) - 1))
                 .toList();
@@ -75,6 +76,10 @@ final class QueueWriter {
 
     /// Appends messages to one queue as one batch, and returns the offset of the first message.
     long append(Topic topic, int queue, List<Message> messages) {
+        return append(topic, queue, messages, new TopicBacklog(keys, topic));
+    }
+
+    private long append(Topic topic, int queue, List<Message> messages, TopicBacklog backlog) {
         var end = reader.end(topic.name(), queue);
         long millis = keys.calendarMillis();
         int sizeBytes = messages.stream().mapToInt(Message::sizeBytes).sum();
@@ -88,15 +93,14 @@ final class QueueWriter {
             new DueTask.DeleteOld(topic.name(), queue).runAt(timerMillis, keys);
         }
         var full = new QueueEnd(next, end.sizeBytes() + sizeBytes, timerMillis, end.firstOffset(), idHashes);
-        QUEUES.put(keys, new QueueKey(topic.name(), queue), trim(topic, queue, full));
+        QUEUES.put(keys, new QueueKey(topic.name(), queue), trim(topic, queue, full, backlog));
         return end.nextOffset();
     }
 
     /// Deletes the oldest batches of a queue that is too large. The newest batch is always kept,
     /// however large it is.
-    private QueueEnd trim(Topic topic, int queue, QueueEnd end) {
+    private QueueEnd trim(Topic topic, int queue, QueueEnd end, TopicBacklog backlog) {
         var left = end;
-        var backlog = new TopicBacklog(keys, topic);
         for (int i = 0; i < TRIMMED_MAX && left.sizeBytes() > topic.queueBytesMax(); i++) {
             var found = BATCHES.where(topic.name(), queue).keys(keys, 1).getFirst();
             if (found.lastOffset() == end.nextOffset() - 1 || backlog.neededBy(found) != null) {

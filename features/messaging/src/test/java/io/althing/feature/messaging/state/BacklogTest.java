@@ -83,11 +83,11 @@ class BacklogTest {
 
     private boolean succeeds(String user, MessagingOperation operation) {
         var result = broker.apply(broker.module.command(Caller.of(user), MessagingRequest.of(operation)));
+        assertThat(result).isInstanceOf(CommandResult.ModuleResult.class);
         return !((CommandResult.ModuleResult) result).response().isRefusal();
     }
 
-    @Test
-    void aReaderHoldsUpPublishersOnlyWithThePermissionForIt() {
+    private void addReader() {
         List.of(
                         new AuthChange.AddRole("eve"),
                         grant(RangePermission.Access.READ, "topic/orders"),
@@ -98,6 +98,11 @@ class BacklogTest {
                         new AuthChange.GrantRole("root", "root"),
                         new AuthChange.Enable(Bytes.utf8("key")))
                 .forEach(broker::apply);
+    }
+
+    @Test
+    void aReaderHoldsUpPublishersOnlyWithThePermissionForIt() {
+        addReader();
         assertThat(succeeds("eve", MessagingFixture.take(1, "", 0, false))).isTrue();
         for (int i = 0; i < 4; i++) {
             assertThat(succeeds("root", publish)).isTrue();
@@ -107,5 +112,26 @@ class BacklogTest {
                 .onBehalfOf(Caller.of("root")));
         assertThat(succeeds("root", publish)).isTrue();
         assertThat(succeeds("root", publish)).isFalse();
+    }
+
+    @Test
+    void theGroupsOfAReaderDoNotUseUpTheBudgetOfAPublisher() {
+        broker.done(new MessagingOperation.SaveTopic(Topic.of("news", TopicType.ANY, Topic.QUEUES_MAX), true));
+        addReader();
+        var groups = new RangePermission(RangePermission.Access.WRITE, KeyRange.prefix(Bytes.utf8("consumer-group/")));
+        broker.apply(new AuthChange.GrantPermission("eve", groups).onBehalfOf(Caller.of("root")));
+        broker.apply(grant(RangePermission.Access.READ, "topic/news").onBehalfOf(Caller.of("root")));
+        String filter = "text = '" + "\u4e00".repeat(4_000) + "'";
+        for (int i = 0; i < 750; i++) {
+            var take = new MessagingOperation.Take("news", "g" + i, filter, 1, 1 << 20, 30_000, false, 0, false);
+            assertThat(succeeds("eve", take)).isTrue();
+        }
+
+        // The last large message makes the topic delete the 16 small ones.
+        for (int i = 0; i < 33; i++) {
+            var messages = List.of(message("x".repeat(i < 16 ? 1 : 999_000), "key"));
+            assertThat(succeeds("root", new MessagingOperation.Publish("news", messages, "", 0, 0)))
+                    .isTrue();
+        }
     }
 }

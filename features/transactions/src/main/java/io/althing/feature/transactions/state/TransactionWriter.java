@@ -21,6 +21,10 @@ import java.util.List;
 
 /// Executes the operations of one request.
 final class TransactionWriter {
+    /// A branch may always enter this many actions into the barrier, so that it can finish. Clients
+    /// choose the names of actions, so the quota must limit further ones.
+    private static final int ACTIONS_WHILE_FULL = 4;
+
     private final Workspace keys;
     private final String user;
     private final TransactionLog log;
@@ -299,6 +303,9 @@ final class TransactionWriter {
         }
         if (log.reader.keepsOutcomes()) {
             recordWork(transaction, key, enter);
+            if (keys.isGrowthLimited() && BARRIER.where(key.branch()).count(keys) >= ACTIONS_WHILE_FULL) {
+                keys.useQuotaReserve();
+            }
         }
         boolean needsWork = enter.isUndo() || transaction.hasTries() && transaction.state != TransactionState.ACTIVE;
         if (needsWork && BARRIER.where(key.branch()).isEmpty(keys)) {

@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
+import io.althing.store.command.GrowthLimit;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -87,5 +90,15 @@ class BarrierTest {
         passRetention();
         begin();
         assertThat(log.refusal(TRY)).isEqualTo(TransactionRefusal.TOO_LATE);
+    }
+
+    @Test
+    void aFullFeatureAdmitsOnlyTheFirstActionsOfABranch() {
+        log.apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        assertThat(List.of("a", "b", "c", "d", "e"))
+                .map(action -> new TransactionRequest("ann", false, List.of(enter(action, false))))
+                .map(request -> log.apply(log.module.command(request).limitedBy(GrowthLimit.RESERVE_FULL)))
+                .map(CommandResult.Failed.class::isInstance)
+                .containsExactly(false, false, false, false, true);
     }
 }

@@ -23,6 +23,7 @@ import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -47,6 +48,7 @@ public final class TopicBacklog {
     private final Topic topic;
     private int examined;
     private @Nullable Set<Long> protectedAccounts;
+    private @Nullable List<SubscriptionKey> candidates;
 
     public TopicBacklog(Workspace keys, Topic topic) {
         this.keys = keys;
@@ -84,13 +86,26 @@ public final class TopicBacklog {
         if (ConsumerGroup.isDeadLetters(topic.name())) {
             return "an operator";
         }
-        return SUBSCRIPTIONS
-                .where(topic.name())
-                .scan(keys)
+        return candidates().stream()
+                .map(key -> Objects.requireNonNull(SUBSCRIPTIONS.row(keys, key)))
                 .filter(row -> needs(row, batch))
                 .map(row -> "the group " + row.key().group())
                 .findFirst()
                 .orElse(null);
+    }
+
+    /// Returns the subscriptions that are protected, or were so earlier. A pass reads the others
+    /// only once, because any reader can create them, and the publisher's budget pays for that.
+    private List<SubscriptionKey> candidates() {
+        if (candidates == null) {
+            candidates = SUBSCRIPTIONS
+                    .where(topic.name())
+                    .scan(keys)
+                    .filter(row -> !row.value().settledBelow().isEmpty() || isProtected(row.key()))
+                    .map(Row::key)
+                    .toList();
+        }
+        return candidates;
     }
 
     private boolean needs(Row<SubscriptionKey, StoredSubscription> row, BatchKey batch) {
