@@ -73,7 +73,7 @@ class ApplyCostFuzzTest {
     private List<Cost> fastestCosts(CostScenario scenario) throws IOException {
         List<Cost> costs = run(scenario, scenario.isOnDisk());
         for (int i = 1; i < RUNS && costs.stream().anyMatch(Cost::isFarAboveCharge); i++) {
-            // The engine in memory copies the neighbours of a changed row, which is slow beside a huge row. Members do
+            // The engine in memory copies the rows around a changed row, which is slow beside a huge row. Members do
             // not use that engine, so RocksDB must confirm a finding.
             var again = run(scenario, true).iterator();
             costs.replaceAll(cost -> cost.orFaster(again.next()));
