@@ -120,7 +120,7 @@ public final class StandbyCommands {
             if (commonOptions.isStructured()) {
                 commonOptions.print(json);
             } else {
-                lines.forEach(line -> commonOptions.print(EscapedText.cell(line)));
+                lines.forEach(line -> commonOptions.print(EscapedText.line(line)));
             }
         }
 
@@ -276,7 +276,7 @@ public final class StandbyCommands {
                     .map(Standbys.Progress::problem)
                     .filter(problem -> !problem.isEmpty())
                     .ifPresent(
-                            problem -> commonOptions.printNote("this standby reports: " + EscapedText.cell(problem)));
+                            problem -> commonOptions.printNote("this standby reports: " + EscapedText.line(problem)));
             Optional<Instant> completeUntil = status.progress().flatMap(Standbys.Progress::completeUntil);
             confirm("make this cluster the primary, and risk losing " + lostWrites(completeUntil, status.revision()));
             Duration wait = lockWaitSeconds == null ? status.lockWait() : Duration.ofSeconds(lockWaitSeconds);

@@ -164,7 +164,8 @@ final class SpaceCheck {
 
     private static Finding data(MemberReport member, MemberStatus status, long free, double secondsLeft) {
         MetricsSample metrics = member.metrics();
-        // The space that the features need to grow to their quotas.
+        // An upper bound of the space that the features need to grow to their quotas. The finding does not show it,
+        // because it counts a quota that several features share once for each of them.
         long wanted = (long) (metrics.sum(QUOTA) - metrics.sum(QUOTA_USED));
         long old = (long) new Use(ETCD, metrics).of(OLD, 0);
         String text = ByteSize.of(free) + " are free";
@@ -191,8 +192,7 @@ final class SpaceCheck {
                 ? Finding.warning(
                         DISK_CHECK,
                         member.name(),
-                        "the disk may fill up: only " + text + ", but the quotas allow " + ByteSize.of(wanted)
-                                + " more data",
+                        "the disk may fill up: only " + text + ", but the quotas allow more data",
                         "free disk space, or lower --quota-backend-bytes and --feature-quota-bytes" + refusal)
                 : Finding.ok(DISK_CHECK, member.name(), text + forecast(secondsLeft));
     }

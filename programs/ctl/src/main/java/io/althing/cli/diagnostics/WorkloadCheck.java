@@ -82,7 +82,7 @@ final class WorkloadCheck {
         }
         ages.forEach((name, age) -> {
             if (stops.getOrDefault(name, 0.0) > 0) {
-                findings.add(Finding.unknown(
+                findings.add(Finding.failed(
                         "migration",
                         name,
                         "this migration has stopped, because one side is empty, older or another system",

@@ -55,7 +55,7 @@ public final class DatacentersCommand extends ClusterCommand {
         if (!failing.isEmpty()) {
             commonOptions.print("");
             failing.forEach(each ->
-                    commonOptions.print(EscapedText.cell(each.name()) + ": " + EscapedText.cell(each.problem())));
+                    commonOptions.print(EscapedText.cell(each.name()) + ": " + EscapedText.line(each.problem())));
         }
     }
 

@@ -35,6 +35,11 @@ public final class EscapedText {
         return of(bytes).map(text -> escaped(text, false)).orElseGet(() -> escapedBytes(bytes));
     }
 
+    /// Escapes a string into one line of any length.
+    public static String line(String text) {
+        return escaped(text, false);
+    }
+
     /// Like [#escaped], but keeps newlines, tabs and backslashes.
     public static String lines(Bytes bytes) {
         return of(bytes).map(text -> escaped(text, true)).orElseGet(() -> escapedBytes(bytes));

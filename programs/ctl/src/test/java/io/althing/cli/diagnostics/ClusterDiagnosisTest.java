@@ -132,6 +132,19 @@ class ClusterDiagnosisTest {
     }
 
     @Test
+    void aStoppedMigrationIsAFailure() {
+        String metrics = HEALTHY + """
+                althing_migration_report_age_seconds{name="etcd"} 1
+                althing_migration_stopped{name="etcd"} 1
+                """;
+        assertOnly(
+                Finding.Grade.FAILED,
+                "migration",
+                "has stopped",
+                findings(report(healthy(1), metrics, 0), report(2), report(3)));
+    }
+
+    @Test
     void aMigrationNeedsAttentionWithoutAFollowerOrAfterStrayWrites() {
         assertThat(findings(withMigration(1, 1, 0), withMigration(2, 90, 0), report(3)))
                 .filteredOn(each -> each.check().equals("migration"))

@@ -52,7 +52,7 @@ final class ResumeCommand extends ClusterCommand {
         }
         Stop.resume(ClusterCalls.of(althing.migrations()), migration, keep);
         commonOptions.print(
-                "resumed " + migration.getName() + ": see `ctl migrate status`"
+                "asked the follower to resume " + migration.getName() + ": `ctl migrate status` shows whether it could"
                         + (keep == Stop.Keep.SOURCE
                                 ? "; WARNING: the source may repeat revisions, so restart all clients,"
                                         + " and reset fencing tokens"
