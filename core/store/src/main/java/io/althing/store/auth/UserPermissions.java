@@ -99,7 +99,13 @@ public final class UserPermissions {
     }
 
     /// Works like [#mayWrite], but ignores that the names of a frozen team are read-only for now.
+    /// The ordinary roles of a user count even if its derived roles are not loaded.
     public boolean isGrantedWrite(KeyRange range) {
-        return isRoot || ranges.writes().includes(range);
+        return isRoot
+                || ranges.writes().includes(range)
+                || unresolved.stream()
+                        .anyMatch(role -> GrantedRanges.of(role.rangePermissions())
+                                .writes()
+                                .includes(range));
     }
 }
