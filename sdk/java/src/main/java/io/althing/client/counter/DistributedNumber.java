@@ -17,8 +17,8 @@ import java.util.function.Function;
 /// in the same order. Thread-safe.
 ///
 /// Each change is applied exactly once. If a response is lost, the client retries the change with
-/// the same request id. The cluster recognises the retry as long as fewer than 64 other changes
-/// have followed the original.
+/// the same request id. The cluster recognises the retry for at least two minutes. At feature
+/// level 1, it does so only until 64 other changes have followed the original.
 ///
 /// A change whose result does not fit into 64 bits fails with [InvalidRequestException].
 public final class DistributedNumber {
