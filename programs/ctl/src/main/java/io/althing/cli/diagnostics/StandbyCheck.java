@@ -78,6 +78,14 @@ final class StandbyCheck {
                             ? Finding.warning(CHECK, CLUSTER, text, STATUS)
                             : Finding.ok(CHECK, CLUSTER, text));
         });
+        // A standby that has stopped still reports.
+        metrics.with("althing_standby_reported_lag_seconds", "").forEach((labels, seconds) -> {
+            if (seconds > BEHIND_SECONDS_MAX) {
+                String text = "the standby " + MetricsSample.valueOf(labels, "standby")
+                        + " has stopped or is slow: it is " + seconds.longValue() + " s behind";
+                all.add(Finding.warning(CHECK, CLUSTER, text, STATUS));
+            }
+        });
         return all;
     }
 

@@ -132,6 +132,20 @@ class ClusterDiagnosisTest {
     }
 
     @Test
+    void thePrimaryWarnsOfAStandbyThatReportsButDoesNotFollow() {
+        String metrics = HEALTHY + """
+                althing_site_role{role="primary"} 1
+                althing_standby_report_age_seconds{standby="a1"} 2
+                althing_standby_reported_lag_seconds{standby="a1"} 43
+                """;
+        assertOnly(
+                Finding.Grade.WARNING,
+                "standby",
+                "43 s behind",
+                findings(report(healthy(1), metrics, 0), report(2), report(3)));
+    }
+
+    @Test
     void aStoppedMigrationIsAFailure() {
         String metrics = HEALTHY + """
                 althing_migration_report_age_seconds{name="etcd"} 1

@@ -37,10 +37,19 @@ public record StandbyMetrics(Member member) implements MetricsSource {
         out.gauge(
                 "althing_standby_report_age_seconds",
                 "At a primary, the time since each of its standbys has last reported.");
-        for (StandbyReport report :
-                sites.isPrimary() ? sites.own().standbysAt(member.time()) : List.<StandbyReport>of()) {
+        List<StandbyReport> reports = sites.isPrimary() ? sites.own().standbysAt(member.time()) : List.of();
+        for (StandbyReport report : reports) {
             out.sample(
                     Math.max(0, nowMillis - report.timeMillis()) / MILLIS,
+                    "standby",
+                    Long.toHexString(report.clusterId()));
+        }
+        out.gauge(
+                "althing_standby_reported_lag_seconds",
+                "At a primary, the lag that each of its standbys has last reported; -1 if it had no copy.");
+        for (StandbyReport report : reports) {
+            out.sample(
+                    report.lagMillis() < 0 ? -1 : report.lagMillis() / MILLIS,
                     "standby",
                     Long.toHexString(report.clusterId()));
         }
