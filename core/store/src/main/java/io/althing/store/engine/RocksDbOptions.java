@@ -79,7 +79,10 @@ final class RocksDbOptions implements AutoCloseable {
                 4 << 10,
                 CompressionType.LZ4_COMPRESSION);
         column = columnOptions(new ColumnFamilyOptions(), 4 << 10, CompressionType.LZ4_COMPRESSION);
-        index = columnOptions(new ColumnFamilyOptions(), 1 << 10, CompressionType.NO_COMPRESSION);
+        // Each merge of flushed files rewrites the whole first level, so that level should be about as large as these
+        // files. The index has only a small share of each flush.
+        index = columnOptions(new ColumnFamilyOptions(), 1 << 10, CompressionType.NO_COMPRESSION)
+                .setMaxBytesForLevelBase(fileBytes / 2);
     }
 
     private ColumnFamilyOptions columnOptions(
