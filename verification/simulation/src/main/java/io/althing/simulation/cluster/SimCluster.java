@@ -89,6 +89,8 @@ public final class SimCluster {
         List<MemberOptions.InitialMember> initialMembers = members.stream()
                 .map(each -> new MemberOptions.InitialMember(each, urls(each)))
                 .toList();
+        // A standby writes whole pages of its source as entries, which need the limit of a real member.
+        int recordMaxBytes = clusterId == FIRST_CLUSTER_ID ? RECORD_BYTES_MAX : JournalOptions.DEFAULT.recordMaxBytes();
         return new MemberOptions(
                 clusterId,
                 id,
@@ -103,7 +105,7 @@ public final class SimCluster {
                 Duration.ofMillis(simConditions.electionMillis()),
                 simConditions.flushEntries(),
                 simConditions.catchUpEntries(),
-                new JournalOptions(simConditions.segmentBytes(), RECORD_BYTES_MAX),
+                new JournalOptions(simConditions.segmentBytes(), recordMaxBytes),
                 StoreOptions.TINY,
                 RECORD_BYTES_MAX / 2,
                 SNAPSHOT_BYTES_PER_SECOND,

@@ -163,6 +163,13 @@ public final class SimMember {
         return lives;
     }
 
+    /// Lets this new machine continue the count of starts of the machine that it replaces. The
+    /// count seeds the random numbers of a process. With the numbers of an earlier process, which a
+    /// real member never gets, the member would take that process's log entries for its own.
+    public void succeed(SimMember replaced) {
+        lives = replaced.lives;
+    }
+
     public void start(StartConditions startConditions) {
         if (isUp() || isUnusable()) {
             return;

@@ -130,7 +130,7 @@ final class SideFaults {
     void empty(SimulatedSite site, boolean isStandby, boolean isStranger) {
         before(isStandby && promotions == 0 && site.role() == SiteRole.STANDBY);
         site.replace(
-                new SimulatedSite.Disks(site.disks().number() + (isStranger ? 2 : 0), List.of()), faults, isStandby);
+                new SimulatedSite.Disks(site.disks().number() + (isStranger ? 2 : 0), List.of(), 0), faults, isStandby);
     }
 
     private void before(boolean keepsNumbers) {
@@ -184,6 +184,7 @@ final class SideFaults {
             }
             requireAll(lost, found, site.name);
             site.writes = found;
+            site.undoneWrites.andNot(found);
             site.checkedIndex = store.applied().index();
         }
     }

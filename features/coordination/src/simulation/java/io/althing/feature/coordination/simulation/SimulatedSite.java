@@ -12,6 +12,7 @@ import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimProcess;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.script.SimConditions;
+import io.althing.store.SiteApplier;
 import io.althing.store.cluster.SiteRole;
 import io.althing.store.cluster.StandbyState;
 import java.io.IOException;
@@ -33,7 +34,8 @@ final class SimulatedSite implements SimMember.Provider {
     /// The disks of all members at one moment; none for a new cluster.
     ///
     /// @param number decides the ids of the cluster and its members
-    record Disks(int number, List<SimMember.DiskImage> images) {}
+    /// @param rejoins the rejoins that were tried before, which continue from these disks
+    record Disks(int number, List<SimMember.DiskImage> images, int rejoins) {}
 
     final String name;
     SimCluster cluster;
@@ -51,6 +53,12 @@ final class SimulatedSite implements SimMember.Provider {
     BitSet writes = new BitSet();
 
     long checkedIndex;
+
+    /// The writes that clients have sent to this site.
+    final BitSet receivedWrites = new BitSet();
+
+    /// The received writes that the site has not had since a fault replaced its cluster.
+    final BitSet undoneWrites = new BitSet();
 
     /// Whether no message arrives at this site from the other.
     boolean isCutOff;
@@ -85,7 +93,8 @@ final class SimulatedSite implements SimMember.Provider {
         if (!isFollowing
                 && source instanceof SimulatedSite other
                 && cluster.members().stream()
-                        .allMatch(each -> each.isUp() && each.member().store().revision() > 1)) {
+                        .allMatch(each -> each.isUp()
+                                && !SiteApplier.isUnused(each.member().store()))) {
             follow(other);
         }
     }
@@ -97,21 +106,26 @@ final class SimulatedSite implements SimMember.Provider {
 
     Disks disks() {
         return new Disks(
-                number, cluster.members().stream().map(SimMember::image).toList());
+                number, cluster.members().stream().map(SimMember::image).toList(), rejoins);
     }
 
     /// Destroys the machines, and starts others at their addresses.
     void replace(Disks disks, int nextLife, boolean hasSource) {
-        cluster.members().forEach(SimMember::destroy);
+        List<SimMember> destroyed = cluster.members();
+        destroyed.forEach(SimMember::destroy);
         number = disks.number;
         cluster = SimCluster.atSite(scheduler, conditions, number, cluster.size());
         cluster.addProvider(this);
+        for (int i = 0; i < destroyed.size(); i++) {
+            cluster.members().get(i).succeed(destroyed.get(i));
+        }
         for (int i = 0; i < disks.images.size(); i++) {
             cluster.members().get(i).load(disks.images.get(i));
         }
         life = nextLife;
         isFollowing = hasSource;
-        rejoins = 0;
+        rejoins = disks.rejoins;
+        undoneWrites.or(receivedWrites);
         writes = new BitSet();
         checkedIndex = 0;
         cluster.members().forEach(cluster::start);

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// write by its own. So the keys of a store tell which history it has, and whether it mixes two.
 ///
 /// A primary that has gone back in time issues its revisions again, which no other side can
-/// prevent. Only that excuses a stale compare or a missed event.
+/// prevent. Only that excuses a stale compare or a missed event. A planned switch continues those
+/// revisions at the other site, and only a promotion with a jump ends them.
 final class WriteChain {
 
     private static final long MILLI = 1_000_000;
@@ -73,6 +74,7 @@ final class WriteChain {
         int number = writes.size();
         int life = site.life;
         writes.add(new Write(parent, life));
+        site.receivedWrites.set(number);
         var isUnchanged = new KeyCondition(
                 KeyRange.single(HEAD),
                 KeyCondition.Target.MOD,
@@ -98,6 +100,7 @@ final class WriteChain {
                 } else if (head != null && result.commandResults().getFirst() instanceof CommandResult.Range found) {
                     found.pairs().stream()
                             .filter(now -> now.modRevision() == head.modRevision() && !isExcused(parent, numberOf(now)))
+                            .filter(now -> !isUndone(parent, numberOf(now)))
                             .forEach(now -> violations.add("a stale compare succeeds: revision " + now.modRevision()
                                     + " is both write " + parent + " and write " + numberOf(now)));
                 }
@@ -109,12 +112,27 @@ final class WriteChain {
         return writes.get(one).life != writes.get(other).life;
     }
 
+    /// Returns whether a fault has taken `write` from its primary, and `later` goes on without it.
+    private boolean isUndone(int write, int later) {
+        return sites.stream().anyMatch(site -> site.undoneWrites.get(write))
+                && !historyOf(later).get(write);
+    }
+
+    private BitSet historyOf(int head) {
+        var history = new BitSet();
+        for (int number = head; number != 0; number = writes.get(number).parent) {
+            history.set(number);
+        }
+        return history;
+    }
+
     /// Continues the watch at a store, as a client does that changes members all the time.
     private void watch(Store store) {
         try (StoreWatcher watcher =
                 store.watches().open(KeyRange.single(HEAD), watchedRevision + 1, true, true, false, () -> {})) {
             switch (watcher.poll(1 << 20)) {
-                case StoreWatcher.PollResult.Events(var events, var _, var _) -> events.forEach(this::watched);
+                case StoreWatcher.PollResult.Events(var events, var _, var _) ->
+                    events.forEach(event -> watched(event, store));
                 case StoreWatcher.PollResult.Compacted _ -> {
                     watchedWrite = numberOf(head(store));
                     watchedRevision = store.revision();
@@ -124,10 +142,14 @@ final class WriteChain {
         }
     }
 
-    private void watched(KeyEvent event) {
+    private void watched(KeyEvent event, Store store) {
         int number = numberOf(event.pair());
         int parent = writes.get(number).parent;
-        if (parent != watchedWrite && !isExcused(watchedWrite, number) && !isExcused(watchedWrite, parent)) {
+        boolean hasJumped = store.sites().lostWrites().revision() > watchedRevision;
+        boolean isExcused = isExcused(watchedWrite, number)
+                || isExcused(watchedWrite, parent)
+                || (!hasJumped && isUndone(watchedWrite, number));
+        if (parent != watchedWrite && !isExcused) {
             violations.add("a watcher gets write " + number + " after " + watchedWrite + ", and not after " + parent);
         }
         watchedWrite = number;
@@ -139,10 +161,7 @@ final class WriteChain {
     /// @throws AssertionError if the store has not exactly the writes of one history
     BitSet writesIn(Store store, String where) {
         int head = numberOf(head(store));
-        var history = new BitSet();
-        for (int number = head; number != 0; number = writes.get(number).parent) {
-            history.set(number);
-        }
+        BitSet history = historyOf(head);
         BitSet found = numbers(store, "write/");
         if (!found.equals(history)) {
             found.xor(history);
