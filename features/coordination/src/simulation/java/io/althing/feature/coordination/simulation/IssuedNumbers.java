@@ -40,10 +40,16 @@ final class IssuedNumbers {
     /// Only clusters whose last promotion with loss has reached this revision are checked.
     private long lostRevisionMin;
 
+    /// The time until which a standby was complete before the first write that is checked.
+    private long earlierCompleteMillis;
+
     /// Call this when a primary goes back in time, and so repeats its own numbers and locks. The
     /// checks begin again with the next promotion with loss.
-    void forgetUntilPromotion() {
+    ///
+    /// @param completeMillis the latest time until which a standby is complete now
+    void forgetUntilPromotion(long completeMillis) {
         check();
+        earlierCompleteMillis = Math.max(earlierCompleteMillis, completeMillis);
         issued.clear();
         holds.clear();
         promotions.clear();
@@ -116,11 +122,14 @@ final class IssuedNumbers {
     /// Checks that a promotion has lost no more than it has said.
     private void checkLoss(Promotion promotion) {
         StandbyControl.Promoted said = promotion.promoted;
+        // A standby with data from before the fault names a time of the destroyed cluster. The checked writes came
+        // after the fault, even if the clocks of the new machines show an earlier time.
+        long millisMin = said.lastRevision() < lostRevisionMin ? earlierCompleteMillis : 0;
         issued.getOrDefault(Kind.REVISION, new TreeMap<>())
                 .tailMap(said.lastRevision(), false)
                 .forEach((revision, write) -> {
-                    boolean isPromised =
-                            said.hasLostNothing() || write.millis < said.completeMillis() - CLOCK_ERROR_MILLIS;
+                    boolean isPromised = said.hasLostNothing()
+                            || Math.max(write.millis, millisMin) < said.completeMillis() - CLOCK_ERROR_MILLIS;
                     if (write.generation < promotion.generation && isPromised) {
                         violations.add("the write of revision " + revision + " is lost, against the answer " + said);
                     }

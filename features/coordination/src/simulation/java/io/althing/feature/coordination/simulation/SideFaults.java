@@ -137,7 +137,12 @@ final class SideFaults {
         check();
         faults++;
         if (!keepsNumbers) {
-            numbers.forgetUntilPromotion();
+            numbers.forgetUntilPromotion(sites.stream()
+                    .flatMap(site -> site.cluster.up().stream())
+                    .mapToLong(each ->
+                            each.member().store().sites().standby().progress().completeMillis())
+                    .max()
+                    .orElse(0));
         }
     }
 
