@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /// Finds installed programs and client libraries of other projects. They are optional, so every
@@ -35,6 +37,7 @@ public final class ForeignPrograms {
         if (ARE_HIDDEN) {
             return Optional.empty();
         }
+        awaitInstallation();
         List<Path> folders = new ArrayList<>();
         for (String folder : System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1)) {
             folders.add(Path.of(folder));
@@ -67,6 +70,17 @@ public final class ForeignPrograms {
                 succeeds(List.of(node.toString(), "-e", "require.resolve(process.argv[1])", name)),
                 "Node.js cannot find " + name + "; .ci/run installs it from .ci/node-packages.txt");
         return node;
+    }
+
+    /// `.ci/run` installs the programs beside the build, and deletes this file when it has finished.
+    private static void awaitInstallation() {
+        String marker = System.getenv("INSTALLATION_MARKER");
+        while (marker != null && Files.exists(Path.of(marker))) {
+            LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+            if (Thread.currentThread().isInterrupted()) {
+                throw new IllegalStateException("the installation has not finished; its logs are beside " + marker);
+            }
+        }
     }
 
     private static boolean succeeds(List<String> command) {
