@@ -23,7 +23,7 @@ final class TestRun {
     /// A commit whose files have all passed the check of the formatting and the static analysis. Both
     /// leave out the files that have not changed since, which saves about eight minutes of CPU time.
     /// The nightly run checks all files, so move this to a commit that it has passed.
-    private static final String ALL_CHECKED = "e4e1988d2611e792f157020aae2dd92cac535456";
+    private static final String ALL_CHECKED = "c1a38b103cdfc87e3de26e7ae25cfebb2eae8855";
 
     private static final int CORES = Runtime.getRuntime().availableProcessors();
     private static final int MODULES_AT_ONCE = Math.min(CORES + 1, 4);
