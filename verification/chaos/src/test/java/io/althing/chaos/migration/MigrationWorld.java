@@ -96,13 +96,17 @@ abstract class MigrationWorld {
     }
 
     void move(Move move) {
+        move(move, random.nextLong(500, 10_000));
+    }
+
+    void move(Move move, long timeoutMillis) {
         note("the operator asks for " + move);
         ClusterModel.call(
                 cluster.service::move,
                 MoveMigrationRequest.newBuilder()
                         .setName("old")
                         .setMove(move)
-                        .setTimeoutMillis(random.nextLong(500, 10_000))
+                        .setTimeoutMillis(timeoutMillis)
                         .build());
     }
 }

@@ -181,6 +181,10 @@ final class ItemCopier {
     /// Handles the changes of the passive side. After the switch, a change of the source that is
     /// neither a copy nor the end of a session is a *stray write*. It is reported, and left as it
     /// is.
+    ///
+    /// An *orphan* is a stand-in on the passive side whose holder is gone. If the holder ended
+    /// during a switch, the active side's feed does not report that. So an orphan stays a suspect
+    /// until a copy has replaced it, and the next follower finds it too.
     void inspectSuspects() throws IOException {
         for (List<ByteString> names : Items.split(List.copyOf(feeds.suspects), BATCH_NAMES)) {
             List<Difference> differences = release(sides().compare(names));
@@ -190,6 +194,11 @@ final class ItemCopier {
                     .toList();
             names.forEach(feeds.doubtful::remove);
             feeds.doubtful.addAll(unsaved);
+            List<ByteString> orphans = differences.stream()
+                    .filter(each -> Items.isReleased(each.passive(), each.active()))
+                    .map(each -> each.active().getName())
+                    .toList();
+            feeds.dirty.addAll(orphans);
             if (feeds.isForward()) {
                 differences.forEach(each -> doubt(each.active().getName()));
             } else if (!differences.isEmpty()) {
@@ -203,6 +212,7 @@ final class ItemCopier {
                 }
             }
             names.forEach(feeds.suspects::remove);
+            feeds.suspects.addAll(orphans);
             ledger.heartbeat();
         }
     }

@@ -242,6 +242,8 @@ public final class Replication implements Transfer {
     public void openCluster() throws IOException {
         history.stamp();
         long revision = numbers.usesReservations() ? numbers.reserve(false) : cluster.raiseAbove(source.number() + 1);
+        // Sessions of the cluster may have ended during the pause. The compaction would take that from the feed.
+        copier().feeds.takePassive(true);
         // A watch that continues from a revision of the source would get old values again, or miss events.
         cluster.compact(revision);
         copier().forgetStrays();
