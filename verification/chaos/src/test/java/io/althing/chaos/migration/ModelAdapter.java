@@ -102,11 +102,13 @@ final class ModelAdapter implements MigrationSource {
     }
 
     @Override
-    public List<ByteString> write(List<MigrationItem> items, long numberMax) throws IOException {
+    public List<ByteString> write(List<MigrationItem> items, long numberMax, Guard guard) throws IOException {
         List<ByteString> deferred = new ArrayList<>();
+        List<MigrationItem> before = read(Items.names(items));
+        guard.beforeReplacing(before);
         for (MigrationItem item : items) {
             fenced(() -> {
-                if (!write(item, numberMax)) {
+                if (!before.contains(item(item.getName())) || !write(item, numberMax)) {
                     deferred.add(item.getName());
                 }
             });

@@ -43,7 +43,7 @@ class EmptySource implements MigrationSource, NameFeed {
     }
 
     @Override
-    public List<ByteString> write(List<MigrationItem> items, long numberMax) {
+    public List<ByteString> write(List<MigrationItem> items, long numberMax, Guard guard) {
         return List.of();
     }
 

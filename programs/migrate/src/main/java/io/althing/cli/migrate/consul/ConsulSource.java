@@ -18,6 +18,7 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -71,11 +72,18 @@ final class ConsulSource implements MigrationSource {
     }
 
     @Override
-    public List<ByteString> write(List<MigrationItem> items, long numberMax) throws IOException {
+    public List<ByteString> write(List<MigrationItem> items, long numberMax, Guard guard) throws IOException {
         items.stream()
                 .filter(item -> !item.getAbsent())
                 .forEach(item -> expect(item.getName().toStringUtf8()));
-        return writes.write(items, numberMax);
+        List<ByteString> names = Items.names(items);
+        Map<String, JsonObject> before =
+                servers.entries(names.stream().map(ByteString::toStringUtf8).toList());
+        if (feed != null) {
+            feed.compareWithLastList(before.values());
+        }
+        guard.beforeReplacing(Items.forNames(names, items(before.values())));
+        return writes.write(items, before, numberMax);
     }
 
     @Override

@@ -2,15 +2,18 @@ package io.althing.cli.migrate.consul;
 
 import static io.althing.cli.migrate.JsonServer.text;
 
+import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import io.althing.cli.migrate.JsonServer;
 import io.althing.cli.migrate.engine.NameFeed;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /// The changes of Consul's keys. Consul has no stream of changes. So whenever its index has moved,
 /// the feed lists all keys, and compares their indexes with the last list. That takes longer with
@@ -20,6 +23,7 @@ final class KeyFeed implements NameFeed {
     private final String prefix;
     private Map<String, Long> indexes = new HashMap<>();
     private long listedIndex;
+    private Set<ByteString> changedBeforeWrite = Set.of();
 
     KeyFeed(ConsulHttp consul, String prefix) throws IOException {
         this.consul = consul;
@@ -31,6 +35,19 @@ final class KeyFeed implements NameFeed {
     /// had it, only this shows the deletion.
     void expect(String key) {
         indexes.putIfAbsent(key, 0L);
+    }
+
+    /// Notes which keys of a write have changed, so that the write need not list all keys.
+    void compareWithLastList(Collection<JsonObject> entries) {
+        changedBeforeWrite = entries.stream()
+                .filter(entry -> entry.get("ModifyIndex").getAsLong() != indexes.getOrDefault(text(entry, "Key"), 0L))
+                .map(entry -> ByteString.copyFromUtf8(text(entry, "Key")))
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Set<ByteString> takeBeforeWrite() {
+        return changedBeforeWrite;
     }
 
     private void list(long index, Consumer<String> changed) throws IOException {

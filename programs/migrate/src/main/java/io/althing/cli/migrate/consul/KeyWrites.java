@@ -151,12 +151,9 @@ final class KeyWrites {
         return session();
     }
 
-    List<ByteString> write(List<MigrationItem> items, long numberMax) throws IOException {
-
-        Map<String, JsonObject> before = servers.entries(items.stream()
-                .filter(item -> !item.getAbsent())
-                .map(item -> item.getName().toStringUtf8())
-                .toList());
+    /// Writes the keys that are still as in `before`, and returns the names to write again.
+    List<ByteString> write(List<MigrationItem> items, Map<String, JsonObject> before, long numberMax)
+            throws IOException {
         boolean hasLocks =
                 items.stream().anyMatch(item -> item.getHold() == MigrationItem.Hold.OWNED || item.getLockIndex() > 0)
                         || before.values().stream()
@@ -164,26 +161,26 @@ final class KeyWrites {
         String session = hasLocks ? createdSession() : "";
         // Each write returns whether it has ended the work for its items.
         Map<List<MigrationItem>, Callable<Boolean>> writes = new LinkedHashMap<>();
-        List<MigrationItem> plain = new ArrayList<>();
+        Map<MigrationItem, JsonObject> plain = new LinkedHashMap<>();
         for (MigrationItem item : items) {
             JsonObject old = before.get(item.getName().toStringUtf8());
             List<JsonObject> operations = operations(item, old, session);
             if (operations.isEmpty()) {
                 continue;
             }
+            List<JsonObject> conditional = ifUnchanged(operations, old);
             if (item.getSerializedSize() > TRANSACTION_BYTES_MAX) {
                 writes.put(List.of(item), () -> writeLarge(item, old, session));
-            } else if (operations.size() == 1 && item.getHold() != MigrationItem.Hold.OWNED) {
-                plain.add(item);
+            } else if (conditional.size() == 1 && item.getHold() != MigrationItem.Hold.OWNED) {
+                plain.put(item, conditional.getFirst());
             } else {
                 boolean isLast = !needsMoreSteps(item, old, operations);
-                writes.put(List.of(item), () -> commit(operations) && isLast);
+                writes.put(List.of(item), () -> commit(conditional) && isLast);
             }
         }
-        for (List<MigrationItem> part : Items.split(plain, ConsulHttp.OPERATIONS_MAX - 1, TRANSACTION_BYTES_MAX)) {
-            List<JsonObject> operations = part.stream()
-                    .flatMap(item -> operations(item, before.get(item.getName().toStringUtf8()), session).stream())
-                    .toList();
+        for (List<MigrationItem> part :
+                Items.split(List.copyOf(plain.keySet()), ConsulHttp.OPERATIONS_MAX - 1, TRANSACTION_BYTES_MAX)) {
+            List<JsonObject> operations = part.stream().map(plain::get).toList();
             writes.put(part, () -> commit(operations));
         }
         // A write uses up two indexes at most.
@@ -195,6 +192,26 @@ final class KeyWrites {
                 .iterator();
         writes.keySet().removeIf(_ -> done.hasNext() && done.next());
         return Items.names(writes.keySet().stream().flatMap(List::stream).toList());
+    }
+
+    private static JsonObject unchanged(String key, @Nullable JsonObject old) {
+        return at(old == null ? "check-not-exists" : "check-index", key, number(old, "ModifyIndex"));
+    }
+
+    /// Makes the operations for a key fail if the key has changed. A plain write or deletion stays
+    /// one operation, because Consul limits the operations of a transaction.
+    private static List<JsonObject> ifUnchanged(List<JsonObject> operations, @Nullable JsonObject old) {
+        List<JsonObject> all = new ArrayList<>(operations);
+        JsonObject first = all.getFirst().deepCopy();
+        String verb = text(first, "Verb");
+        if (verb.equals("set") || verb.equals("delete")) {
+            first.addProperty("Verb", verb.equals("set") ? "cas" : "delete-cas");
+            first.addProperty("Index", number(old, "ModifyIndex"));
+            all.set(0, first);
+        } else {
+            all.addFirst(unchanged(text(first, "Key"), old));
+        }
+        return all;
     }
 
     private static JsonObject with(String verb, MigrationItem item, String session) {
@@ -271,7 +288,7 @@ final class KeyWrites {
                 : item.getHold() == MigrationItem.Hold.FREE && isLocked
                         ? "release=" + session
                         : "cas=" + number(old, "ModifyIndex");
-        return commit(List.of())
+        return commit(List.of(unchanged(key, old)))
                 && servers.put(
                                 "kv/" + ConsulHttp.encoded(key) + "?flags=" + Long.toUnsignedString(item.getFlags())
                                         + "&" + condition,

@@ -132,8 +132,9 @@ public abstract class DatabaseSource implements MigrationSource {
         }
     }
 
+    /// These writes are not conditional, so they do not call the guard.
     @Override
-    public final List<ByteString> write(List<MigrationItem> items, long numberMax) throws IOException {
+    public final List<ByteString> write(List<MigrationItem> items, long numberMax, Guard guard) throws IOException {
         List<ByteString> deferred = new ArrayList<>();
         List<MigrationItem> due = new ArrayList<>();
         for (MigrationItem item : items) {

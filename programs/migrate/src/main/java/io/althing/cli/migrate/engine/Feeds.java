@@ -77,14 +77,22 @@ final class Feeds implements AutoCloseable {
         if (!watchesPassive) {
             return;
         }
-        Set<ByteString> changed = passive().take(isComplete || !hasReadBacklog);
+        suspect(passive().take(isComplete || !hasReadBacklog));
         hasReadBacklog = true;
+        if (isComplete) {
+            echoes.clear();
+        }
+    }
+
+    /// Takes the changes of the source's items that a write is about to replace.
+    void takeBeforeWrite() throws IOException {
+        suspect(ofSource.takeBeforeWrite());
+    }
+
+    private void suspect(Set<ByteString> changed) {
         suspects.addAll(changed);
         if (!isForward) {
             changed.stream().filter(name -> !echoes.contains(name)).forEach(doubtful::add);
-        }
-        if (isComplete) {
-            echoes.clear();
         }
     }
 
@@ -129,6 +137,7 @@ final class Feeds implements AutoCloseable {
     /// @param clusterPosition where the cluster's feed continues
     void reverse(long clusterPosition) {
         isForward = !isForward;
+        echoes.clear();
         watchesPassive = true;
         ofCluster = cluster.changes(clusterPosition);
         markedPosition = clusterPosition;

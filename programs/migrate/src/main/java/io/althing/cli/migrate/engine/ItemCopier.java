@@ -6,11 +6,14 @@ import io.althing.cli.migrate.engine.SideComparison.Difference;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /// Makes the passive side's items equal to the active side's, and ends stand-ins whose holders are
@@ -28,6 +31,11 @@ final class ItemCopier {
     private final Ledger ledger;
     private final History history;
     private final SourceNumbers numbers;
+
+    /// The hashes of the contents that the follower has just written to the source, or has kept.
+    /// The source's feed has only names, so it cannot tell such a write from a stray write that
+    /// follows. An entry ends when the feed has reported the name, and the item is inspected.
+    private final Map<ByteString, List<UUID>> expected = new HashMap<>();
 
     private final Set<String> strays = new HashSet<>();
     private long markedNanos;
@@ -144,19 +152,55 @@ final class ItemCopier {
         }
         due.sort(Items.WRITE_ORDER);
         beforeWrite();
-        List<MigrationItem> replaced = toKeep.stream()
-                .map(Difference::passive)
+        List<MigrationItem> replaced = toKeep.stream().map(Difference::passive).toList();
+        keep(replaced);
+        Items.names(items).forEach(feeds.doubtful::remove);
+        if (feeds.isForward()) {
+            return cluster.write(due, raisesSource() ? 0 : source.number());
+        }
+        replaced.forEach(item -> expected.put(item.getName(), List.of(Items.contentHash(item))));
+        return copyBack(due);
+    }
+
+    private void keep(List<MigrationItem> items) throws IOException {
+        List<MigrationItem> replaced = items.stream()
                 .filter(item -> !item.getAbsent() && item.getHold() != MigrationItem.Hold.STAND_IN)
                 .toList();
         if (!replaced.isEmpty()) {
             ledger.around.keep(replaced);
         }
-        Items.names(items).forEach(feeds.doubtful::remove);
-        if (feeds.isForward()) {
-            return cluster.write(due, raisesSource() ? 0 : source.number());
-        }
-        feeds.echoes.addAll(Items.names(due));
-        return source.write(due, numbers.copyNumberMax());
+    }
+
+    /// Writes items to the source, and first keeps the stray writes that have arrived meanwhile.
+    private List<ByteString> copyBack(List<MigrationItem> items) throws IOException {
+        Map<ByteString, UUID> copies = new HashMap<>();
+        items.forEach(item -> copies.put(item.getName(), Items.contentHash(item)));
+        List<ByteString> deferred = source.write(items, numbers.copyNumberMax(), current -> {
+            if (!expected.keySet().containsAll(Items.names(current))) {
+                feeds.takeBeforeWrite();
+            }
+            keep(current.stream()
+                    .filter(item ->
+                            expected.containsKey(item.getName()) ? isUnexpected(item) : feeds.mustKeep(item.getName()))
+                    .filter(item -> !Items.contentHash(item).equals(copies.get(item.getName())))
+                    .toList());
+            for (MigrationItem item : current) {
+                ByteString name = item.getName();
+                // A write that is deferred leaves either content.
+                expected.put(name, List.of(Items.contentHash(item), Objects.requireNonNull(copies.get(name))));
+                feeds.doubtful.remove(name);
+                feeds.echoes.add(name);
+            }
+        });
+        deferred.forEach(copies::remove);
+        copies.forEach((name, hash) -> expected.put(name, List.of(hash)));
+        feeds.echoes.addAll(copies.keySet());
+        return deferred;
+    }
+
+    private boolean isUnexpected(MigrationItem ofSource) {
+        List<UUID> hashes = expected.get(ofSource.getName());
+        return hashes != null && !hashes.contains(Items.contentHash(ofSource));
     }
 
     /// Returns whether the source's numbers follow the cluster's, and not the other way round.
@@ -189,8 +233,9 @@ final class ItemCopier {
         for (List<ByteString> names : Items.split(List.copyOf(feeds.suspects), BATCH_NAMES)) {
             List<Difference> differences = release(sides().compare(names));
             List<ByteString> unsaved = differences.stream()
-                    .map(each -> each.active().getName())
-                    .filter(feeds::mustKeep)
+                    .map(Difference::passive)
+                    .filter(item -> feeds.mustKeep(item.getName()) || isUnexpected(item))
+                    .map(MigrationItem::getName)
                     .toList();
             names.forEach(feeds.doubtful::remove);
             feeds.doubtful.addAll(unsaved);
@@ -215,6 +260,7 @@ final class ItemCopier {
             feeds.suspects.addAll(orphans);
             ledger.heartbeat();
         }
+        expected.keySet().retainAll(feeds.echoes);
     }
 
     private void recordStray(Difference stray) {
@@ -235,6 +281,7 @@ final class ItemCopier {
     }
 
     void forgetStrays() {
+        expected.clear();
         strays.clear();
         ledger.progress().clearStrayWrites();
     }

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.IntStream;
 
 /// Orders, groups and compares the items of a migration.
@@ -86,6 +87,16 @@ public final class Items {
         }
 
         return passive.getHold() == holdOfCopy(active) ? source.difference(active, passive) : "the holder differs";
+    }
+
+    /// Returns a hash of what a client has written into a key or a node, without its numbers.
+    static UUID contentHash(MigrationItem item) {
+        var content = MigrationItem.newBuilder()
+                .setAbsent(item.getAbsent())
+                .setValue(item.getValue())
+                .setFlags(item.getFlags());
+        content.getZnodeBuilder().setData(item.getZnode().getData());
+        return UUID.nameUUIDFromBytes(content.build().toByteArray());
     }
 
     public static MigrationItem.Hold holdOfCopy(MigrationItem item) {

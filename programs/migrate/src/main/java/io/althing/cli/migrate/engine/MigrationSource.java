@@ -20,6 +20,11 @@ public interface MigrationSource extends MigrationSide, AutoCloseable {
     /// The maximum number of writes in one call of [#advancePast].
     int ADVANCE_MAX = 256;
 
+    /// Saves the stray writes among the items that [#write] is about to replace.
+    interface Guard {
+        void beforeReplacing(List<MigrationItem> current) throws IOException;
+    }
+
     /// Reports the source's version, its clients, and the features in use that the cluster lacks.
     void check(Findings findings) throws IOException;
 
@@ -59,8 +64,10 @@ public interface MigrationSource extends MigrationSide, AutoCloseable {
     ///
     /// @param items the cluster's items, sorted by [Items#WRITE_ORDER]
     /// @param numberMax no write may get a greater revision or index than this
+    /// @param guard receives the source's current items before they are replaced. An item that
+    ///     changes after that must stay as it is, and is copied again later
     /// @return the names that must be copied again later
-    List<ByteString> write(List<MigrationItem> items, long numberMax) throws IOException;
+    List<ByteString> write(List<MigrationItem> items, long numberMax, Guard guard) throws IOException;
 
     /// Does a bounded amount of work so that later writes get numbers above `number`.
     ///

@@ -31,6 +31,12 @@ public interface NameFeed extends AutoCloseable {
     ///     this call
     Set<ByteString> take(boolean isComplete) throws IOException;
 
+    /// Returns changed names for a [MigrationSource.Guard]. The result must be complete only for
+    /// the items that the guard has received.
+    default Set<ByteString> takeBeforeWrite() throws IOException {
+        return take(true);
+    }
+
     /// Returns the position up to which [#take] has returned all changes; 0 if no later feed can
     /// continue from there.
     default long position() {

@@ -26,7 +26,7 @@ import io.althing.client.rpc.Answer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -42,6 +42,7 @@ final class EtcdSource implements MigrationSource {
     private static final int OPERATIONS_MAX = 120;
 
     private static final int REQUEST_BYTES_MAX = 1_536 << 10;
+    private static final int BATCH_BYTES_MAX = 512 << 10;
 
     private static final Bytes OWN_KEYS = Bytes.of(OWN_NAME + "/");
     private static final Duration LEASE_TTL = Duration.ofDays(3_650);
@@ -131,27 +132,24 @@ final class EtcdSource implements MigrationSource {
     /// client could take the lock in etcd again, after its stand-in has ended.
     @Override
     public List<MigrationItem> read(List<ByteString> names) throws IOException {
-        List<MigrationItem> items = current(names);
+        List<MigrationItem> items = call(() -> Items.forNames(names, items(pairs(names))));
         List<ByteString> ended = Items.names(items.stream()
                 .filter(item -> item.getHold() != MigrationItem.Hold.OWNED)
                 .toList());
         return call(() -> roles.closeHeld(ended)) ? read(names) : items;
     }
 
-    private List<MigrationItem> current(List<ByteString> names) throws IOException {
-        return call(() -> {
-            List<KeyValue> pairs = new ArrayList<>();
-            for (List<ByteString> part : Items.split(names, OPERATIONS_MAX)) {
-                var done = etcd.kv()
-                        .commit(Transaction.of(part.stream()
-                                .map(name -> Get.key(Bytes.of(name)))
-                                .toArray(Operation[]::new)))
-                        .await();
-                seen(done.revision());
-                done.results().forEach(result -> pairs.addAll(((Result.Found) result).entries()));
-            }
-            return Items.forNames(names, items(pairs));
-        });
+    private List<KeyValue> pairs(List<ByteString> names) {
+        List<KeyValue> pairs = new ArrayList<>();
+        for (List<ByteString> part : Items.split(names, OPERATIONS_MAX)) {
+            var done = etcd.kv()
+                    .commit(Transaction.of(
+                            part.stream().map(name -> Get.key(Bytes.of(name))).toArray(Operation[]::new)))
+                    .await();
+            seen(done.revision());
+            done.results().forEach(result -> pairs.addAll(((Result.Found) result).entries()));
+        }
+        return pairs;
     }
 
     @Override
@@ -198,19 +196,21 @@ final class EtcdSource implements MigrationSource {
     }
 
     private long commit(Condition condition, List<Operation> operations) throws IOException {
-        return committed(etcd.kv().commit(Transaction.when(condition).then(operations)));
+        return committed(etcd.kv().commit(Transaction.when(condition).then(operations)))
+                .revision();
     }
 
-    private long committed(Answer<Result.Committed> answer) throws IOException {
+    private Result.Committed committed(Answer<Result.Committed> answer) throws IOException {
         Result.Committed done = answer.await();
         if (!done.isHeld()) {
             throw new IOException("etcd no longer has this follower's mark");
         }
-        return seen(done.revision());
+        seen(done.revision());
+        return done;
     }
 
     @Override
-    public List<ByteString> write(List<MigrationItem> items, long numberMax) throws IOException {
+    public List<ByteString> write(List<MigrationItem> items, long numberMax, Guard guard) throws IOException {
         return call(() -> {
             roles.closeHeld(Items.names(items.stream()
                     .filter(item -> item.getHold() != MigrationItem.Hold.STAND_IN)
@@ -218,52 +218,55 @@ final class EtcdSource implements MigrationSource {
             long lease =
                     items.stream().anyMatch(item -> item.getHold() == MigrationItem.Hold.OWNED) ? grantedLease() : 0;
             List<ByteString> deferred = new ArrayList<>();
-            for (List<MigrationItem> part : Items.split(items, OPERATIONS_MAX, 512 << 10)) {
-                deferred.addAll(revision.get() < numberMax ? write(part, lease, numberMax) : Items.names(part));
+            for (List<MigrationItem> part : Items.split(items, OPERATIONS_MAX, BATCH_BYTES_MAX)) {
+                deferred.addAll(revision.get() < numberMax ? write(part, lease, numberMax, guard) : Items.names(part));
             }
             return deferred;
         });
     }
 
-    /// Gives each key the cluster's version, with one put for each step. A key whose version is too
-    /// high was deleted and created again in the cluster, so it is deleted here too.
-    private List<ByteString> write(List<MigrationItem> items, long lease, long numberMax) throws IOException {
-        List<MigrationItem> before = current(Items.names(items));
-        List<Operation> deletions = new ArrayList<>();
-        Map<MigrationItem, Long> steps = new LinkedHashMap<>();
+    private List<ByteString> write(List<MigrationItem> items, long lease, long numberMax, Guard guard)
+            throws IOException {
+        List<KeyValue> pairs = pairs(Items.names(items));
+        List<MigrationItem> before = Items.forNames(Items.names(items), items(pairs));
+        guard.beforeReplacing(before);
+        Map<ByteString, KeyValue> byName = new HashMap<>();
+        pairs.forEach(pair -> byName.put(pair.key().toByteString(), pair));
+        List<EtcdKeyCopy> copies = new ArrayList<>();
         for (int i = 0; i < items.size(); i++) {
             MigrationItem item = items.get(i);
-            MigrationItem old = before.get(i);
-            long gap = item.getVersion() - old.getVersion();
-            if (item.getHold() == MigrationItem.Hold.STAND_IN) {
-                steps.put(item, 1L);
-            } else if (gap > 0) {
-                steps.put(item, gap);
-            } else if (!Items.difference(this, false, item, old).isEmpty()) {
-                deletions.add(Delete.key(Bytes.of(item.getName())));
-                steps.put(item, item.getVersion());
+            if (!Items.difference(this, false, item, before.get(i)).isEmpty()) {
+                copies.add(new EtcdKeyCopy(item, byName.get(item.getName()), lease));
             }
         }
-        if (!deletions.isEmpty()) {
-            commit(fenced(), deletions);
-        }
+        send(copies.stream().filter(EtcdKeyCopy::needsDeletion).toList(), 1);
         long limit = Math.clamp(numberMax - revision.get(), 1, ADVANCE_MAX);
-        // The puts of a key are equal, so their order does not matter.
-        List<Answer<Result.Committed>> answers = new ArrayList<>();
-        for (long step = 1; step <= Math.min(limit, steps.values().stream().reduce(0L, Math::max)); step++) {
-            long wanted = step;
-            answers.add(etcd.kv()
-                    .commit(Transaction.when(fenced())
-                            .then(steps.entrySet().stream()
-                                    .filter(each -> each.getValue() >= wanted)
-                                    .map(each -> operation(each.getKey(), lease))
-                                    .toList())));
+        send(copies, 1);
+        // A further put has the value twice, which would make the request for a large key too long.
+        send(copies, items.getFirst().getSerializedSize() > BATCH_BYTES_MAX ? 0 : limit - 1);
+        return copies.stream()
+                .filter(copy -> !copy.isComplete())
+                .map(EtcdKeyCopy::name)
+                .toList();
+    }
+
+    /// Sends the next steps of the copies at once, with a transaction for each step.
+    private void send(List<EtcdKeyCopy> copies, long stepsMax) throws IOException {
+        record Sent(List<EtcdKeyCopy> copies, Answer<Result.Committed> answer) {}
+        List<Sent> all = new ArrayList<>();
+        while (all.size() < stepsMax && copies.stream().anyMatch(EtcdKeyCopy::hasNext)) {
+            List<EtcdKeyCopy> due = copies.stream().filter(EtcdKeyCopy::hasNext).toList();
+            List<Operation> steps = due.stream().map(EtcdKeyCopy::next).toList();
+            all.add(new Sent(due, etcd.kv().commit(Transaction.when(fenced()).then(steps))));
         }
-        for (Answer<Result.Committed> answer : answers) {
-            committed(answer);
+        for (Sent sent : all) {
+            List<Result> results = committed(sent.answer()).results();
+            for (int i = 0; i < results.size(); i++) {
+                if (!((Result.Committed) results.get(i)).isHeld()) {
+                    sent.copies().get(i).abandon();
+                }
+            }
         }
-        steps.values().removeIf(count -> count <= limit);
-        return Items.names(List.copyOf(steps.keySet()));
     }
 
     private long grantedLease() throws IOException {
@@ -273,22 +276,6 @@ final class EtcdSource implements MigrationSource {
             commit(fenced(), List.of(Put.of(leaseKey, Bytes.EMPTY).withLease(lease)));
         }
         return lease;
-    }
-
-    private Operation operation(MigrationItem item, long standIns) {
-        Bytes key = Bytes.of(item.getName());
-        Put put = Put.of(key, Bytes.of(item.getValue()));
-
-        return switch (item.getHold()) {
-            case OWNED -> put.withLease(standIns);
-            case STAND_IN -> {
-                long lease = etcd.kv().get(key).await().map(KeyValue::lease).orElse(0L);
-                yield lease == 0
-                        ? Get.key(key)
-                        : Transaction.when(Condition.leaseIs(key, lease)).then(put.withLease(lease));
-            }
-            case FREE, UNRECOGNIZED -> put;
-        };
     }
 
     @Override

@@ -138,10 +138,11 @@ final class TreeWrites {
     }
 
     /// Writes nodes, and returns the paths that must be written again.
-    Set<String> write(List<MigrationItem> items) throws IOException {
+    Set<String> write(List<MigrationItem> items, MigrationSource.Guard guard) throws IOException {
         Set<String> deferred = new HashSet<>();
         for (List<MigrationItem> part : Items.split(items, NODES_MAX, BYTES_MAX)) {
             List<MigrationItem> before = current(part);
+            guard.beforeReplacing(before);
             List<List<Op>> changes = IntStream.range(0, part.size())
                     .mapToObj(i -> operations(part.get(i), before.get(i), deferred))
                     .toList();
@@ -186,18 +187,18 @@ final class TreeWrites {
         Znode node = item.getZnode();
         byte[] data = node.hasData() ? node.getData().toByteArray() : null;
         boolean isKept = isKept(item, before);
+        int version = before.getZnode().getStat().getVersion();
         List<Op> operations = new ArrayList<>();
         if (!isKept && item.getHold() == MigrationItem.Hold.STAND_IN) {
             return operations;
         }
         if (!isKept && !before.getAbsent()) {
-            operations.add(Op.delete(path, -1));
+            operations.add(Op.delete(path, version));
         }
         if (item.getAbsent()) {
             return operations;
         }
-        int gap = node.getStat().getVersion()
-                - (isKept ? before.getZnode().getStat().getVersion() : 0);
+        int gap = node.getStat().getVersion() - (isKept ? version : 0);
         int steps = gap > GAP_MAX ? 0 : Math.clamp(gap, 0, STEPS_MAX);
         if (!isKept) {
             operations.add(Op.create(path, steps > 0 ? null : data, acl(item), CreateMode.PERSISTENT));
@@ -210,6 +211,9 @@ final class TreeWrites {
         }
         if (gap > STEPS_MAX && gap <= GAP_MAX) {
             deferred.add(path);
+        }
+        if (isKept && !operations.isEmpty()) {
+            operations.addFirst(Op.check(path, version));
         }
         return operations;
     }

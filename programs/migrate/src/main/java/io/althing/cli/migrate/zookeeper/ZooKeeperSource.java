@@ -125,8 +125,8 @@ final class ZooKeeperSource implements MigrationSource {
     }
 
     @Override
-    public List<ByteString> write(List<MigrationItem> items, long numberMax) throws IOException {
-        return writes.write(items).stream()
+    public List<ByteString> write(List<MigrationItem> items, long numberMax, Guard guard) throws IOException {
+        return writes.write(items, guard).stream()
                 .filter(this::isCopied)
                 .map(ByteString::copyFromUtf8)
                 .toList();
