@@ -207,6 +207,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -1081,7 +1082,10 @@ class RbacMatrixTest {
     final NativeFixture fixture = new NativeFixture(
             new EtcdOptions("3.6.14", 1_572_864, 128, 1, Duration.ofMinutes(10), 0), TestOptions.DEFAULT);
 
-    private boolean isPrepared;
+    /// The state hash of the member when it was prepared.
+    private OptionalLong preparedHash = OptionalLong.empty();
+
+    private boolean hasOnlyRead;
 
     private static boolean isAllowed(Caller caller, Needs needs) {
         return switch (needs) {
@@ -1183,19 +1187,24 @@ class RbacMatrixTest {
                 .map(method -> DynamicTest.dynamicTest(method.getFullMethodName(), () -> callAsEveryUser(method)));
     }
 
+    private OptionalLong stateHash() {
+        return OptionalLong.of(fixture.member().store().stateHash());
+    }
+
     private void callAsEveryUser(MethodDescriptor<?, ?> method) throws Exception {
         Rule rule = RULES.get(method.getFullMethodName());
         assertThat(rule).as("a rule for %s", method.getFullMethodName()).isNotNull();
         if (method.getFullMethodName().startsWith("althing.")) {
             assertDeclared(method, rule.needs());
         }
-        if (!isPrepared) {
+        // All methods find the same state: after one that has changed it, the next gets a new member.
+        if (!hasOnlyRead && !preparedHash.equals(stateHash())) {
             fixture.afterEach(null);
             fixture.beforeEach(null);
             prepare();
+            preparedHash = stateHash();
         }
-        // All methods find the same state: others are called with a new member.
-        isPrepared = rule.needs().compareTo(Needs.READ) <= 0;
+        hasOnlyRead = rule.needs().compareTo(Needs.READ) <= 0;
         for (Caller caller : Caller.values()) {
             String error = call(method, rule.request(), caller);
             if (isAllowed(caller, rule.needs())) {

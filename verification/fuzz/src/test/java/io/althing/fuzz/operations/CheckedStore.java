@@ -17,7 +17,7 @@ import java.util.List;
 /// A store with all features, which checks what must hold for every command. Exceptions are not
 /// contained here.
 final class CheckedStore {
-    private static final StateMachineModules MODULES = Features.stateMachines();
+    static final StateMachineModules MODULES = Features.stateMachines();
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     /// Steps and bytes that one command may be charged together, besides what its own size earns it.
@@ -38,15 +38,21 @@ final class CheckedStore {
     private static final int REPLICA_PUBLISHES_AFTER = 7;
     private static final int REPLICA_RESTARTS_AFTER = 30 * REPLICA_PUBLISHES_AFTER;
 
-    final Store store = Store.open(new MemoryDirectory().open(), MODULES);
+    final Store store;
 
     /// Has other caches and publishes at other times, which must not matter.
-    private final MemoryDirectory replicaDirectory = new MemoryDirectory();
+    private final MemoryDirectory replicaDirectory;
 
     /// The steps and bytes of all commands so far.
     long work;
 
-    private Store replica = Store.open(replicaDirectory.open(), MODULES);
+    private Store replica;
+
+    CheckedStore(MemoryDirectory start) {
+        store = Store.open(start.copy().open(), MODULES);
+        replicaDirectory = start.copy();
+        replica = Store.open(replicaDirectory.open(), MODULES);
+    }
 
     static boolean isAccepted(CommandResult result) {
         return switch (result) {
@@ -60,12 +66,6 @@ final class CheckedStore {
     /// That of the golden log, some of whose requests succeed only in their term.
     long term() {
         return Math.max(1, store.applied().term());
-    }
-
-    /// Applies entries to an empty store without checks.
-    void begin(List<GoldenLog.Entry> entries) {
-        GoldenLog.replay(entries, store);
-        GoldenLog.replay(entries, replica);
     }
 
     CommandResult apply(byte[] encoded, long timeMillis) {

@@ -12,6 +12,7 @@ import io.althing.store.command.CommandCodec;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.engine.MemoryDirectory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -49,8 +50,8 @@ final class FuzzRun {
     private final GoldenLog log;
     private final GoldenLog.@Nullable Example example;
     private final double extremeShare;
-    private final CheckedStore checked = new CheckedStore();
-    private final Store store = checked.store;
+    private final CheckedStore checked;
+    private final Store store;
     private final List<Facts> remembered = new ArrayList<>(List.of(new Facts()));
 
     /// The last request of each kind for each outcome. Variants of them get further than new ones.
@@ -66,6 +67,9 @@ final class FuzzRun {
         this.random = new SplittableRandom(start.seed).split();
         this.salt = random.nextInt();
         this.targets = all;
+        this.checked =
+                new CheckedStore(start.example() == null ? new MemoryDirectory() : log.stateBefore(start.example()));
+        this.store = checked.store;
         this.log = log;
         this.example = start.example;
         this.main = start.target;
@@ -106,7 +110,6 @@ final class FuzzRun {
 
     void run() {
         if (example != null) {
-            checked.begin(log.before(example));
             timeMillis = store.applied().timeMillis();
         }
         apply(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST));

@@ -13,6 +13,7 @@ import io.althing.raft.log.LogEntry;
 import io.althing.store.Store;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
+import io.althing.store.engine.MemoryDirectory;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,11 +22,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.zip.InflaterInputStream;
 
 /// The log of the newest golden data directory. It has each operation in a state in which it succeeds,
 /// which random requests reach too seldom.
-record GoldenLog(List<Entry> entries, List<Example> examples) {
+///
+/// @param states the stores that were built so far, by the number of entries that they have applied
+record GoldenLog(List<Entry> entries, List<Example> examples, TreeMap<Integer, MemoryDirectory> states) {
     private static final String FILE = "integration/src/test/resources/golden/level-" + FeatureLevel.NEWEST + ".golden";
 
     record Entry(long term, long index, long timeMillis, List<Command> commands) {}
@@ -38,7 +43,7 @@ record GoldenLog(List<Entry> entries, List<Example> examples) {
     static GoldenLog read(Path directory, List<Target> targets)
             throws IOException, MemberStartException, JournalException {
         unpack(directory);
-        var log = new GoldenLog(new ArrayList<>(), new ArrayList<>());
+        var log = new GoldenLog(new ArrayList<>(), new ArrayList<>(), new TreeMap<>(Map.of(0, new MemoryDirectory())));
         var identity = MemberStartup.storedIdentity(directory).orElseThrow().identity();
         try (var journal =
                 Journal.open(new LocalDisk(), directory.resolve("journal"), identity, JournalOptions.DEFAULT)) {
@@ -87,9 +92,27 @@ record GoldenLog(List<Entry> entries, List<Example> examples) {
         entries.add(entry);
     }
 
-    /// Applies entries to an empty store.
+    /// Returns a store with all that comes before an example. It continues the nearest earlier
+    /// state, because replaying the whole log takes as long as a run of the fuzzer.
+    MemoryDirectory stateBefore(Example example) {
+        var nearest = states.floorEntry(example.entry);
+        MemoryDirectory state = continued(nearest.getValue(), entries.subList(nearest.getKey(), example.entry));
+        states.put(example.entry, state);
+        return continued(state, List.of(before(example).getLast()));
+    }
+
+    private static MemoryDirectory continued(MemoryDirectory state, List<Entry> entries) {
+        MemoryDirectory directory = state.copy();
+        try (Store store = Store.open(directory.open(), CheckedStore.MODULES)) {
+            replay(entries, store);
+            store.flush();
+        }
+        return directory.copy();
+    }
+
+    /// Applies the entries that follow those of a store.
     static void replay(List<Entry> entries, Store store) {
-        long index = 0;
+        long index = store.applied().index();
         for (Entry entry : entries) {
             while (++index < entry.index()) {
                 store.apply(entry.term(), index, List.of());
