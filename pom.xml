@@ -984,7 +984,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${jvm.access} -Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=192m ${tests.jit} ${tests.agent}</argLine>
+            <argLine>${jvm.access} -Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=192m -XX:ReservedCodeCacheSize=240m ${tests.jit} ${tests.agent}</argLine>
             <forkCount>${tests.forks}</forkCount>
             <!-- A report contains the output of failed tests only. -->
             <enableOutErrElements>false</enableOutErrElements>

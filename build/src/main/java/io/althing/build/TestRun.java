@@ -26,7 +26,7 @@ final class TestRun {
     private static final String ALL_CHECKED = "c1a38b103cdfc87e3de26e7ae25cfebb2eae8855";
 
     private static final int CORES = Runtime.getRuntime().availableProcessors();
-    private static final int MODULES_AT_ONCE = Math.min(CORES + 1, 4);
+    private static final int MODULES_AT_ONCE = Math.min(2 * CORES, 4);
 
     /// How many test classes that start clusters run at once, in all modules together. Such a class
     /// often waits for a timer or a disk, so one more class than cores keeps the cores busy.

@@ -7,6 +7,8 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,7 +17,7 @@ class TestSlotsTest {
     /// Acquires one of two slots, and keeps it until it is killed.
     static final class Holder {
         public static void main(String[] arguments) throws IOException, InterruptedException {
-            try (FileChannel _ = TestSlots.acquire(Path.of(arguments[0]), 2)) {
+            try (FileChannel _ = TestSlots.acquire(Path.of(arguments[0]), 2, () -> 1)) {
                 System.out.println("holding");
                 new CountDownLatch(1).await();
             }
@@ -32,6 +34,15 @@ class TestSlotsTest {
             return channel.tryLock(0, 1, false) == null;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void theSpareSlotIsGivenOnlyWhenTheProcessorsAreIdle(@TempDir Path folder) throws IOException {
+        // The first value only begins the measurement.
+        var loads = new ArrayDeque<>(List.of(0.0, 0.9, 0.5));
+        try (FileChannel _ = TestSlots.acquire(folder.resolve("slots"), 0, loads::remove)) {
+            assertThat(loads).isEmpty();
         }
     }
 

@@ -1,13 +1,16 @@
 package io.althing.testkit.process;
 
+import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.support.descriptor.ClassSource;
@@ -21,8 +24,13 @@ import org.junit.platform.launcher.TestIdentifier;
 /// The system property `althing.slots` is the limit, and `althing.slots.file` names a file that the
 /// JVMs share. Without these properties, this listener does nothing. A slot is a lock on one byte
 /// of the file, so the operating system frees the slot of a JVM that dies.
+///
+/// Some classes mostly wait for timers. So there is one spare slot, which a class gets only after
+/// the processors have had idle time for two seconds.
 public final class TestSlots implements TestExecutionListener {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final int POLLS_PER_MEASUREMENT = 100;
+    private static final double BUSY_LOAD = 0.8;
 
     /// The file whose lock this JVM holds, or null. It is static because a test can start JUnit
     /// again, and the inner run must use the slot of the outer run.
@@ -37,7 +45,8 @@ public final class TestSlots implements TestExecutionListener {
         if (file != null && test.getSource().orElse(null) instanceof ClassSource) {
             synchronized (TestSlots.class) {
                 if (held == null) {
-                    held = acquire(Path.of(file), Integer.getInteger("althing.slots", 1));
+                    var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+                    held = acquire(Path.of(file), Integer.getInteger("althing.slots", 1), system::getCpuLoad);
                     holder = test;
                 }
             }
@@ -58,15 +67,24 @@ public final class TestSlots implements TestExecutionListener {
         }
     }
 
+    private static boolean isIdle(double load) {
+        return load >= 0 && load < BUSY_LOAD;
+    }
+
     /// Waits for a free slot. Closing the returned channel frees the slot.
-    static FileChannel acquire(Path file, int slots) {
+    ///
+    /// @param load returns the load of the processors since its last call, from 0 to 1, or a
+    ///     negative number if it is unknown
+    static FileChannel acquire(Path file, int slots, DoubleSupplier load) {
         try {
             FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             // Only the JVM that has locked the first byte looks for a slot. So a JVM that has just freed a slot cannot
             // take it again before a JVM that has been waiting.
             try (FileLock _ = channel.lock(0, 1, false)) {
-                while (true) {
-                    for (int slot = 1; slot <= slots; slot++) {
+                double _ = load.getAsDouble();
+                for (int poll = 1; ; poll++) {
+                    boolean hasSpare = poll % POLLS_PER_MEASUREMENT == 0 && isIdle(load.getAsDouble());
+                    for (int slot = 1; slot <= slots + (hasSpare ? 1 : 0); slot++) {
                         if (channel.tryLock(slot, 1, false) != null) {
                             return channel;
                         }
