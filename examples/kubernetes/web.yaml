@@ -1,4 +1,4 @@
-# Ten web processes behind one address: see docs/use/kubernetes-workloads.md. Nodes need Node.js.
+# Ten web processes behind one address: see docs/kubernetes/workloads.md. Nodes need Node.js.
 apiVersion: v1
 kind: Service
 metadata:

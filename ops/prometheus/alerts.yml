@@ -1,4 +1,4 @@
-# Alerts for members of Althing. docs/operate/metrics.md explains the metrics; the annotation `runbook` says what to do.
+# Alerts for members of Althing. docs/reference/metrics.md explains the metrics; the annotation `runbook` says what to do.
 # The selector assumes scrape jobs whose names begin with "althing".
 groups:
   - name: althing-availability
@@ -349,4 +349,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses clients to protect its resources"
-          runbook: "docs/operate/limits.md lists the limits; the log contains the client's address."
+          runbook: "docs/reference/limits.md lists the limits; the log contains the client's address."

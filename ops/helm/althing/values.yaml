@@ -1,4 +1,4 @@
-# docs/operate/kubernetes.md shows how to use these values.
+# docs/operate/helm.md shows how to use these values.
 
 image:
   # Take it from a release, or build it with `./althing release --only image`, and push it to your registry.
