@@ -29,7 +29,8 @@ public final class ForeignServer implements AutoCloseable {
                 .await("accept connections", () -> accepts(port)));
     }
 
-    private static boolean accepts(int port) {
+    /// Returns whether a port on loopback accepts connections.
+    public static boolean accepts(int port) {
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return socket.isConnected();
         } catch (IOException _) {
