@@ -21,11 +21,12 @@ public record StorageQuota(long bytesMax, Map<String, Long> featureBytes, long s
 
     @Limit(
             of = "audit log (`--feature-quota-bytes audit=BYTES`)",
+            per = Limit.Per.CLUSTER,
             unit = Limit.Unit.BYTES,
             beyond = "audited requests of the users who have filled it are refused")
     private static final long AUDIT_BYTES_DEFAULT = 64 << 20;
 
-    @Limit(of = "percentage of a quota up to which users who have not filled it may add data")
+    @Limit(of = "percentage of a quota up to which users who have not filled it may add data", per = Limit.Per.CLUSTER)
     private static final int OTHERS_PERCENT = 105;
 
     /// Returns whether a user may add to data that all users share. Once the quota is reached, the

@@ -33,10 +33,12 @@ public record WriteAdmission(StorageQuota quota, MemoryPool leases, StoreView st
     /// The alarm is cleared when the usage has fallen to this fraction of the quota.
     private static final double CLEARED_BELOW = 0.9;
 
-    @Limit(of = "percentage of a feature's quota up to which existing items may grow a little")
+    @Limit(of = "percentage of a feature's quota up to which existing items may grow a little", per = Limit.Per.CLUSTER)
     private static final int OVERFULL_PERCENT = 125;
 
-    @Limit(of = "percentage of a feature's quota up to which sessions, consumer groups and started work may add data")
+    @Limit(
+            of = "percentage of a feature's quota up to which sessions, consumer groups and started work may add data",
+            per = Limit.Per.CLUSTER)
     private static final int RESERVE_PERCENT = 110;
 
     /// Returns the commands that must precede a write: one that raises the alarm if its puts would

@@ -14,7 +14,11 @@ public final class AuditLogReader {
     /// The maximum number of records at feature level 1, which does not keep records by time.
     public static final int RECORDS_MAX = 10_000;
 
-    @Limit(of = "age of a record in the audit log", unit = Limit.Unit.MILLISECONDS, beyond = "it is deleted")
+    @Limit(
+            of = "age of a record in the audit log",
+            per = Limit.Per.OWNER,
+            unit = Limit.Unit.MILLISECONDS,
+            beyond = "it is deleted")
     public static final long KEEP_MILLIS = 90 * 86_400_000L;
 
     /// The size of the audit log, as it counts against its quota.

@@ -8,10 +8,13 @@ import java.util.concurrent.RejectedExecutionException;
 /// A bounded queue of password hashing tasks. It serves client addresses in turn, so a flood of
 /// logins from one address delays a login from another address by only one hash. Thread-safe.
 final class HashingQueue {
-    @Limit(of = "logins from one address that wait for their password to be compared", beyond = "try later")
+    @Limit(
+            of = "logins from one address that wait for their password to be compared",
+            per = Limit.Per.CONNECTION,
+            beyond = "try later")
     static final int ADDRESS_WAITING_MAX = 256;
 
-    @Limit(of = "logins that wait for their password to be compared", beyond = "try later")
+    @Limit(of = "logins that wait for their password to be compared", per = Limit.Per.CLUSTER, beyond = "try later")
     static final int WAITING_MAX = 1_024;
 
     @GuardedBy("this")

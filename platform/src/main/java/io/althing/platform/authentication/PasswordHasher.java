@@ -20,7 +20,7 @@ public final class PasswordHasher implements AutoCloseable {
     private static final int NAME_LENGTH_MAX = 256;
 
     /// The maximum length of a password in UTF-8. bcrypt would ignore any further bytes.
-    @Limit(of = "password", unit = Limit.Unit.BYTES)
+    @Limit(of = "password", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     public static final int BYTES_MAX = 72;
 
     /// The result of checking a password.

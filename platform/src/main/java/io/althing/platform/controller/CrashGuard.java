@@ -41,6 +41,7 @@ public final class CrashGuard {
 
     @Limit(
             of = "crashes of members while a controller works on one object",
+            per = Limit.Per.OWNER,
             beyond = "all members leave the object alone until it changes")
     private static final int CRASHES_MAX = 2;
 

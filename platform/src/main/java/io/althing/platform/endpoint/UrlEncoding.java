@@ -17,7 +17,7 @@ import java.util.Map;
 /// That decoder cuts values at `;` and `#`, replaces invalid UTF-8, reads unescaped bytes as
 /// Latin-1, and drops parameters beyond its limit.
 public final class UrlEncoding {
-    @Limit(of = "parameters in a URL")
+    @Limit(of = "parameters in a URL", per = Limit.Per.REQUEST)
     private static final int PARAMETERS_MAX = 1_024;
 
     private UrlEncoding() {}

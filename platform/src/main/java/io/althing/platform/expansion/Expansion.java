@@ -23,13 +23,13 @@ import java.util.zip.InflaterInputStream;
 ///
 /// When a limit is exceeded, the methods throw a [RequestException] of the kind `INVALID_ARGUMENT`.
 public final class Expansion {
-    @Limit(of = "decompressed parts of one request together", unit = Limit.Unit.BYTES)
+    @Limit(of = "decompressed parts of one request together", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     public static final int INFLATED_BYTES_MAX = 4 << 20;
 
-    @Limit(of = "fields and list elements of one request in protobuf or JSON")
+    @Limit(of = "fields and list elements of one request in protobuf or JSON", per = Limit.Per.REQUEST)
     public static final int ELEMENTS_MAX = 100_000;
 
-    @Limit(of = "levels of nesting of a request in protobuf or JSON")
+    @Limit(of = "levels of nesting of a request in protobuf or JSON", per = Limit.Per.REQUEST)
     public static final int DEPTH_MAX = 100;
 
     /// The estimated memory of one parsed element, not counting its text.

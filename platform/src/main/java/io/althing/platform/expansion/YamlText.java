@@ -13,7 +13,7 @@ import java.io.StringReader;
 public final class YamlText extends StringReader {
     /// The parser copies the prefix of a `%TAG` directive into each node that uses its handle. With
     /// this limit, a copy is smaller than the node itself.
-    @Limit(of = "line of a %TAG directive in YAML", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "line of a %TAG directive in YAML", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     private static final int TAG_LINE_MAX = 128;
 
     private static final String TAG = "%TAG";

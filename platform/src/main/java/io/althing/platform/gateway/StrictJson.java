@@ -16,7 +16,7 @@ import java.util.Set;
 /// object, because parsers disagree on which value wins, and nesting that is deeper than any
 /// message needs.
 final class StrictJson {
-    @Limit(of = "nesting of a JSON request")
+    @Limit(of = "nesting of a JSON request", per = Limit.Per.REQUEST)
     private static final int DEPTH_MAX = 64;
 
     private StrictJson() {}

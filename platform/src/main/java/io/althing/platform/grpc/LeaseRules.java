@@ -14,7 +14,7 @@ import io.althing.store.memory.SharedLimit;
 
 /// Enforces the limits on the TTL and the number of leases, for all protocols.
 public final class LeaseRules {
-    @Limit(of = "time to live of a lease", unit = Limit.Unit.SECONDS)
+    @Limit(of = "time to live of a lease", per = Limit.Per.REQUEST, unit = Limit.Unit.SECONDS)
     private static final long TTL_SECONDS_MAX = 9_000_000_000L;
 
     private LeaseRules() {}

@@ -6,7 +6,7 @@ import io.althing.store.data.Limit;
 public final class PageLimit {
     public static final int DEFAULT = 100;
 
-    @Limit(of = "rows in one page of a list", beyond = "the page has a token for the next")
+    @Limit(of = "rows in one page of a list", per = Limit.Per.REQUEST, beyond = "the page has a token for the next")
     public static final int MAX = 1000;
 
     private PageLimit() {}

@@ -40,6 +40,7 @@ import java.util.function.Supplier;
 final class AuditService extends AuditGrpc.AuditImplBase {
     @Limit(
             of = "reads of the audit log that wait at one member",
+            per = Limit.Per.CLUSTER,
             beyond = "try later; the last eighth is for users who have few")
     private static final int WAITING_MAX = 32;
 

@@ -43,14 +43,14 @@ import java.util.stream.Stream;
 /// Implements `althing.v1.Logins`, which manages tokens and changes the caller's own password.
 /// Secrets are created and hashed here, so that only hashes reach the log.
 final class LoginsService extends LoginsGrpc.LoginsImplBase {
-    @Limit(of = "life of a token")
+    @Limit(of = "life of a token", per = Limit.Per.REQUEST)
     private static final Duration LIFE_MAX = Duration.ofDays(366);
 
     /// The cluster does not learn when the provider disables a person, so these tokens are shorter.
-    @Limit(of = "life of a token of a user from single sign-on")
+    @Limit(of = "life of a token of a user from single sign-on", per = Limit.Per.REQUEST)
     private static final Duration PROVIDER_LIFE_MAX = Duration.ofDays(30);
 
-    @Limit(of = "life of a session from a password")
+    @Limit(of = "life of a session from a password", per = Limit.Per.REQUEST)
     private static final Duration SESSION_LIFE_MAX = Duration.ofHours(24);
 
     private static final Duration LIFE_DEFAULT = Duration.ofDays(90);

@@ -31,7 +31,10 @@ import java.util.concurrent.CompletableFuture;
 /// Implements the calls of `althing.v1.Teams` that read and rewrite a team's rows.
 final class TeamDataCalls {
 
-    @Limit(of = "rows in one step of the restore of a team", beyond = "further rows follow in the next step")
+    @Limit(
+            of = "rows in one step of the restore of a team",
+            per = Limit.Per.REQUEST,
+            beyond = "further rows follow in the next step")
     private static final int STEP_ROWS_MAX = 500;
 
     private final Member member;

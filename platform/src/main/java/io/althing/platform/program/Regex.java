@@ -15,7 +15,10 @@ import java.util.stream.IntStream;
 /// length of the text, and is charged to a [Steps] budget. Back-references and look-arounds are not
 /// supported. Immutable.
 public final class Regex {
-    @Limit(of = "size of a regular expression, with its repetitions written out", unit = Limit.Unit.CHARACTERS)
+    @Limit(
+            of = "size of a regular expression, with its repetitions written out",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.CHARACTERS)
     private static final int SIZE_MAX = 3_000;
 
     /// The size that a Unicode class such as `\pL` counts as, because it has hundreds of ranges.

@@ -7,7 +7,9 @@ import io.althing.store.data.Limit;
 /// expressions. A step costs about as much as comparing one character. Using up the default budget
 /// can take a second, so do such work on a read thread, not on an event loop. Not thread-safe.
 public final class Steps {
-    @Limit(of = "steps of the filter, regular expressions, template or JSON Schema of one request")
+    @Limit(
+            of = "steps of the filter, regular expressions, template or JSON Schema of one request",
+            per = Limit.Per.REQUEST)
     public static final long MAX = 50_000_000;
 
     private final String program;

@@ -41,6 +41,7 @@ public final class CacheFirstReads {
 
     @Limit(
             of = "reads that have missed the cache and wait for a thread at one member",
+            per = Limit.Per.CLUSTER,
             beyond = "try later; the last eighth is for users who have few")
     private static final int WAITING_MAX = 20_000;
 

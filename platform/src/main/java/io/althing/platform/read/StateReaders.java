@@ -28,6 +28,7 @@ public final class StateReaders implements AutoCloseable {
 
     @Limit(
             of = "reads of features' state that wait for a thread at one member",
+            per = Limit.Per.CLUSTER,
             beyond = "try later; the last eighth is for users who have few")
     static final int WAITING_MAX = 20_000;
 

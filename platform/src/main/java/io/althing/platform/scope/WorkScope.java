@@ -31,23 +31,33 @@ import org.jspecify.annotations.Nullable;
 /// Never open a scope while a command is applied or in the simulator, because its decisions differ
 /// from run to run.
 public final class WorkScope implements AutoCloseable {
-    @Limit(of = "processor time of one request, of one message of a stream, or of a controller for one object")
+    @Limit(
+            of = "processor time of one request, of one message of a stream, or of a controller for one object",
+            per = Limit.Per.REQUEST)
     static final Duration CPU_MAX = Duration.ofSeconds(8);
 
     /// All other connections of the event loop wait during this time.
-    @Limit(of = "processor time that a request takes without a break on a thread that serves connections")
+    @Limit(
+            of = "processor time that a request takes without a break on a thread that serves connections",
+            per = Limit.Per.REQUEST)
     static final Duration EVENT_LOOP_CPU_MAX = Duration.ofSeconds(3);
 
     /// Such work may have to read all objects of a kind, for example after a change of leader.
-    @Limit(of = "processor time of one pass of a controller, or of one task without a client")
+    @Limit(of = "processor time of one pass of a controller, or of one task without a client", per = Limit.Per.REQUEST)
     static final Duration BACKGROUND_CPU_MAX = Duration.ofSeconds(30);
 
-    @Limit(of = "memory that one request, message or pass allocates, including garbage", unit = Limit.Unit.BYTES)
+    @Limit(
+            of = "memory that one request, message or pass allocates, including garbage",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.BYTES)
     static final long ALLOCATED_BYTES_MAX = 16L << 30;
 
     /// Short work is finished even without its client, because some clients disconnect directly
     /// after their last request.
-    @Limit(of = "work for a request after its client has left or its deadline has passed", beyond = "it is cancelled")
+    @Limit(
+            of = "work for a request after its client has left or its deadline has passed",
+            per = Limit.Per.REQUEST,
+            beyond = "it is cancelled")
     public static final Duration GRACE = Duration.ofSeconds(1);
 
     private static final ThreadUsage JVM = new ThreadUsage();

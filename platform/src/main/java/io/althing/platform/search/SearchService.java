@@ -32,13 +32,19 @@ import java.util.stream.Stream;
 /// Implements `althing.v1.Search`. There is no index: a search scans a limited number of names of
 /// each kind. All searches share one thread, so that they cannot delay other requests.
 public final class SearchService extends SearchGrpc.SearchImplBase {
-    @Limit(of = "text of a search", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "text of a search", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     private static final int TEXT_LENGTH_MAX = 256;
 
-    @Limit(of = "names of one kind that a search returns", beyond = "the response says that there are more")
+    @Limit(
+            of = "names of one kind that a search returns",
+            per = Limit.Per.REQUEST,
+            beyond = "the response says that there are more")
     private static final int FOUND_MAX = 8;
 
-    @Limit(of = "names of one kind that a search examines", beyond = "others are found by their beginning only")
+    @Limit(
+            of = "names of one kind that a search examines",
+            per = Limit.Per.REQUEST,
+            beyond = "others are found by their beginning only")
     private static final int EXAMINED_MAX = 20_000;
 
     /// The time that a search may spend on matching names that the user may not see. Checking a
@@ -46,13 +52,21 @@ public final class SearchService extends SearchGrpc.SearchImplBase {
     /// would reveal exactly whether a hidden name matches.
     @Limit(
             of = "time in which a search skips names of one kind that its user may not read",
+            per = Limit.Per.REQUEST,
             beyond = "the response says that it is partial")
     private static final Duration SKIPPING_MAX = Duration.ofMillis(500);
 
-    @Limit(of = "name that a search finds", unit = Limit.Unit.BYTES, beyond = "it is not found")
+    @Limit(
+            of = "name that a search finds",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.BYTES,
+            beyond = "it is not found")
     private static final int NAME_BYTES_MAX = 1_024;
 
-    @Limit(of = "searches that wait at one member", beyond = "try later; the last eighth is for users who have few")
+    @Limit(
+            of = "searches that wait at one member",
+            per = Limit.Per.CLUSTER,
+            beyond = "try later; the last eighth is for users who have few")
     private static final int WAITING_MAX = 32;
 
     private static final List<NameSource> OF_CLUSTER = List.of(

@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
 final class OpenIdProvider implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(OpenIdProvider.class.getName());
 
-    @Limit(of = "wait for a response of the OpenID provider", beyond = "the sign-in fails")
+    @Limit(of = "wait for a response of the OpenID provider", per = Limit.Per.REQUEST, beyond = "the sign-in fails")
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /// In each such period, the member fetches the provider's keys at most twice, and its

@@ -38,13 +38,13 @@ import java.util.function.Supplier;
 /// No method blocks.
 final class SignIns implements IdTokens, AutoCloseable {
     /// Clients without a login can start this work, and it may wait for the provider.
-    @Limit(of = "sign-ins in progress at a member")
+    @Limit(of = "sign-ins in progress at a member", per = Limit.Per.CLUSTER)
     private static final int RUNNING_MAX = 128;
 
-    @Limit(of = "sign-ins in progress from one address at a member")
+    @Limit(of = "sign-ins in progress from one address at a member", per = Limit.Per.CONNECTION)
     private static final int RUNNING_PER_ADDRESS_MAX = 16;
 
-    @Limit(of = "ID token", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "ID token", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     private static final int TOKEN_LENGTH_MAX = 16 << 10;
 
     /// A person's new session.

@@ -16,7 +16,10 @@ import javax.crypto.spec.SecretKeySpec;
 /// may not read that row, the key is encrypted ("sealed") with AES-GCM, so that the token does not
 /// reveal it. The nonce is derived from the secret and the key, so no random numbers are needed.
 public final class PageTokens {
-    @Limit(of = "rows that one page of a list examines", beyond = "the page is shorter, and has a token for the next")
+    @Limit(
+            of = "rows that one page of a list examines",
+            per = Limit.Per.REQUEST,
+            beyond = "the page is shorter, and has a token for the next")
     public static final int SCAN_MAX = 10_000;
 
     /// The prefix of a sealed token. It cannot occur in a plain token, which is Base64.

@@ -68,7 +68,10 @@ public final class Table<K, V> {
         }
     }
 
-    @Limit(of = "size up to which an existing item with a lease may grow in a full feature", unit = Limit.Unit.BYTES)
+    @Limit(
+            of = "size up to which an existing item with a lease may grow in a full feature",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.BYTES)
     private static final int LEASED_ROW_BYTES_MAX = 512;
 
     private final int number;

@@ -26,13 +26,18 @@ import org.jspecify.annotations.Nullable;
 /// The meter of a whole connection or stream never refuses a request for a rate. Instead, the
 /// protocol waits for [#pauseNanos] before it reads the next request.
 public final class ClientMeter implements AutoCloseable {
-    @Limit(of = "delay of a response to a user above a rate", unit = MILLISECONDS, beyond = "the request is refused")
+    @Limit(
+            of = "delay of a response to a user above a rate",
+            per = Limit.Per.REQUEST,
+            unit = MILLISECONDS,
+            beyond = "the request is refused")
     private static final long DELAY_MILLIS_MAX = 1_000;
 
     private static final long DELAY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(DELAY_MILLIS_MAX);
 
     @Limit(
             of = "delay of a blocking query, or of a deletion in etcd's API, of a user above a rate",
+            per = Limit.Per.REQUEST,
             unit = MILLISECONDS,
             beyond = "the request is refused")
     private static final long BLOCKING_DELAY_MILLIS_MAX = 10_000;

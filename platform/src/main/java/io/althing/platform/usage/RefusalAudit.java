@@ -24,11 +24,13 @@ public final class RefusalAudit {
 
     @Limit(
             of = "audit records for refused requests of one team or user at a member, in 10 s",
+            per = Limit.Per.OWNER,
             beyond = "only counted in the next record")
     static final int RECORDS_MAX = 20;
 
     @Limit(
             of = "audit records for all refused requests at a member, in 10 s",
+            per = Limit.Per.CLUSTER,
             beyond = "only counted in the next record")
     private static final int ALL_RECORDS_MAX = 200;
 

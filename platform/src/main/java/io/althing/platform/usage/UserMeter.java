@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 final class UserMeter {
     @Limit(
             of = "renewals and releases a second of a user at a member, on top of its requests-per-second",
+            per = Limit.Per.OWNER,
             beyond = "delayed, then refused")
     private static final long MORE_RENEWALS = 1_000;
 

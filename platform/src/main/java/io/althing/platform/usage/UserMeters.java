@@ -26,7 +26,10 @@ public final class UserMeters {
     /// The interval at which [#sample] must be called.
     public static final Duration SAMPLE_PERIOD = Duration.ofSeconds(10);
 
-    @Limit(of = "users in a member's report of use", beyond = "those with the fewest requests are left out")
+    @Limit(
+            of = "users in a member's report of use",
+            per = Limit.Per.CLUSTER,
+            beyond = "those with the fewest requests are left out")
     private static final int REPORTED_MAX = 256;
 
     final Supplier<AuthState> auth;

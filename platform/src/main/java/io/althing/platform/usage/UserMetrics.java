@@ -18,7 +18,10 @@ import java.util.function.ToDoubleFunction;
 
 /// Exports the usage of each user from [UserMeters] as Prometheus metrics.
 public final class UserMetrics implements MetricsSource {
-    @Limit(of = "users with a label of their own in the metrics of a member", beyond = "added up as `(other)`")
+    @Limit(
+            of = "users with a label of their own in the metrics of a member",
+            per = Limit.Per.CLUSTER,
+            beyond = "added up as `(other)`")
     private static final int NAMED_MAX = 100;
 
     private static final String OTHERS = "(other)";

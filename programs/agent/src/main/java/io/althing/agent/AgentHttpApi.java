@@ -22,13 +22,21 @@ import org.jspecify.annotations.Nullable;
 /// are answered from the cache, requests about the agent itself by [OwnAgent], and all other
 /// requests by a member. Each request runs on its own thread, which may block.
 final class AgentHttpApi implements HttpHandler {
-    @Limit(of = "body of a request to an agent", unit = Limit.Unit.BYTES, beyond = "status 413")
+    @Limit(
+            of = "body of a request to an agent",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.BYTES,
+            beyond = "status 413")
     private static final int BODY_BYTES_MAX = 2 << 20;
 
     /// Request and response bodies above this size count against [#HELD_BYTES_MAX].
     private static final int SMALL_BYTES_MAX = 16 << 10;
 
-    @Limit(of = "bodies that an agent is receiving or sending", unit = Limit.Unit.BYTES, beyond = "status 429")
+    @Limit(
+            of = "bodies that an agent is receiving or sending",
+            per = Limit.Per.CLUSTER,
+            unit = Limit.Unit.BYTES,
+            beyond = "status 429")
     private static final int HELD_BYTES_MAX = 64 << 20;
 
     private static final Duration FIRST_RESPONSE_TIMEOUT = Duration.ofSeconds(10);

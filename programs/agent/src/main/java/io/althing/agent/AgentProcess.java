@@ -34,7 +34,10 @@ public final class AgentProcess implements AutoCloseable {
     private static final long DROPPED_REPORT_SECONDS = 60;
     private static final long PROBE_SECONDS = 2;
 
-    @Limit(of = "connections to the HTTP port of an agent", beyond = "the connection is closed")
+    @Limit(
+            of = "connections to the HTTP port of an agent",
+            per = Limit.Per.CLUSTER,
+            beyond = "the connection is closed")
     private static final int HTTP_CONNECTIONS_MAX = 4_096;
 
     static {

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 final class TransferDeadline {
     @Limit(
             of = "time for a request to an agent, or its response, to be transferred",
+            per = Limit.Per.REQUEST,
             beyond = "the connection is closed")
     static final Duration TIME_MAX = Duration.ofSeconds(30);
 

@@ -18,6 +18,7 @@ public final class BulkAdmission {
     /// The limit for the bulk writes in progress. The batch that reaches the limit may exceed it.
     @Limit(
             of = "messages and large values in the log that are not applied yet, each counted with 2 KiB more",
+            per = Limit.Per.CLUSTER,
             unit = Limit.Unit.BYTES,
             beyond = "further ones wait for their turn; from half of it while several users write")
     private static final long IN_FLIGHT_COST_MAX = 384 << 10;

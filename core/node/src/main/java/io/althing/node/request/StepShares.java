@@ -18,6 +18,7 @@ final class StepShares {
 
     @Limit(
             of = "steps per second of one user's expensive writes, while other users write too",
+            per = Limit.Per.OWNER,
             beyond = "its writes wait, for at most 1.5 s after the last one")
     static final long STEPS_PER_SECOND = 2_000_000;
 

@@ -62,16 +62,19 @@ final class WaitingWrites {
     /// writes alone is not demoted, and is faster with large batches.
     @Limit(
             of = "outstanding writes of a user at a member, while other users write too",
+            per = Limit.Per.OWNER,
             beyond = "they have the priority of messages")
     private static final int USER_COMMANDS_MAX = 32;
 
     @Limit(
             of = "outstanding requests of a user for locks, leases and sessions at a member, while others write",
+            per = Limit.Per.OWNER,
             beyond = "they have the priority of messages")
     private static final int USER_LIVENESS_COMMANDS_MAX = 256;
 
     @Limit(
             of = "steps of a write after which the next write of its connection counts as expensive",
+            per = Limit.Per.CONNECTION,
             beyond = "that write has the priority of messages, and each step counts as a byte")
     static final long CHEAP_STEPS_MAX = 250_000;
 

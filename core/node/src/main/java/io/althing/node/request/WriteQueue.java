@@ -44,6 +44,7 @@ public final class WriteQueue {
 
     @Limit(
             of = "writes that wait at a member, each counted with 1 KiB more; at most a tenth of the heap",
+            per = Limit.Per.CLUSTER,
             unit = Limit.Unit.BYTES,
             beyond = "try later: from 3/4 of it for one connection, from 7/8 for one user")
     private static final long WAITING_BYTES_MAX = 128L << 20;

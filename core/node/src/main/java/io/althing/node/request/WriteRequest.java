@@ -34,12 +34,14 @@ record WriteRequest(
         WriteLatencyMetrics.@Nullable Listener latencyListener) {
     @Limit(
             of = "size of a command that has the priority of locks and sessions",
+            per = Limit.Per.REQUEST,
             unit = Limit.Unit.BYTES,
             beyond = "it has the priority of ordinary writes")
     static final int LIVENESS_BYTES_MAX = 2 << 10;
 
     @Limit(
             of = "size of a command that has the priority of ordinary writes",
+            per = Limit.Per.REQUEST,
             unit = Limit.Unit.BYTES,
             beyond = "it has the priority of messages")
     static final int ORDINARY_BYTES_MAX = 8 << 10;

@@ -15,6 +15,7 @@ public final class StoredBytesLimit {
     /// exceed the user's limit, up to twice the limit plus this reserve.
     @Limit(
             of = "old versions, sessions, consumers and open transactions beyond twice a user's stored-bytes",
+            per = Limit.Per.OWNER,
             unit = Limit.Unit.BYTES)
     static final long RESERVE_BYTES = 1 << 20;
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// team. It has no permissions, so it also marks a member who has no other role yet.
 public record Team(String name) {
 
-    @Limit(of = "name of a team", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "name of a team", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     private static final int NAME_CHARS_MAX = 24;
 
     /// A name has no punctuation, so that `shop-` and `shop/` cannot begin another team's names.

@@ -20,20 +20,22 @@ import org.jspecify.annotations.Nullable;
 public record UserLogins(List<AccessToken> tokens, String subject, long signedInMillis, long revokedMillis) {
     public static final UserLogins NONE = new UserLogins(List.of(), "", 0, 0);
 
-    @Limit(of = "tokens of a user")
+    @Limit(of = "tokens of a user", per = Limit.Per.OWNER)
     public static final int TOKENS_MAX = 32;
 
     @Limit(
             of = "sessions of a user from sign-ins and ID tokens",
+            per = Limit.Per.OWNER,
             beyond = "the oldest one ends",
             harmless = "its client must sign in again")
     public static final int SESSIONS_MAX = 32;
 
-    @Limit(of = "users from single sign-on")
+    @Limit(of = "users from single sign-on", per = Limit.Per.CLUSTER)
     public static final int PROVIDER_USERS_MAX = 5_000;
 
     @Limit(
             of = "time without a sign-in of a user from single sign-on",
+            per = Limit.Per.OWNER,
             unit = Limit.Unit.MILLISECONDS,
             beyond = "the user is deleted")
     public static final long IDLE_MILLIS_MAX = 90L * 24 * 3_600 * 1_000;

@@ -11,6 +11,7 @@ import io.althing.store.data.Limit;
 public final class EntryResultBudget implements MemoryBudget {
     @Limit(
             of = "results of the writes in one log entry",
+            per = Limit.Per.CLUSTER,
             unit = Limit.Unit.BYTES,
             beyond = "the write is applied, and the client gets an error in place of its result")
     public static final long BYTES_MAX = 32L << 20;

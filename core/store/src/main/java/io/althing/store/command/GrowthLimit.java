@@ -30,7 +30,10 @@ public enum GrowthLimit {
     RESERVE_FULL;
 
     /// A renewal stores a later time or a higher number, whose encoding can be a little longer.
-    @Limit(of = "growth of existing items by one write while a feature is at its quota", unit = Limit.Unit.BYTES)
+    @Limit(
+            of = "growth of existing items by one write while a feature is at its quota",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.BYTES)
     private static final int SLACK_BYTES = 256;
 
     /// Returns why a request that has added these amounts must be undone, or null if it may stay.

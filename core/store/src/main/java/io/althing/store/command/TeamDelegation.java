@@ -17,16 +17,19 @@ import org.jspecify.annotations.Nullable;
 /// give a user more than the team has, and never touch a user or role outside the team.
 public final class TeamDelegation {
 
-    @Limit(of = "users of a team, when its administrator adds a user")
+    @Limit(of = "users of a team, when its administrator adds a user", per = Limit.Per.OWNER)
     static final int USERS_MAX = 500;
 
-    @Limit(of = "roles of a team, when its administrator adds a role")
+    @Limit(of = "roles of a team, when its administrator adds a role", per = Limit.Per.OWNER)
     static final int ROLES_MAX = 50;
 
-    @Limit(of = "permissions of a role that a team's administrator changes")
+    @Limit(of = "permissions of a role that a team's administrator changes", per = Limit.Per.OWNER)
     static final int PERMISSIONS_MAX = 50;
 
-    @Limit(of = "key in a permission that a team's administrator grants", unit = Limit.Unit.BYTES)
+    @Limit(
+            of = "key in a permission that a team's administrator grants",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.BYTES)
     private static final int KEY_BYTES_MAX = 512;
 
     /// What follows `TEAM-` in the name of a new user, or `TEAM:` in the name of a new role.

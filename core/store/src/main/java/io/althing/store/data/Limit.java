@@ -9,7 +9,7 @@ import java.lang.annotation.Target;
 /// constants, whose type is `int`, `long` or [java.time.Duration]:
 ///
 /// ```java
-/// @Limit(of = "body of a message", unit = BYTES, beyond = "the request is refused")
+/// @Limit(of = "body of a message", per = REQUEST, unit = BYTES)
 /// static final int BODY_MAX = 1 << 20;
 /// ```
 @Retention(RetentionPolicy.RUNTIME)
@@ -17,6 +17,9 @@ import java.lang.annotation.Target;
 public @interface Limit {
     /// Says what is limited, in words that a user knows. Do not begin with an article.
     String of();
+
+    /// Says whose use the limit counts.
+    Per per();
 
     /// The unit of the constant. It is not needed if the constant is a duration.
     Unit unit() default Unit.COUNT;
@@ -30,6 +33,18 @@ public @interface Limit {
 
     /// The command-line flag that changes the limit, if the constant is only the default value.
     String flag() default "";
+
+    /// Whose use a limit counts.
+    enum Per {
+        /// One request or response, or a value in it.
+        REQUEST,
+        /// One connection, stream or client address.
+        CONNECTION,
+        /// One team or user, or one thing that it owns, such as a topic or a session.
+        OWNER,
+        /// All owners together, in the whole cluster or at one member or agent.
+        CLUSTER
+    }
 
     /// What the number counts.
     enum Unit {

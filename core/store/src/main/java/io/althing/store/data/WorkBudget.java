@@ -18,23 +18,24 @@ import org.jspecify.annotations.Nullable;
 /// draws on a budget that all commands of the log entry share. One user can take at most two thirds
 /// of the shared budget.
 public final class WorkBudget {
-    @Limit(of = "steps of one request, such as 10 for each key that it deletes")
+    @Limit(of = "steps of one request, such as 10 for each key that it deletes", per = Limit.Per.REQUEST)
     public static final long STEPS_MAX = 10_000_000;
 
-    @Limit(of = "stored data that one request reads to make its changes", unit = BYTES)
+    @Limit(of = "stored data that one request reads to make its changes", per = Limit.Per.REQUEST, unit = BYTES)
     public static final long READ_BYTES_MAX = 128L << 20;
 
-    @Limit(of = "data that one request writes besides its own content", unit = BYTES)
+    @Limit(of = "data that one request writes besides its own content", per = Limit.Per.REQUEST, unit = BYTES)
     public static final long WRITTEN_BYTES_MAX = 32L << 20;
 
-    @Limit(of = "keys attached to one lease or session, with the rows of features")
+    @Limit(of = "keys attached to one lease or session, with the rows of features", per = Limit.Per.OWNER)
     public static final int LEASE_KEYS_MAX = 200_000;
 
-    @Limit(of = "data of one feature attached to one lease or session", unit = BYTES)
+    @Limit(of = "data of one feature attached to one lease or session", per = Limit.Per.OWNER, unit = BYTES)
     public static final long LEASE_BYTES_MAX = 64L << 20;
 
     @Limit(
             of = "steps of the pipelined requests of one connection in one log entry",
+            per = Limit.Per.CONNECTION,
             beyond = "the further ones wait for a later entry")
     public static final long PIPELINE_STEPS_MAX = 1_000_000;
 

@@ -8,11 +8,15 @@ import java.time.Duration;
 ///
 /// @param bytesMax the size of all old versions. Less is kept when the module is near its quota
 public record HistoryPolicy(Duration retention, long bytesMax) {
-    @Limit(of = "age of a feature's old versions, except those of etcd and Kubernetes", beyond = "they are compacted")
+    @Limit(
+            of = "age of a feature's old versions, except those of etcd and Kubernetes",
+            per = Limit.Per.OWNER,
+            beyond = "they are compacted")
     private static final Duration DEFAULT_RETENTION = Duration.ofMinutes(5);
 
     @Limit(
             of = "size of a feature's old versions, except those of etcd and Kubernetes",
+            per = Limit.Per.CLUSTER,
             unit = Limit.Unit.BYTES,
             beyond = "the oldest are compacted",
             harmless = "a reader of a compacted version is told so")

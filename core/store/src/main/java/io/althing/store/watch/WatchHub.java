@@ -31,6 +31,7 @@ public final class WatchHub {
 
     @Limit(
             of = "different watched ranges that contain one key, at a member",
+            per = Limit.Per.CLUSTER,
             beyond = "a change of the key cancels the narrowest watches, those of prefixes last")
     static final int OVERLAPPING_MAX = 128;
 

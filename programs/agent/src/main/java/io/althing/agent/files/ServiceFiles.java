@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 /// @param definitions the definitions by [Definition#key], with services before checks
 /// @param ignored the names of all other settings, each with the file that contains it
 public record ServiceFiles(Map<String, Definition> definitions, List<String> ignored) {
-    @Limit(of = "file in the configuration directory of an agent", unit = Limit.Unit.BYTES)
+    @Limit(of = "file in the configuration directory of an agent", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     private static final int FILE_BYTES_MAX = 1 << 20;
 
     /// The definition of one service or one check.

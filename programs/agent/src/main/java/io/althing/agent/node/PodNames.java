@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class PodNames {
     @Limit(
             of = "Services of the type ExternalName that one node resolves for its pods",
+            per = Limit.Per.CLUSTER,
             beyond = "further names do not resolve")
     private static final int EXTERNAL_NAMES_MAX = 256;
 

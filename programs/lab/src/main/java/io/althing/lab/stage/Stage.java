@@ -21,7 +21,10 @@ public final class Stage {
 
     public static final int CLOCK_JUMP_MILLIS = 10_000;
 
-    @Limit(of = "steps of nodes in one run of a model in the console's Lab", beyond = "the run ends early, and says so")
+    @Limit(
+            of = "steps of nodes in one run of a model in the console's Lab",
+            per = Limit.Per.REQUEST,
+            beyond = "the run ends early, and says so")
     private static final int STEPS_MAX = 600_000;
 
     /// The number of recorded messages, node states and events at which a run ends early. Together

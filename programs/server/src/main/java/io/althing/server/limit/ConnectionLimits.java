@@ -32,7 +32,7 @@ public final class ConnectionLimits {
 
     /// The metrics ports have their own connection limit, so that clients cannot lock out
     /// monitoring systems.
-    @Limit(of = "connections to the metrics ports", beyond = "the connection is closed")
+    @Limit(of = "connections to the metrics ports", per = Limit.Per.CLUSTER, beyond = "the connection is closed")
     private static final int MONITORS_MAX = 512;
 
     private static final AttributeKey<Integer> ROUNDS = AttributeKey.valueOf(ConnectionLimits.class, "rounds");

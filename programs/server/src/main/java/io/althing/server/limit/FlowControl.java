@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class FlowControl extends ChannelDuplexHandler {
     @Limit(
             of = "time in which a client reads nothing of the responses that wait for it",
+            per = Limit.Per.CONNECTION,
             unit = Limit.Unit.SECONDS,
             beyond = "the connection is closed")
     static final long STALL_SECONDS_MAX = 60;

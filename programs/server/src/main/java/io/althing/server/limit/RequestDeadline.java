@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class RequestDeadline extends ChannelInboundHandlerAdapter {
     @Limit(
             of = "time in which an HTTP request must arrive",
+            per = Limit.Per.REQUEST,
             unit = Limit.Unit.SECONDS,
             beyond = "the connection is closed")
     static final long SECONDS_MAX = 30;

@@ -23,7 +23,11 @@ import org.jspecify.annotations.Nullable;
 /// connection is active and any TLS handshake has succeeded. It closes the connection if the client
 /// then sends nothing for ten seconds.
 final class ConnectionStart extends ChannelInboundHandlerAdapter {
-    @Limit(of = "time until the first byte of a connection", unit = Limit.Unit.SECONDS, beyond = "it is closed")
+    @Limit(
+            of = "time until the first byte of a connection",
+            per = Limit.Per.CONNECTION,
+            unit = Limit.Unit.SECONDS,
+            beyond = "it is closed")
     static final long SILENCE_SECONDS_MAX = 10;
 
     private final Function<ClientConnection, List<ChannelHandler>> handlers;

@@ -38,7 +38,7 @@ final class GrpcPorts {
     /// A gRPC message may exceed `--max-request-bytes` by this many bytes, as in etcd.
     private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
 
-    @Limit(of = "headers of a gRPC call", unit = Limit.Unit.BYTES)
+    @Limit(of = "headers of a gRPC call", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     private static final int METADATA_BYTES_MAX = 8 << 10;
 
     private static final int FLOW_WINDOW_BYTES = 1 << 20;

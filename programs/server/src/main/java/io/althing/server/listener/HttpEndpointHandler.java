@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     /// The limit is high because the clients of some protocols send long names and filters in the
     /// URL.
-    @Limit(of = "URL", unit = Limit.Unit.BYTES)
+    @Limit(of = "URL", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     private static final int URL_BYTES_MAX = 32 << 10;
 
-    @Limit(of = "headers of an HTTP request", unit = Limit.Unit.BYTES)
+    @Limit(of = "headers of an HTTP request", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     private static final int HEADER_BYTES_MAX = 16 << 10;
 
     private static final int CHUNK_BYTES_MAX = 8 << 10;

@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 final class IdleTimeout extends ReadTimeoutHandler {
     @Limit(
             of = "time without a request on an HTTP connection",
+            per = Limit.Per.CONNECTION,
             unit = Limit.Unit.SECONDS,
             beyond = "the connection is closed")
     private static final long IDLE_SECONDS_MAX = 120;

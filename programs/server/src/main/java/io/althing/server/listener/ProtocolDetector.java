@@ -42,7 +42,11 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
 
     /// The maximum size of a request body. It fits etcd's largest request, encoded in
     /// base64 and wrapped in JSON.
-    @Limit(of = "body of an HTTP request on the client port", unit = Limit.Unit.BYTES, beyond = "status 413")
+    @Limit(
+            of = "body of an HTTP request on the client port",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.BYTES,
+            beyond = "status 413")
     private static final int BODY_BYTES_MAX = 4 << 20;
 
     @SuppressWarnings("StringConcatToTextBlock") // HTTP needs explicit line endings.

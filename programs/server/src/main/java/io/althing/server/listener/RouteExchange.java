@@ -28,7 +28,10 @@ import java.util.function.Consumer;
 /// One HTTP request to a protocol's route, and its response. Only the first response is sent.
 final class RouteExchange implements HttpExchange, PendingResponse {
     /// Longer than the longest wait that a protocol allows its clients.
-    @Limit(of = "time until the response to an HTTP request begins", beyond = "further work for it is cancelled")
+    @Limit(
+            of = "time until the response to an HTTP request begins",
+            per = Limit.Per.REQUEST,
+            beyond = "further work for it is cancelled")
     private static final Duration DEADLINE = Duration.ofMinutes(15);
 
     /// How much of a body counts while a read for the request waits. Routes that accept longer

@@ -57,6 +57,7 @@ final class StreamedResponse implements HttpStream {
 
     @Limit(
             of = "message that a client sends to kubectl's exec or port-forward",
+            per = Limit.Per.REQUEST,
             unit = Limit.Unit.BYTES,
             beyond = "the connection is closed")
     private static final int MESSAGE_BYTES_MAX = 1 << 20;

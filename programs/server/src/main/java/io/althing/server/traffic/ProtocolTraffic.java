@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProtocolTraffic implements MetricsSource {
     @Limit(
             of = "clients of a protocol that one member lists",
+            per = Limit.Per.CLUSTER,
             beyond = "those with the fewest connections are left out")
     private static final int CLIENTS_MAX = 100;
 

@@ -25,13 +25,13 @@ import java.util.concurrent.TimeUnit;
 /// The running DNS protocol of one member. It answers queries on a dedicated thread, because anyone
 /// can send queries and a flood must not delay the clients of other protocols.
 final class DnsProtocol implements Protocol {
-    @Limit(of = "queries that wait at one member", beyond = "further queries fail")
+    @Limit(of = "queries that wait at one member", per = Limit.Per.CLUSTER, beyond = "further queries fail")
     private static final int WAITING_QUERIES_MAX = 1024;
 
     private static final int MESSAGE_BYTES_MAX = 65_535;
     private static final int LENGTH_BYTES = 2;
 
-    @Limit(of = "idle TCP connection", unit = Limit.Unit.SECONDS, beyond = "it is closed")
+    @Limit(of = "idle TCP connection", per = Limit.Per.CONNECTION, unit = Limit.Unit.SECONDS, beyond = "it is closed")
     private static final int IDLE_SECONDS_MAX = 30;
 
     /// How long the first query waits for the member's own registration. Resolvers time out after 5

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// client fall behind and catch up later. They are polled in rotation, so that a busy watcher
 /// cannot starve the others.
 final class StreamWatchers implements AutoCloseable {
-    @Limit(of = "watchers of one stream")
+    @Limit(of = "watchers of one stream", per = Limit.Per.CONNECTION)
     private static final int WATCHERS_MAX = 100_000;
 
     /// The estimated memory of a watcher, not counting its keys.

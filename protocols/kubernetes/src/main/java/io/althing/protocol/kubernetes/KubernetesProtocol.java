@@ -37,7 +37,11 @@ import java.util.function.Supplier;
 
 /// Serves the API of Kubernetes.
 final class KubernetesProtocol implements Protocol {
-    @Limit(of = "body of a request to Kubernetes' API", unit = Limit.Unit.BYTES, beyond = "status 413")
+    @Limit(
+            of = "body of a request to Kubernetes' API",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.BYTES,
+            beyond = "status 413")
     private static final int BODY_BYTES_MAX = 3 << 20;
 
     private static final String TOO_LARGE = """

@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
 final class SeataProtocol implements Protocol {
     /// A connection that is silent for this long is closed. Healthy clients send a heartbeat after
     /// 5 seconds without a request.
-    @Limit(of = "idle connection", unit = Limit.Unit.SECONDS, beyond = "it is closed")
+    @Limit(of = "idle connection", per = Limit.Per.CONNECTION, unit = Limit.Unit.SECONDS, beyond = "it is closed")
     private static final int IDLE_SECONDS_MAX = 60;
 
     private static final String REGISTRATION = "seata-registration";

@@ -57,7 +57,7 @@ final class StateRoutes implements Protocol {
     private static final int CONFLICT = 409;
     private static final int LOCKED = 423;
 
-    @Limit(of = "description of a lock from Terraform", unit = Limit.Unit.BYTES)
+    @Limit(of = "description of a lock from Terraform", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     private static final int LOCK_INFO_BYTES_MAX = 16 << 10;
 
     private final Member member;

@@ -41,7 +41,10 @@ final class ConfigWrites {
     private static final int ATTEMPTS = 4;
     private static final int THREADS = 2;
 
-    @Limit(of = "changes and files that wait for their check at one member", beyond = "try later")
+    @Limit(
+            of = "changes and files that wait for their check at one member",
+            per = Limit.Per.CLUSTER,
+            beyond = "try later")
     private static final int WAITING_MAX = 20_000;
 
     /// The work queue for checking and encrypting files. Schemas and master keys can be slow, so

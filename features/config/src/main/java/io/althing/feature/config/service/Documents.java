@@ -21,10 +21,12 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 /// text is no sufficient limit: aliases, or a long key above many values, let a short text expand
 /// to any size.
 public final class Documents {
-    @Limit(of = "nesting of a YAML or JSON file that is checked or flattened")
+    @Limit(of = "nesting of a YAML or JSON file that is checked or flattened", per = Limit.Per.REQUEST)
     static final int DEPTH_MAX = 100;
 
-    @Limit(of = "size of such a file with aliases and paths written out, in multiples of its text and 16 KiB")
+    @Limit(
+            of = "size of such a file with aliases and paths written out, in multiples of its text and 16 KiB",
+            per = Limit.Per.REQUEST)
     private static final int GROWTH_MAX = 32;
 
     private static final int TEXT_LENGTH_MIN = 16 << 10;

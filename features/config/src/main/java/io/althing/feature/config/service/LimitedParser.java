@@ -17,7 +17,9 @@ import org.snakeyaml.engine.v2.scanner.StreamReader;
 /// afterwards would be too late: one character of the text can become a node of hundreds of bytes,
 /// so the tree of one file could fill the heap.
 final class LimitedParser implements Parser {
-    @Limit(of = "keys and values of YAML that is checked, and of YAML or JSON that is flattened")
+    @Limit(
+            of = "keys and values of YAML that is checked, and of YAML or JSON that is flattened",
+            per = Limit.Per.REQUEST)
     private static final int NODES_MAX = 150_000;
 
     private final Parser parser;

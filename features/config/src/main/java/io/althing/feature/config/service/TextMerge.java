@@ -25,7 +25,10 @@ public record TextMerge(String text, int conflicts) {
 
     /// The maximum number of lines that are compared one by one, because the time grows
     /// quadratically. A larger changed region is treated as a single change.
-    @Limit(of = "changed lines of drafts that are merged", beyond = "the drafts are in conflict")
+    @Limit(
+            of = "changed lines of drafts that are merged",
+            per = Limit.Per.REQUEST,
+            beyond = "the drafts are in conflict")
     private static final int LINES_MAX = 8_000;
 
     /// A change that replaces the original lines from `from` up to, but not including, `to` by

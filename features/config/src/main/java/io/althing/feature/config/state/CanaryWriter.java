@@ -17,7 +17,7 @@ import java.util.List;
 
 /// Starts, changes, promotes and halts canaries, on request or because of the reports of clients.
 final class CanaryWriter {
-    @Limit(of = "canaries of a namespace")
+    @Limit(of = "canaries of a namespace", per = Limit.Per.OWNER)
     static final int CANARIES_MAX = 20;
 
     private final Workspace keys;

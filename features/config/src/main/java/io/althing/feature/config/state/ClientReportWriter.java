@@ -19,6 +19,7 @@ import java.util.Comparator;
 final class ClientReportWriter {
     @Limit(
             of = "clients whose reports a namespace keeps",
+            per = Limit.Per.OWNER,
             beyond = "older reports are replaced",
             harmless = "reports of failures are replaced last")
     static final int CLIENTS_MAX = 10_000;

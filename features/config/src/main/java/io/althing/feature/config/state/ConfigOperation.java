@@ -129,7 +129,10 @@ public sealed interface ConfigOperation {
     /// Deletes some namespaces that have had no release, canary or draft for `emptyMillis`, with
     /// their history. Only members may send this.
     record DeleteEmpty(long emptyMillis) implements ConfigOperation {
-        @Limit(of = "time for which a removed namespace can be rolled back", beyond = "its history is deleted")
+        @Limit(
+                of = "time for which a removed namespace can be rolled back",
+                per = Limit.Per.OWNER,
+                beyond = "its history is deleted")
         public static final Duration RETENTION = Duration.ofDays(7);
     }
 }

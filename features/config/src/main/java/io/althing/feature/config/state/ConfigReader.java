@@ -45,7 +45,7 @@ public final class ConfigReader {
 
     /// The maximum length of a chain of inheritance, including the namespace itself. Further
     /// parents are ignored, and a cycle ends the chain.
-    @Limit(of = "levels of inheritance", beyond = "further parents are not read")
+    @Limit(of = "levels of inheritance", per = Limit.Per.OWNER, beyond = "further parents are not read")
     private static final int LEVELS_MAX = 8;
 
     private static final int NAMES = 5;

@@ -36,10 +36,10 @@ public record ConfigRequest(
 
     /// The size of a request is limited because no member can apply anything else while it applies
     /// the request.
-    @Limit(of = "changes in one request")
+    @Limit(of = "changes in one request", per = Limit.Per.REQUEST)
     public static final int OPERATIONS_MAX = 100;
 
-    @Limit(of = "reason for a change", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "reason for a change", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     private static final int REASON_LENGTH_MAX = 4_096;
 
     public ConfigRequest {

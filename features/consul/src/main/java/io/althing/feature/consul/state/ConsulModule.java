@@ -43,6 +43,7 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
 
     @Limit(
             of = "events that are kept",
+            per = Limit.Per.CLUSTER,
             beyond = "the oldest one is deleted",
             harmless = "as in Consul, their delivery is not guaranteed")
     static final int EVENTS_MAX = 256;

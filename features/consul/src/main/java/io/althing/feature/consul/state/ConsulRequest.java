@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// each object that the request uses. These names are `key/KEY`, `session/NODE`, `event/NAME` and
 /// `query/NAME`.
 public sealed interface ConsulRequest {
-    @Limit(of = "value of a key", unit = Limit.Unit.BYTES)
+    @Limit(of = "value of a key", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     int VALUE_BYTES_MAX = 512 << 10;
 
     int KEY_BYTES_MAX = 16 << 10;

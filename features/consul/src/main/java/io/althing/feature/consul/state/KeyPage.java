@@ -19,13 +19,14 @@ import org.jspecify.annotations.Nullable;
 public record KeyPage(List<Item> items, String token) {
     @Limit(
             of = "keys and values that one page of a list of keys reads",
+            per = Limit.Per.REQUEST,
             unit = Limit.Unit.BYTES,
             beyond = "the page is shorter, and has a token for the next")
     private static final int BYTES_MAX = 1 << 20;
 
     /// The maximum length of a separator. Searching a key for the separator can take time
     /// proportional to the product of both lengths.
-    @Limit(of = "separator in a list of keys", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "separator in a list of keys", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     private static final int SEPARATOR_LENGTH_MAX = 64;
 
     /// A key or a folder in the list.

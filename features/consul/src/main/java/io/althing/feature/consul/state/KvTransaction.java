@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class KvTransaction {
     /// The results are limited because every member builds them, although only one member sends
     /// them to the client.
-    @Limit(of = "results of a transaction", unit = Limit.Unit.BYTES)
+    @Limit(of = "results of a transaction", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     private static final long RESULT_BYTES_MAX = 32L << 20;
 
     private static final int ENTRY_OVERHEAD_BYTES = 100;

@@ -15,7 +15,7 @@ public record PreparedQuery(
         UUID id, String name, @Nullable UUID session, String token, Template template, Target target, String dnsTtl) {
     /// The maximum number of characters in the name of a query, and in a requested name that a
     /// template matches.
-    @Limit(of = "name of a prepared query", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "name of a prepared query", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     public static final int NAME_LENGTH_MAX = 512;
 
     /// The settings that make a query a template. A template answers for all names that begin with

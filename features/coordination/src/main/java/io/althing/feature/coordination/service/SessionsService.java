@@ -48,7 +48,7 @@ import java.util.function.Supplier;
 public final class SessionsService extends SessionsGrpc.SessionsImplBase {
     private static final long DEFAULT_TTL_SECONDS = 30;
 
-    @Limit(of = "claims in one review")
+    @Limit(of = "claims in one review", per = Limit.Per.REQUEST)
     private static final int CLAIMS_MAX = 1000;
 
     private final ProtocolContext context;

@@ -18,6 +18,7 @@ import java.util.Comparator;
 final class Cancellations {
     @Limit(
             of = "time for which a cancelled request for a lock is recognised",
+            per = Limit.Per.OWNER,
             unit = Limit.Unit.MILLISECONDS,
             beyond = "it can be granted if it arrives later")
     private static final long KEPT_MILLIS = 600_000;

@@ -20,6 +20,7 @@ public sealed interface CoordinationRequest extends Validated {
 
     @Limit(
             of = "value of a lock or an election, counted once for each resource of the request",
+            per = Limit.Per.REQUEST,
             unit = Limit.Unit.BYTES)
     int VALUE_BYTES_MAX = 64 << 10;
 
@@ -245,7 +246,7 @@ public sealed interface CoordinationRequest extends Validated {
     ///
     /// @param limit the exclusive upper bound of the worker number
     record AcquireWorkerNumber(OwnerId ownerId, Bytes pool, int limit) implements CoordinationRequest {
-        @Limit(of = "worker numbers of a pool")
+        @Limit(of = "worker numbers of a pool", per = Limit.Per.OWNER)
         public static final int LIMIT_MAX = 1 << 16;
 
         @Override

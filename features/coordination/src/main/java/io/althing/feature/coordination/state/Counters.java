@@ -28,6 +28,7 @@ public final class Counters {
 
     @Limit(
             of = "time for which a repeated change of a counter is recognised",
+            per = Limit.Per.OWNER,
             unit = Limit.Unit.MILLISECONDS,
             beyond = "it can take effect again")
     static final long PERIOD_MILLIS = 120_000;

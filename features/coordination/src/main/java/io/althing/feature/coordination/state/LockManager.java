@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// request is always first in all of its queues, and waiting requests cannot deadlock each other.
 final class LockManager {
     /// The length of a queue is limited because the queue takes memory on every member.
-    @Limit(of = "requests that wait for one lock, semaphore, election or barrier")
+    @Limit(of = "requests that wait for one lock, semaphore, election or barrier", per = Limit.Per.OWNER)
     private static final int WAITING_MAX = 100_000;
 
     private final Workspace keys;

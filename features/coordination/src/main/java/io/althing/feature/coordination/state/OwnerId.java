@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 /// @param session the id of the session, which is also the id of its lease
 /// @param owner a name that the client chooses and that is unique within the session
 public record OwnerId(long session, String owner) implements Validated {
-    @Limit(of = "name of an owner", unit = Limit.Unit.BYTES)
+    @Limit(of = "name of an owner", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     static final int OWNER_BYTES_MAX = 256;
 
     @Override

@@ -8,7 +8,7 @@ import io.althing.store.data.Limit;
 
 /// Identifies a lock, semaphore, election or barrier by its type and name.
 public record ResourceId(ResourceType resourceType, Bytes name) implements Validated {
-    @Limit(of = "name of a lock, semaphore, election or barrier", unit = Limit.Unit.BYTES)
+    @Limit(of = "name of a lock, semaphore, election or barrier", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     public static final int NAME_BYTES_MAX = 1024;
 
     @Override

@@ -6,7 +6,7 @@ import io.althing.store.module.Workspace;
 /// Limits how many holds, waiting requests and worker numbers a session has. The limit is needed
 /// because the end of a session releases all of them in one revision.
 final class SessionSize {
-    @Limit(of = "holds, awaited resources and worker numbers of one session")
+    @Limit(of = "holds, awaited resources and worker numbers of one session", per = Limit.Per.OWNER)
     static final int CLAIMS_MAX = 100_000;
 
     private SessionSize() {}

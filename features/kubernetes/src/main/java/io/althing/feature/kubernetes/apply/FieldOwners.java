@@ -19,6 +19,7 @@ import java.util.function.Predicate;
 final class FieldOwners {
     @Limit(
             of = "managers that update one Kubernetes object",
+            per = Limit.Per.OWNER,
             beyond = "the oldest become `ancient-changes`",
             harmless = "as in Kubernetes, their fields stay")
     private static final int UPDATERS_MAX = 10;

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 /// CEL](https://github.com/google/cel-spec/blob/master/doc/langdef.md#syntax), with optional fields
 /// and without messages.
 final class CelParser {
-    @Limit(of = "nesting of a CEL expression")
+    @Limit(of = "nesting of a CEL expression", per = Limit.Per.REQUEST)
     static final int DEPTH_MAX = 100;
 
     /// The binary operators by precedence, from the lowest to the highest.

@@ -9,7 +9,7 @@ import java.util.Set;
 
 /// A compiled expression whose variables are JSON trees. Immutable.
 public final class CelProgram {
-    @Limit(of = "CEL expression", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "CEL expression", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     private static final int LENGTH_MAX = 100_000;
 
     private static final int COMPILE_STEPS = 50;

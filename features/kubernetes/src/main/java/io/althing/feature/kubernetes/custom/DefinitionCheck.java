@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Validates a CustomResourceDefinition.
 final class DefinitionCheck {
-    @Limit(of = "versions of a CustomResourceDefinition")
+    @Limit(of = "versions of a CustomResourceDefinition", per = Limit.Per.REQUEST)
     private static final int VERSIONS_MAX = 32;
 
-    @Limit(of = "selectableFields of one version of a CustomResourceDefinition")
+    @Limit(of = "selectableFields of one version of a CustomResourceDefinition", per = Limit.Per.REQUEST)
     private static final int SELECTABLE_MAX = 8;
 
     private static final List<String> COLUMN_TYPES = List.of("boolean", "date", "integer", "number", "string");

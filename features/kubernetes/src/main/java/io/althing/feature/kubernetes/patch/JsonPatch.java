@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Applies the operations of RFC 6902 to a copy of one object.
 final class JsonPatch {
-    @Limit(of = "operations in a JSON patch")
+    @Limit(of = "operations in a JSON patch", per = Limit.Per.REQUEST)
     private static final int OPERATIONS_MAX = 10_000;
 
     private static final Pattern INDEX = Pattern.compile("-?\\d{1,9}");

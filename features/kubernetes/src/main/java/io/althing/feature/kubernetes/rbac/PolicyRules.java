@@ -12,7 +12,9 @@ import java.util.stream.StreamSupport;
 
 /// Evaluates and builds the `rules` of RBAC roles.
 final class PolicyRules {
-    @Limit(of = "combinations of verbs, groups, resources and names in a role that is checked for escalation")
+    @Limit(
+            of = "combinations of verbs, groups, resources and names in a role that is checked for escalation",
+            per = Limit.Per.REQUEST)
     private static final int COMBINATIONS_MAX = 20_000;
 
     private PolicyRules() {}

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// by a *sweep* over the store's index of unbound pods. A change only says which pod to look at:
 /// the queue always follows the pod's latest version in the store.
 final class SchedulingQueue {
-    @Limit(of = "steps of the scheduler for one pod", beyond = "the pod stays pending")
+    @Limit(of = "steps of the scheduler for one pod", per = Limit.Per.REQUEST, beyond = "the pod stays pending")
     private static final long STEPS_MAX = 2_000_000;
 
     private static final int SWEPT_PER_TURN = 64;

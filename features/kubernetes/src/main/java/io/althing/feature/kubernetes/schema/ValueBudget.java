@@ -15,12 +15,14 @@ import java.util.Map;
 /// of the request is not enough, because YAML aliases, copies and defaults can expand a short
 /// request without bound. Not thread-safe.
 public final class ValueBudget {
-    @Limit(of = "values in a Kubernetes object, or that a patch handles; 16 characters count as one")
+    @Limit(
+            of = "values in a Kubernetes object, or that a patch handles; 16 characters count as one",
+            per = Limit.Per.REQUEST)
     public static final int VALUES_MAX = 500_000;
 
     /// The maximum nesting depth of an object. It is lower than the JSON parser's limit, because
     /// `managedFields` and list responses add some levels around an object's fields.
-    @Limit(of = "nesting of a Kubernetes object")
+    @Limit(of = "nesting of a Kubernetes object", per = Limit.Per.REQUEST)
     public static final int DEPTH_MAX = 150;
 
     private static final int CHARACTERS_PER_VALUE = 16;

@@ -53,6 +53,7 @@ import org.jspecify.annotations.Nullable;
 public final class ObjectService implements ObjectApis, ObjectFaults, MetricsSource {
     @Limit(
             of = "requests to the Kubernetes API that wait for a thread at one member",
+            per = Limit.Per.CLUSTER,
             beyond = "429 Too Many Requests; the last eighth is for users who have few")
     private static final int WAITING_MAX = 2_000;
 

@@ -36,11 +36,12 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
     public static final int NUMBER = 9;
 
     /// Watches need only minutes of history. People who ask what has changed need more.
-    @Limit(of = "age of old versions of objects", beyond = "they are compacted")
+    @Limit(of = "age of old versions of objects", per = Limit.Per.OWNER, beyond = "they are compacted")
     private static final Duration HISTORY_RETENTION = Duration.ofDays(7);
 
     @Limit(
             of = "size of old versions of objects",
+            per = Limit.Per.CLUSTER,
             unit = Limit.Unit.BYTES,
             beyond = "the oldest are compacted",
             harmless = "a reader of a compacted version gets status 410")
@@ -50,6 +51,7 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
 
     @Limit(
             of = "deleted Kubernetes objects whose history is kept",
+            per = Limit.Per.CLUSTER,
             beyond = "the oldest is forgotten, and lists that began before its deletion expire",
             harmless = "their clients list again")
     static final int DELETIONS_MAX = 20_000;

@@ -57,10 +57,10 @@ public final class HttpsTransport implements WebhookTransport {
             "networks in which members may call the webhooks of Kubernetes, such as 10.0.0.0/8; by default none",
             TargetNetworks::parse);
 
-    @Limit(of = "response of a webhook", unit = Limit.Unit.BYTES, beyond = "the call fails")
+    @Limit(of = "response of a webhook", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES, beyond = "the call fails")
     private static final int RESPONSE_BYTES_MAX = 8 << 20;
 
-    @Limit(of = "calls of webhooks that a member has open", beyond = "the call fails")
+    @Limit(of = "calls of webhooks that a member has open", per = Limit.Per.CLUSTER, beyond = "the call fails")
     private static final int CALLS_MAX = 256;
 
     private static final int IDLE_SECONDS = 40;

@@ -25,10 +25,10 @@ public final class WebhookConfigurations {
     static final ApiResource VALIDATING =
             new ApiResource(GROUP, "v1", "validatingwebhookconfigurations", "ValidatingWebhookConfiguration", false);
 
-    @Limit(of = "timeout of a webhook", unit = Limit.Unit.SECONDS)
+    @Limit(of = "timeout of a webhook", per = Limit.Per.REQUEST, unit = Limit.Unit.SECONDS)
     public static final int TIMEOUT_SECONDS_MAX = 30;
 
-    @Limit(of = "matchConditions of a webhook")
+    @Limit(of = "matchConditions of a webhook", per = Limit.Per.REQUEST)
     private static final int CONDITIONS_MAX = 64;
 
     private WebhookConfigurations() {}

@@ -37,13 +37,17 @@ import org.jspecify.annotations.Nullable;
 final class Dispatcher {
     /// The maximum number of unacknowledged deliveries. A group whose consumers acknowledge nothing
     /// gets no more messages after this.
-    @Limit(of = "unacknowledged deliveries of a consumer group in one topic", beyond = "the group gets no messages")
+    @Limit(
+            of = "unacknowledged deliveries of a consumer group in one topic",
+            per = Limit.Per.OWNER,
+            beyond = "the group gets no messages")
     static final int DELIVERIES_MAX = 10_000;
 
     /// The maximum number of messages that wait behind an earlier message with the same order key.
     /// At this limit, the next such message stalls its whole queue.
     @Limit(
             of = "messages of a consumer group that wait behind their order key",
+            per = Limit.Per.OWNER,
             beyond = "later messages of the queue wait, too")
     static final int BLOCKED_MAX = 10_000;
 

@@ -92,10 +92,10 @@ public sealed interface MessagingOperation extends Validated
             @Since(2) long delayMillis)
             implements MessagingOperation {
         /// The longest delay of a message, which is one year.
-        @Limit(of = "delay of a message", unit = Limit.Unit.MILLISECONDS)
+        @Limit(of = "delay of a message", per = Limit.Per.REQUEST, unit = Limit.Unit.MILLISECONDS)
         public static final long DELAY_MILLIS_MAX = 31_536_000_000L;
 
-        @Limit(of = "messages in one request")
+        @Limit(of = "messages in one request", per = Limit.Per.REQUEST)
         public static final int MESSAGES_MAX = 1_000;
 
         public Publish {

@@ -18,7 +18,7 @@ public record MessagingRequest(
         @Since(2) @Nullable RequestIdentity identity) implements Validated {
     /// The maximum number of operations. A request must be short, because members apply nothing
     /// else in the meantime.
-    @Limit(of = "operations in one request")
+    @Limit(of = "operations in one request", per = Limit.Per.REQUEST)
     public static final int OPERATIONS_MAX = 100;
 
     /// The maximum number of messages that all operations together may send, take, acknowledge or

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class NumberedRequests {
     @Limit(
             of = "time for which a repeated request of a producer is recognised",
+            per = Limit.Per.OWNER,
             unit = Limit.Unit.MILLISECONDS,
             beyond = "it can take effect again")
     static final long KEPT_MILLIS = 3_600_000;

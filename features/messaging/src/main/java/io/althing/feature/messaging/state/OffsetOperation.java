@@ -53,7 +53,7 @@ public sealed interface OffsetOperation extends MessagingOperation {
     /// consumer has locked are left unchanged. Result: [MessagingResponse.Locked].
     record LockQueues(String group, String client, List<MessagingTables.QueueKey> queues, boolean isRelease)
             implements OffsetOperation {
-        @Limit(of = "queues that one request locks")
+        @Limit(of = "queues that one request locks", per = Limit.Per.REQUEST)
         private static final int QUEUES_MAX = 2_000;
 
         public LockQueues {

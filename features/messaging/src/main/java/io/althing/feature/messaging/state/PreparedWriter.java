@@ -21,7 +21,7 @@ final class PreparedWriter {
     private static final long CHECK_MILLIS = 30_000;
 
     /// A message is rolled back after this many checks without an answer.
-    @Limit(of = "questions about a prepared message", beyond = "it is rolled back")
+    @Limit(of = "questions about a prepared message", per = Limit.Per.OWNER, beyond = "it is rolled back")
     private static final int CHECKS_MAX = 15;
 
     /// How long after its preparation a transaction is forgotten. This applies both to its outcome

@@ -30,7 +30,10 @@ public final class RedisModule extends TypedStateMachine<RedisOperation> {
     public static final int NUMBER = 10;
     public static final RedisModule MACHINE = new RedisModule();
 
-    @Limit(of = "reply to a command or a transaction, with 48 bytes for each element", unit = Limit.Unit.BYTES)
+    @Limit(
+            of = "reply to a command or a transaction, with 48 bytes for each element",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.BYTES)
     private static final int REPLY_BYTES_MAX = 16 << 20;
 
     private static final int REMOVED_TOGETHER_MAX = 1_000;

@@ -15,10 +15,10 @@ import io.althing.store.data.Limit;
 /// Rejects operations whose names, numbers or sizes are not valid. All members must reject the same
 /// operations, so change a limit only together with a new feature level.
 final class RequestLimits {
-    @Limit(of = "name of a node, service, instance or check", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "name of a node, service, instance or check", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     private static final int NAME_LENGTH_MAX = 512;
 
-    @Limit(of = "node, instance or check", unit = Limit.Unit.BYTES)
+    @Limit(of = "node, instance or check", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     private static final int RECORD_BYTES_MAX = 64 << 10;
 
     private static final int PORT_MAX = 0xFFFF;

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class StateComparison {
     @Limit(
             of = "text with the differences between two states",
+            per = Limit.Per.REQUEST,
             unit = Limit.Unit.CHARACTERS,
             beyond = "the other resources are counted")
     private static final int TEXT_CHARS_MAX = 256 << 10;

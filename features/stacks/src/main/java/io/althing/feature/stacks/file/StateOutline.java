@@ -23,13 +23,13 @@ import java.util.regex.Pattern;
 /// A summary of one Terraform state for a comparison. It has a hash of every resource instance and
 /// output, and the values of selected ones.
 final class StateOutline {
-    @Limit(of = "resources in a state that is compared")
+    @Limit(of = "resources in a state that is compared", per = Limit.Per.REQUEST)
     private static final int ITEMS_MAX = 100_000;
 
-    @Limit(of = "all addresses in a state that is compared", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "all addresses in a state that is compared", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     private static final int ADDRESS_CHARS_MAX = 8 << 20;
 
-    @Limit(of = "values of the resources in a state that is compared")
+    @Limit(of = "values of the resources in a state that is compared", per = Limit.Per.REQUEST)
     private static final int VALUES_MAX = 5_000_000;
 
     private static final int VALUES_OF_ITEM_MAX = 2_000;

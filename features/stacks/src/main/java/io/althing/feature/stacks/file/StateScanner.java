@@ -15,13 +15,17 @@ import java.io.Reader;
 final class StateScanner extends JsonReader {
     @Limit(
             of = "one value in a state that is compared or restored",
+            per = Limit.Per.REQUEST,
             unit = Limit.Unit.CHARACTERS,
             beyond = "refused; `ctl state pull --version` works")
     private static final int VALUE_CHARS_MAX = 8 << 20;
 
     /// Keys have a lower limit than values, because the keys of all enclosing objects are in memory
     /// at once, and there can be 255 of them.
-    @Limit(of = "one key in a state that is compared or restored", unit = Limit.Unit.CHARACTERS)
+    @Limit(
+            of = "one key in a state that is compared or restored",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.CHARACTERS)
     private static final int KEY_CHARS_MAX = 16 << 10;
 
     private final CountedReader source;

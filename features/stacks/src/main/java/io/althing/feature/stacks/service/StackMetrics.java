@@ -22,7 +22,7 @@ public record StackMetrics(
         long interrupted,
         long plans,
         List<Check> checks) {
-    @Limit(of = "stacks that the metrics look at", beyond = "the later names are only counted")
+    @Limit(of = "stacks that the metrics look at", per = Limit.Per.CLUSTER, beyond = "the later names are only counted")
     private static final int STACKS_MAX = 1_000;
 
     /// The result of the latest drift check of one stack.

@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 public final class StackStore {
     public static final int CHUNK_BYTES = 512 << 10;
 
-    @Limit(of = "state of a stack", unit = Limit.Unit.BYTES)
+    @Limit(of = "state of a stack", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     public static final int STATE_BYTES_MAX = StackChange.CHUNKS_MAX * CHUNK_BYTES;
 
     private static final int SHORT_THREADS = 8;

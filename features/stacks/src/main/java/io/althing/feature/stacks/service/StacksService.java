@@ -56,10 +56,14 @@ import java.util.function.Function;
 /// Implements the gRPC service `althing.v1.Stacks` for states, locks, journals, runs, plans and
 /// drift reports.
 public final class StacksService extends StacksGrpc.StacksImplBase {
-    @Limit(of = "records for the journal of a stack in one request", unit = Limit.Unit.BYTES)
+    @Limit(of = "records for the journal of a stack in one request", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     private static final int BATCH_BYTES_MAX = 1 << 20;
 
-    @Limit(of = "text of a plan or of drift", unit = Limit.Unit.BYTES, beyond = "refused; the SDK cuts it")
+    @Limit(
+            of = "text of a plan or of drift",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.BYTES,
+            beyond = "refused; the SDK cuts it")
     private static final int TEXT_BYTES_MAX = 512 << 10;
 
     private final StateAccess<StackOperation> state;

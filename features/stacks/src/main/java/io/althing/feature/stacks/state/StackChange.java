@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// A change of one stack. Most changes are documented at the call with the same name in
 /// `stacks.proto`.
 public sealed interface StackChange {
-    @Limit(of = "chunks of a state, of 512 KiB each")
+    @Limit(of = "chunks of a state, of 512 KiB each", per = Limit.Per.REQUEST)
     int CHUNKS_MAX = 256;
 
-    @Limit(of = "records for a journal, or steps of a run, in one request")
+    @Limit(of = "records for a journal, or steps of a run, in one request", per = Limit.Per.REQUEST)
     int BATCH_MAX = 1_000;
 
     int ID_CHARS_MAX = 100;

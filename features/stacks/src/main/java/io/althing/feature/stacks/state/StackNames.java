@@ -5,7 +5,7 @@ import io.althing.store.data.Limit;
 
 /// Validates the names of stacks, and maps them to the keys for which roles grant permissions.
 public final class StackNames {
-    @Limit(of = "name of a stack", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "name of a stack", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     private static final int NAME_CHARS_MAX = 200;
 
     private StackNames() {}

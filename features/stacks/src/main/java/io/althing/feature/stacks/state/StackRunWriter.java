@@ -30,15 +30,17 @@ import org.jspecify.annotations.Nullable;
 final class StackRunWriter {
     @Limit(
             of = "runs in the history of a stack",
+            per = Limit.Per.OWNER,
             beyond = "the oldest is deleted",
             harmless = "runs are only for display")
     private static final int RUNS_MAX = 10;
 
-    @Limit(of = "steps that are shown of a run")
+    @Limit(of = "steps that are shown of a run", per = Limit.Per.OWNER)
     private static final int STEPS_MAX = 20_000;
 
     @Limit(
             of = "submitted plans of a stack",
+            per = Limit.Per.OWNER,
             beyond = "the oldest is deleted",
             harmless = "its review is refused, and the audit log keeps earlier reviews")
     private static final int PLANS_MAX = 20;

@@ -24,11 +24,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Changes the lock of one stack, the queue of waiting clients, and the history of the lock.
 final class StateLockWriter {
-    @Limit(of = "clients that wait for the lock of a stack", beyond = "further clients have no place in the queue")
+    @Limit(
+            of = "clients that wait for the lock of a stack",
+            per = Limit.Per.OWNER,
+            beyond = "further clients have no place in the queue")
     private static final int WAITERS_MAX = 100;
 
     @Limit(
             of = "events in the history of a stack's lock",
+            per = Limit.Per.OWNER,
             beyond = "the oldest is deleted",
             harmless = "the audit log keeps forced unlocks")
     private static final int EVENTS_MAX = 200;

@@ -40,18 +40,20 @@ import org.jspecify.annotations.Nullable;
 final class StateVersionWriter {
     @Limit(
             of = "versions in the history of a stack",
+            per = Limit.Per.OWNER,
             beyond = "the oldest is deleted",
             harmless = "a restore of it is refused")
     private static final int VERSIONS_MAX = 100;
 
     @Limit(
             of = "compressed versions in the history of a stack",
+            per = Limit.Per.OWNER,
             unit = Limit.Unit.BYTES,
             beyond = "the oldest are deleted, except for the last two",
             harmless = "a restore of a deleted version is refused")
     private static final long HISTORY_BYTES_MAX = 256 << 20;
 
-    @Limit(of = "records in the journal of a stack")
+    @Limit(of = "records in the journal of a stack", per = Limit.Per.OWNER)
     private static final int RECORDS_MAX = 100_000;
 
     private static final long UPLOAD_MILLIS = 600_000;

@@ -10,47 +10,52 @@ import java.util.stream.Stream;
 /// receives the whole state after each change, and because each placement pass reads the whole
 /// state.
 public final class TaskLimits {
-    @Limit(of = "nodes that offer workers")
+    @Limit(of = "nodes that offer workers", per = Limit.Per.CLUSTER)
     static final int NODES_MAX = 200;
 
-    @Limit(of = "jobs of tasks and actors")
+    @Limit(of = "jobs of tasks and actors", per = Limit.Per.CLUSTER)
     static final int JOBS_MAX = 100;
 
-    @Limit(of = "actors that are not dead")
+    @Limit(of = "actors that are not dead", per = Limit.Per.CLUSTER)
     static final int ACTORS_MAX = 2_000;
 
-    @Limit(of = "placement groups")
+    @Limit(of = "placement groups", per = Limit.Per.CLUSTER)
     static final int GROUPS_MAX = 100;
 
-    @Limit(of = "bundles of a placement group")
+    @Limit(of = "bundles of a placement group", per = Limit.Per.REQUEST)
     static final int BUNDLES_MAX = 64;
 
-    @Limit(of = "kinds of resources of a node, an actor or a bundle")
+    @Limit(of = "kinds of resources of a node, an actor or a bundle", per = Limit.Per.REQUEST)
     static final int RESOURCES_MAX = 8;
 
-    @Limit(of = "labels of a node that offers workers")
+    @Limit(of = "labels of a node that offers workers", per = Limit.Per.REQUEST)
     static final int LABELS_MAX = 16;
 
-    @Limit(of = "arguments of an actor's constructor", unit = Limit.Unit.BYTES)
+    @Limit(of = "arguments of an actor's constructor", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     static final int CREATION_BYTES_MAX = 64 << 10;
 
-    @Limit(of = "code path and settings of a job", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "code path and settings of a job", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     static final int JOB_CHARS_MAX = 64 << 10;
 
-    @Limit(of = "entries in the code path and the settings of a job")
+    @Limit(of = "entries in the code path and the settings of a job", per = Limit.Per.REQUEST)
     static final int JOB_ENTRIES_MAX = 1_000;
 
     @Limit(
             of = "all jobs, actors and placement groups, with the arguments of constructors",
+            per = Limit.Per.CLUSTER,
             unit = Limit.Unit.BYTES,
             beyond = "new ones are refused")
     static final int STORED_BYTES_MAX = 16 << 20;
 
-    @Limit(of = "name of a node, an actor, a placement group or their namespace", unit = Limit.Unit.CHARACTERS)
+    @Limit(
+            of = "name of a node, an actor, a placement group or their namespace",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.CHARACTERS)
     static final int NAME_CHARS_MAX = 256;
 
     @Limit(
             of = "dead actors and removed placement groups that are listed",
+            per = Limit.Per.CLUSTER,
             beyond = "the oldest is forgotten",
             harmless = "a forgotten actor counts as dead, and its id is still recognised")
     static final int ENDED_MAX = 200;

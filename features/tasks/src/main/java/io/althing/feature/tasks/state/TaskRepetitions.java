@@ -26,12 +26,14 @@ import java.util.function.BooleanSupplier;
 final class TaskRepetitions {
     @Limit(
             of = "time for which the id of a dead actor or a removed placement group is recognised",
+            per = Limit.Per.OWNER,
             unit = Limit.Unit.MILLISECONDS,
             beyond = "a repeated request can create it again")
     private static final long KEPT_MILLIS = 300_000;
 
     @Limit(
             of = "recognised ids of dead actors and removed placement groups",
+            per = Limit.Per.CLUSTER,
             beyond = "try later; a pool may have half of what the other pools leave")
     private static final int IDS_MAX = 40_000;
 

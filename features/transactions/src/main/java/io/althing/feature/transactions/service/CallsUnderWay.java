@@ -17,13 +17,13 @@ import java.util.function.BiPredicate;
 final class CallsUnderWay {
     /// The maximum number of concurrent calls to one participant, so that a participant that does
     /// not respond cannot starve the others.
-    @Limit(of = "calls to one participant at the same time", beyond = "the others wait")
+    @Limit(of = "calls to one participant at the same time", per = Limit.Per.CLUSTER, beyond = "the others wait")
     static final int OF_PARTICIPANT_MAX = 64;
 
     /// The maximum number of due calls that one pass of the coordinator reads.
     static final int READ_MAX = 128;
 
-    @Limit(of = "calls to all participants at the same time", beyond = "the others wait")
+    @Limit(of = "calls to all participants at the same time", per = Limit.Per.CLUSTER, beyond = "the others wait")
     private static final int ALL_MAX = 1_024;
 
     private final Map<CallKey, Call> calls = new HashMap<>();

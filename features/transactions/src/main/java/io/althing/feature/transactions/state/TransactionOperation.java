@@ -49,7 +49,7 @@ public sealed interface TransactionOperation extends Validated {
             boolean isSubmitted)
             implements TransactionOperation {
         /// The longest timeout of a transaction, which is ten years.
-        @Limit(of = "timeout of a transaction", unit = Limit.Unit.MILLISECONDS)
+        @Limit(of = "timeout of a transaction", per = Limit.Per.REQUEST, unit = Limit.Unit.MILLISECONDS)
         public static final long TIMEOUT_MILLIS_MAX = 315_360_000_000L;
 
         public Begin {

@@ -20,7 +20,7 @@ public record TransactionRequest(
         @Since(2) boolean isNew) {
     /// The maximum number of operations in a request, and also of the branches with which it begins
     /// transactions. A request must be short, because members apply nothing else in the meantime.
-    @Limit(of = "operations in one request")
+    @Limit(of = "operations in one request", per = Limit.Per.REQUEST)
     public static final int OPERATIONS_MAX = 100;
 
     /// The response to a request whose operations have all taken effect, now or earlier.

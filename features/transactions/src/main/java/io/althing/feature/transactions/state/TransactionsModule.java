@@ -23,18 +23,19 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionsModule extends TypedStateMachine<TransactionRequest> {
     public static final int NUMBER = 7;
 
-    @Limit(of = "branches of a transaction")
+    @Limit(of = "branches of a transaction", per = Limit.Per.OWNER)
     public static final int BRANCHES_MAX = 1_000;
 
     /// The maximum number of branches of an AT transaction. It is higher than for other kinds,
     /// because Seata's clients add a branch for each local transaction.
-    @Limit(of = "branches of a transaction of the kind AT, as all of Seata are")
+    @Limit(of = "branches of a transaction of the kind AT, as all of Seata are", per = Limit.Per.OWNER)
     public static final int AT_BRANCHES_MAX = 10_000;
 
     /// The maximum number of finished transactions whose details are kept. Beyond it, the oldest are
     /// reduced to a [StoredOutcome], in groups of [TransactionReader#SURPLUS_MIN] or more.
     @Limit(
             of = "finished transactions whose branches are kept",
+            per = Limit.Per.CLUSTER,
             beyond = "the oldest lose their branches",
             harmless = "their ids and outcomes stay for the whole retention")
     public static final int OVER_MAX = 20_000;
@@ -43,12 +44,14 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
     /// first. A lock's row stays as long as the details of its transaction.
     @Limit(
             of = "row locks of all transactions",
+            per = Limit.Per.CLUSTER,
             beyond = "the oldest finished transactions lose their branches",
             harmless = "their ids and outcomes stay for the whole retention")
     public static final int LOCKS_MAX = 200_000;
 
     @Limit(
             of = "time beyond `--transaction-retention` for which the cluster's barrier knows the work of a branch",
+            per = Limit.Per.OWNER,
             unit = Limit.Unit.MILLISECONDS,
             beyond = "another run with the same id can undo that work")
     static final long WORK_KEPT_MILLIS = 7 * 86_400_000L;

@@ -29,7 +29,7 @@ public final class AclCheck {
     /// The length of an ACL is limited because every access to the node checks its entries. The
     /// limit also applies after each `auth` entry has been replaced by the identities of the
     /// client.
-    @Limit(of = "entries in the ACL of a ZooKeeper node")
+    @Limit(of = "entries in the ACL of a ZooKeeper node", per = Limit.Per.REQUEST)
     private static final int ENTRIES_MAX = 1_000;
 
     /// The cost, in steps of the work budget, of comparing one ACL entry with one identity. The

@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 /// changes anything. The checks are in the same order as in ZooKeeper, so clients receive the same
 /// errors.
 final class TreeWriter {
-    @Limit(of = "time to live of a node", unit = Limit.Unit.MILLISECONDS)
+    @Limit(of = "time to live of a node", per = Limit.Per.REQUEST, unit = Limit.Unit.MILLISECONDS)
     private static final long TTL_MILLIS_MAX = (1L << 40) - 1;
 
     /// The maximum number of bytes that one request writes. Each change of a node writes its ACL
     /// and its data again, so without this limit a short transaction could exhaust a member's
     /// memory.
-    @Limit(of = "data and ACLs that one ZooKeeper transaction writes", unit = Limit.Unit.BYTES)
+    @Limit(of = "data and ACLs that one ZooKeeper transaction writes", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     private static final long WRITTEN_BYTES_MAX = 16 << 20;
 
     private static final int DUE_NODES_MAX = 1_000;

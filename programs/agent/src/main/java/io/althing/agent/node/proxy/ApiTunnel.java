@@ -38,7 +38,10 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 /// tunnel has its own certificate, because that of a member need not name this address. It adds no
 /// credentials: each request carries the pod's own token.
 public final class ApiTunnel implements AutoCloseable {
-    @Limit(of = "connections of one node's pods to Kubernetes' API", beyond = "the connection is closed")
+    @Limit(
+            of = "connections of one node's pods to Kubernetes' API",
+            per = Limit.Per.CLUSTER,
+            beyond = "the connection is closed")
     private static final int CONNECTIONS_MAX = 512;
 
     /// The port that clients use for the name `kubernetes.default.svc`.

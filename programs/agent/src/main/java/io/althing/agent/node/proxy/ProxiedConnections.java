@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 /// Connects clients to backends, and copies the bytes in both directions. A connection stays open
 /// until one side closes it, even if its backend is removed from the Service.
 final class ProxiedConnections {
-    @Limit(of = "connections through the Services of one node", beyond = "the connection is closed")
+    @Limit(
+            of = "connections through the Services of one node",
+            per = Limit.Per.CLUSTER,
+            beyond = "the connection is closed")
     private static final int CONNECTIONS_MAX = 4_096;
 
     private static final int CONNECT_MILLIS = 2_000;

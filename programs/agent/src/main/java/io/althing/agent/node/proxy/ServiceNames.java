@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceNames {
     @Limit(
             of = "pods of headless Services for which one node forwards ports",
+            per = Limit.Per.CLUSTER,
             beyond = "further names do not resolve, and the Service gets an Event")
     private static final int ALIASES_MAX = 2_048;
 

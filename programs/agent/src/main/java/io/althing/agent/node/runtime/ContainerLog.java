@@ -23,6 +23,7 @@ import java.util.TreeSet;
 public final class ContainerLog {
     @Limit(
             of = "log of one run of a container",
+            per = Limit.Per.OWNER,
             unit = Limit.Unit.BYTES,
             beyond = "its older half is deleted",
             harmless = "as in Kubernetes, collect the logs that you must keep")

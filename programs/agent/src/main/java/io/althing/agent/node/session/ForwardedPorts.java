@@ -14,7 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
 /// The connections of one session to the ports of a pod. Only the ports that the pod declares can
 /// be reached, because all other ports belong to other programs of the node. Thread-safe.
 final class ForwardedPorts {
-    @Limit(of = "connections in one session of port-forward", beyond = "the client gets an error")
+    @Limit(
+            of = "connections in one session of port-forward",
+            per = Limit.Per.CONNECTION,
+            beyond = "the client gets an error")
     static final int CONNECTIONS_MAX = 128;
 
     private static final int CONNECT_MILLIS = 2_000;

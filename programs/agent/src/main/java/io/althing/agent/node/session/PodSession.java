@@ -17,7 +17,10 @@ import java.util.function.Consumer;
 /// One session of `kubectl exec` or `port-forward`. It ends when the client, the pod or the command
 /// ends, or when it has been idle for too long. Thread-safe.
 public final class PodSession {
-    @Limit(of = "time in which a session of exec or port-forward carries no data", beyond = "it is closed")
+    @Limit(
+            of = "time in which a session of exec or port-forward carries no data",
+            per = Limit.Per.CONNECTION,
+            beyond = "it is closed")
     private static final Duration IDLE_MAX = Duration.ofHours(4);
 
     /// The interval at which the connection is tested. A session that waits for a command to read

@@ -55,7 +55,7 @@ public final class AccessKeys {
     private static final int KEY_BYTES = 16;
     private static final long SKEW_MILLIS_MAX = 60_000;
 
-    @Limit(of = "stored access keys of an application", beyond = "further ones are ignored")
+    @Limit(of = "stored access keys of an application", per = Limit.Per.OWNER, beyond = "further ones are ignored")
     private static final int STORED_MAX = 16;
 
     private final Member member;

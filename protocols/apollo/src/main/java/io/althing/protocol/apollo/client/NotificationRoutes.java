@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 /// The long-poll route that notifies applications of changed namespaces. An application waits for
 /// all its namespaces with one request.
 public final class NotificationRoutes {
-    @Limit(of = "namespaces in one long poll")
+    @Limit(of = "namespaces in one long poll", per = Limit.Per.REQUEST)
     private static final int NAMESPACES_MAX = 200;
 
     private static final TypeToken<List<ApolloConfigNotification>> LIST = new TypeToken<>() {};

@@ -13,11 +13,11 @@ import java.util.function.BiPredicate;
 
 /// Parses a filter expression. `not` has the highest precedence, followed by `and`, and then `or`.
 final class ExpressionParser {
-    @Limit(of = "filter", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "filter", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     private static final int LENGTH_MAX = 8_192;
 
     /// The maximum nesting depth of parentheses and `not`.
-    @Limit(of = "nesting of a filter")
+    @Limit(of = "nesting of a filter", per = Limit.Per.REQUEST)
     private static final int DEPTH_MAX = 100;
 
     private static final int COMPARISON_STEPS = 10;

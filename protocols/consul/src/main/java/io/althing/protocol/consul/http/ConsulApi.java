@@ -19,6 +19,7 @@ public final class ConsulApi {
     /// large value could otherwise bypass the user's limit on bytes per second.
     @Limit(
             of = "value in the release of a lock that counts as a renewal",
+            per = Limit.Per.REQUEST,
             unit = Limit.Unit.BYTES,
             beyond = "it counts as any other write")
     private static final int RELEASE_BYTES_MAX = 4 << 10;

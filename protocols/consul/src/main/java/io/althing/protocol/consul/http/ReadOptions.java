@@ -18,7 +18,7 @@ import java.util.concurrent.ThreadLocalRandom;
 public record ReadOptions(long index, String hash, Duration timeout, boolean isStale, boolean isCached) {
     private static final Duration WAIT_DEFAULT = Duration.ofMinutes(5);
 
-    @Limit(of = "wait of a blocking query", beyond = "the query returns earlier")
+    @Limit(of = "wait of a blocking query", per = Limit.Per.REQUEST, beyond = "the query returns earlier")
     private static final Duration WAIT_MAX = Duration.ofMinutes(10);
 
     /// A random jitter of up to 1/16 is added to each wait, so that waits that began together do

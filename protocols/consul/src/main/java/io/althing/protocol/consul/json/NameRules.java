@@ -5,7 +5,7 @@ import io.althing.store.data.Limit;
 
 /// Checks the names that clients choose.
 public final class NameRules {
-    @Limit(of = "name or ID", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "name or ID", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     private static final int CHARACTERS_MAX = 255;
 
     private NameRules() {}

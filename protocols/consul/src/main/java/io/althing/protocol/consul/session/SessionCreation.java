@@ -31,12 +31,12 @@ import java.util.function.UnaryOperator;
 final class SessionCreation {
     private static final Duration LOCK_DELAY_DEFAULT = Duration.ofSeconds(15);
 
-    @Limit(of = "lock delay of a session", beyond = "it is shortened, as in Consul")
+    @Limit(of = "lock delay of a session", per = Limit.Per.REQUEST, beyond = "it is shortened, as in Consul")
     private static final Duration LOCK_DELAY_MAX = Duration.ofSeconds(60);
 
     private static final Duration TTL_MIN = Duration.ofSeconds(10);
 
-    @Limit(of = "time to live of a session")
+    @Limit(of = "time to live of a session", per = Limit.Per.REQUEST)
     private static final Duration TTL_MAX = Duration.ofHours(24);
 
     /// As in Consul, a numeric `LockDelay` below this value means seconds. Other numbers mean

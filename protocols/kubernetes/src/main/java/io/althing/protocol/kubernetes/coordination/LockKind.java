@@ -32,6 +32,7 @@ record LockKind(ApiResource type, ResourceType resourceType) implements Resource
 
     @Limit(
             of = "holders, and waiting owners, in one Lock or Election of kubectl",
+            per = Limit.Per.REQUEST,
             beyond = "further ones are only counted")
     private static final int OWNERS_MAX = 20;
 

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class LockWatch implements ObjectWatch, ChangeFeed.Listener {
     @Limit(
             of = "changed locks that a watch of kubectl has not received",
+            per = Limit.Per.CONNECTION,
             beyond = "status 410, and the client lists again")
     private static final int CHANGED_MAX = 10_000;
 

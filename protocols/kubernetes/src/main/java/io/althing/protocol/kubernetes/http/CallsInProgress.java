@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 public final class CallsInProgress {
     @Limit(
             of = "requests of Kubernetes' API in progress at a member, without watches",
+            per = Limit.Per.CLUSTER,
             beyond = "status 429; the last eighth is for users who have few")
     private static final int REQUESTS_MAX = 1_024;
 

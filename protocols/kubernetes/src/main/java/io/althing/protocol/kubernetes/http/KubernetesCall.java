@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class KubernetesCall {
     @Limit(
             of = "warnings in one response of Kubernetes' API",
+            per = Limit.Per.REQUEST,
             unit = Limit.Unit.BYTES,
             beyond = "further ones are left out")
     private static final int WARNING_BYTES_MAX = 4 << 10;

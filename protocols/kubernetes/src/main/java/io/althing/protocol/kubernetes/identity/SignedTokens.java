@@ -37,7 +37,7 @@ public final class SignedTokens {
     /// The audience of the tokens that this API accepts.
     static final String AUDIENCE = "https://kubernetes.default.svc";
 
-    @Limit(of = "life of a token for Kubernetes' API", unit = Limit.Unit.SECONDS)
+    @Limit(of = "life of a token for Kubernetes' API", per = Limit.Per.REQUEST, unit = Limit.Unit.SECONDS)
     public static final long LIFE_SECONDS_MAX = 365 * 24 * 3600;
 
     private static final String ALGORITHM = "HmacSHA256";

@@ -41,7 +41,7 @@ public final class PodSessions {
     private static final String ADMISSION = "admissionregistration.k8s.io";
     private static final List<String> CHANNELS = List.of("v5.channel.k8s.io", "v4.channel.k8s.io");
 
-    @Limit(of = "ports in one request of port-forward", beyond = "refused")
+    @Limit(of = "ports in one request of port-forward", per = Limit.Per.REQUEST, beyond = "refused")
     private static final int PORTS_MAX = 32;
 
     private final ProtocolContext context;

@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 public final class CollectionReads {
     @Limit(
             of = "time of a Kubernetes watch",
+            per = Limit.Per.REQUEST,
             unit = Limit.Unit.SECONDS,
             beyond = "it ends, and the client opens another")
     private static final long WATCH_SECONDS_MAX = 3_600;

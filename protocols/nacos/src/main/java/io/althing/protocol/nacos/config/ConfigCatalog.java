@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// Lists configuration files, their histories and tenants in Nacos' terms. A tenant is a Nacos
 /// namespace. The lists omit files that the caller may not read, and secrets stay encrypted.
 public record ConfigCatalog(NacosConfigs configs) {
-    @Limit(of = "files of one page or export, as JSON", unit = Limit.Unit.BYTES)
+    @Limit(of = "files of one page or export, as JSON", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     private static final int JSON_BYTES_MAX = 16 << 20;
 
     /// The reserved group of the file that stores the name and description of a tenant. It cannot

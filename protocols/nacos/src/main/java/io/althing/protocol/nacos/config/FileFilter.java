@@ -23,7 +23,7 @@ public record FileFilter(
         Set<String> types,
         Set<String> ids) {
     /// Limits the length of a pattern, which bounds the time that matching a text takes.
-    @Limit(of = "pattern of a search", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "pattern of a search", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     private static final int PATTERN_LENGTH_MAX = 256;
 
     public FileFilter {

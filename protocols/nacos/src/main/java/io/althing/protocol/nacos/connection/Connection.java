@@ -26,7 +26,11 @@ import org.jspecify.annotations.Nullable;
 public final class Connection {
     /// The time that a client has to acknowledge a push. A client that takes longer is stuck or has
     /// lost the push, so it is made to reconnect.
-    @Limit(of = "time to acknowledge a push", unit = Limit.Unit.SECONDS, beyond = "the connection is closed")
+    @Limit(
+            of = "time to acknowledge a push",
+            per = Limit.Per.CONNECTION,
+            unit = Limit.Unit.SECONDS,
+            beyond = "the connection is closed")
     private static final long ACKNOWLEDGE_SECONDS_MAX = 30;
 
     private final String id;

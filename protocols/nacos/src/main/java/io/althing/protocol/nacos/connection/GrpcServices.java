@@ -60,7 +60,11 @@ public final class GrpcServices {
     private static final Map<String, Boolean> ABILITIES =
             Map.of(AbilityKey.SERVER_PERSISTENT_INSTANCE_BY_GRPC.getName(), true);
 
-    @Limit(of = "description of a Nacos client, with its labels", unit = Limit.Unit.BYTES, beyond = "its stream ends")
+    @Limit(
+            of = "description of a Nacos client, with its labels",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.BYTES,
+            beyond = "its stream ends")
     private static final int SETUP_BYTES_MAX = 8 << 10;
 
     private final Member member;

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 public final class Subscriptions<K> {
     /// The maximum number of subscriptions of one connection. Nacos' clients open another
     /// connection for every 3,000 files.
-    @Limit(of = "subscriptions of a connection")
+    @Limit(of = "subscriptions of a connection", per = Limit.Per.CONNECTION)
     public static final int MAX = 10_000;
 
     @GuardedBy("this")

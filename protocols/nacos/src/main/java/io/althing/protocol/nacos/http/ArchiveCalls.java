@@ -26,11 +26,12 @@ import java.util.stream.Stream;
 
 /// Exports and imports configuration as ZIP archives, in the format of Nacos' console.
 final class ArchiveCalls {
-    @Limit(of = "unpacked archive of an import", unit = Limit.Unit.BYTES)
+    @Limit(of = "unpacked archive of an import", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     private static final int UNPACKED_BYTES_MAX = 16 << 20;
 
     @Limit(
             of = "imports and exports that wait at one member",
+            per = Limit.Per.CLUSTER,
             beyond = "try later; the last eighth is for users who have few")
     private static final int WAITING_MAX = 64;
 

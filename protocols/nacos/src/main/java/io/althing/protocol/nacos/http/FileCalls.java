@@ -35,7 +35,11 @@ record FileCalls(NacosConfigs configs, ConfigPolls polls, SearchCalls lists, Arc
 
     private static final String LINE = "\u0001";
 
-    @Limit(of = "wait of a listener with HTTP", unit = Limit.Unit.MILLISECONDS, beyond = "it gets an empty response")
+    @Limit(
+            of = "wait of a listener with HTTP",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.MILLISECONDS,
+            beyond = "it gets an empty response")
     private static final int WAIT_MILLIS_MAX = 120_000;
 
     /// How long before the client's timeout the server responds, so that the response arrives in

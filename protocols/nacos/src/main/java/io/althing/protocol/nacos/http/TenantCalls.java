@@ -22,7 +22,7 @@ record TenantCalls(ConfigCatalog catalog, Naming naming) {
     private static final String V2 = "/v2/console/namespace";
     private static final String V3 = "/v3/admin/core/namespace";
 
-    @Limit(of = "name and description of a namespace", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "name and description of a namespace", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     private static final int TEXT_LENGTH_MAX = 256;
 
     /// Nacos' numbers for the kinds of namespaces.

@@ -36,6 +36,7 @@ import java.util.function.Predicate;
 public final class Naming {
     @Limit(
             of = "time that an instance outlives its last heartbeat",
+            per = Limit.Per.REQUEST,
             unit = Limit.Unit.SECONDS,
             beyond = "it is removed")
     private static final long TTL_SECONDS_MAX = 3_600;

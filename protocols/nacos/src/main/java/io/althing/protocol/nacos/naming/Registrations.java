@@ -54,7 +54,7 @@ final class Registrations implements AutoCloseable {
     /// A client that is silent for this long is probed. Healthy clients send something every 5 s.
     private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
 
-    @Limit(of = "services that one connection of Nacos registers")
+    @Limit(of = "services that one connection of Nacos registers", per = Limit.Per.CONNECTION)
     private static final int SERVICES_MAX = 50_000;
 
     private static final int LEASES_PER_RENEWAL_MAX = 1_000;

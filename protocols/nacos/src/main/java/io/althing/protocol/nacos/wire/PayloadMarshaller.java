@@ -40,7 +40,7 @@ public final class PayloadMarshaller implements MethodDescriptor.Marshaller<Payl
 
     /// The maximum number of fields in one message, where each header counts as a field. Clients
     /// send about ten headers.
-    @Limit(of = "headers of a request of Nacos over gRPC")
+    @Limit(of = "headers of a request of Nacos over gRPC", per = Limit.Per.REQUEST)
     private static final int FIELDS_MAX = 256;
 
     @Override

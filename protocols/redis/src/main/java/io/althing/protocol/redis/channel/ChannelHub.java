@@ -32,6 +32,7 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
     /// this member wait while patterns are matched.
     @Limit(
             of = "steps to compare the patterns of one user with the messages that arrive together",
+            per = Limit.Per.OWNER,
             beyond = "its subscribers with patterns are disconnected")
     private static final long USER_STEPS_MAX = 5_000_000;
 

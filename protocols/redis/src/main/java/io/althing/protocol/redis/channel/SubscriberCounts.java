@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 public final class SubscriberCounts {
     @Limit(
             of = "subscriptions that a script or a transaction can count, with 16 bytes added to each name",
+            per = Limit.Per.CLUSTER,
             unit = Limit.Unit.BYTES,
             beyond = "PUBLISH does not count the others; channels that the commands name come first")
     public static final int BYTES_MAX = 4 << 10;

@@ -34,18 +34,22 @@ import java.util.stream.Stream;
 /// Manages the channel and pattern subscriptions of one connection. Use it only on the connection's
 /// event loop. The methods of [ChannelHub.Receiver] may be called on any thread.
 final class ChannelSubscriptions implements ChannelHub.Receiver {
-    @Limit(of = "names of the channels of a connection, each counted with 128 bytes more", unit = Limit.Unit.BYTES)
+    @Limit(
+            of = "names of the channels of a connection, each counted with 128 bytes more",
+            per = Limit.Per.CONNECTION,
+            unit = Limit.Unit.BYTES)
     private static final int NAME_BYTES_MAX = 2 << 20;
 
     private static final int ENTRY_BYTES = 128;
 
     /// The most patterns of one connection. The limit is low because every message is matched
     /// against every pattern.
-    @Limit(of = "patterns of a connection")
+    @Limit(of = "patterns of a connection", per = Limit.Per.CONNECTION)
     private static final int PATTERNS_MAX = 100;
 
     @Limit(
             of = "messages that wait to be sent to the subscribers at one member",
+            per = Limit.Per.CLUSTER,
             beyond = "subscribers for which more than 100 wait are disconnected")
     private static final int ALL_QUEUED_MAX = 200_000;
 

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyTracking {
     @Limit(
             of = "keys that CLIENT TRACKING follows for a connection",
+            per = Limit.Per.CONNECTION,
             beyond = "the oldest key is invalidated",
             harmless = "the client reads it again")
     private static final int KEYS_MAX = 10_000;

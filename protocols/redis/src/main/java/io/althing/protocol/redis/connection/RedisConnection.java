@@ -37,18 +37,26 @@ import org.jspecify.annotations.Nullable;
 /// while one group of commands is executed form the next group. Use this class only on the
 /// connection's event loop, except for the methods marked thread-safe.
 public final class RedisConnection extends ChannelInboundHandlerAdapter {
-    @Limit(of = "commands of a connection that share a log entry", beyond = "the others share the next one")
+    @Limit(
+            of = "commands of a connection that share a log entry",
+            per = Limit.Per.CONNECTION,
+            beyond = "the others share the next one")
     static final int GROUP_COMMANDS_MAX = 256;
 
     private static final int GROUP_BYTES_MAX = 64 << 10;
 
     @Limit(
             of = "commands of a connection that wait for their turn",
+            per = Limit.Per.CONNECTION,
             unit = Limit.Unit.BYTES,
             beyond = "the connection is not read")
     private static final int WAITING_BYTES_MAX = 256 << 10;
 
-    @Limit(of = "messages that a subscriber has not read", unit = Limit.Unit.BYTES, beyond = "the connection is closed")
+    @Limit(
+            of = "messages that a subscriber has not read",
+            per = Limit.Per.CONNECTION,
+            unit = Limit.Unit.BYTES,
+            beyond = "the connection is closed")
     private static final int UNREAD_BYTES_MAX = 8 << 20;
 
     private final RedisEnvironment environment;

@@ -22,11 +22,12 @@ public final class RespDecoder extends ByteToMessageDecoder {
     /// key.
     @Limit(
             of = "command, or all commands of a transaction",
+            per = Limit.Per.REQUEST,
             unit = Limit.Unit.BYTES,
             beyond = "an error; a single command closes the connection")
     public static final int REQUEST_BYTES_MAX = (1 << 20) + (64 << 10);
 
-    @Limit(of = "inline command", unit = Limit.Unit.BYTES, beyond = "the connection is closed")
+    @Limit(of = "inline command", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES, beyond = "the connection is closed")
     private static final int LINE_BYTES_MAX = 64 << 10;
 
     private static final int HEADER_BYTES_MAX = 24;

@@ -27,7 +27,11 @@ import java.util.stream.Stream;
 public final class ClassicBroker {
     /// A connection that is silent for this long is closed. Healthy clients send a heartbeat every
     /// 30 s.
-    @Limit(of = "idle connection of a classic client", unit = Limit.Unit.SECONDS, beyond = "it is closed")
+    @Limit(
+            of = "idle connection of a classic client",
+            per = Limit.Per.CONNECTION,
+            unit = Limit.Unit.SECONDS,
+            beyond = "it is closed")
     private static final int IDLE_SECONDS_MAX = 120;
 
     final ProtocolContext context;

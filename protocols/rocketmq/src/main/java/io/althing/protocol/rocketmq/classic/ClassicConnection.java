@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// thread that may block, because checking signatures and decompressing take milliseconds.
 /// Responses may be sent in any order.
 final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame> {
-    @Limit(of = "open requests of a classic client")
+    @Limit(of = "open requests of a classic client", per = Limit.Per.CONNECTION)
     private static final int OPEN_MAX = 20_000;
 
     /// The estimated memory of an open request, excluding its strings and its body.

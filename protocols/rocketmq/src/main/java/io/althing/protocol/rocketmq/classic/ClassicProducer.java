@@ -26,7 +26,7 @@ record ClassicProducer(String group, Caller caller, ClassicConnection connection
         implements ConnectedProducers.Producer {
     private static final String TRANSACTION = "classic-";
 
-    @Limit(of = "producer groups, and consumer groups, of a classic client")
+    @Limit(of = "producer groups, and consumer groups, of a classic client", per = Limit.Per.CONNECTION)
     static final int GROUPS_MAX = 1_000;
 
     /// The estimated memory of one registered producer.

@@ -24,7 +24,10 @@ import java.util.concurrent.CompletableFuture;
 /// Handles the requests that find messages by key, by the id that the producer has assigned, and by
 /// the id that the broker has assigned.
 final class ClassicSearches {
-    @Limit(of = "results of a search of RocketMQ's classic clients", beyond = "the others are left out")
+    @Limit(
+            of = "results of a search of RocketMQ's classic clients",
+            per = Limit.Per.REQUEST,
+            beyond = "the others are left out")
     private static final int FOUND_MAX = 64;
 
     private static final int BODY_BYTES_MAX = 4 << 20;

@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
 final class MqadminTopics {
     /// The maximum length of a list. RocketMQ's protocol has no paging, so a list must fit into one
     /// response.
-    @Limit(of = "topics or groups in a list of mqadmin")
+    @Limit(of = "topics or groups in a list of mqadmin", per = Limit.Per.REQUEST)
     private static final int LISTED_MAX = 50_000;
 
     private static final int PAGE = 1_000;

@@ -21,6 +21,7 @@ public final class ConnectedClient {
     /// The attempt id of a receive request, and the id of the delivery that answered it.
     @Limit(
             of = "topics that a member remembers for one gRPC client of RocketMQ",
+            per = Limit.Per.CONNECTION,
             beyond = "the least recently used is forgotten",
             harmless = "as after a reconnection, the client names it again")
     static final int TOPICS_MAX = 10_000;

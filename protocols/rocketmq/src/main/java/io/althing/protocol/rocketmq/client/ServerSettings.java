@@ -31,7 +31,7 @@ public final class ServerSettings {
     public static final int POLLING_MILLIS = 20_000;
 
     /// The longest time for which a consumer can hide a message from others: 12 hours.
-    @Limit(of = "time for which a consumer hides a message", unit = Limit.Unit.MILLISECONDS)
+    @Limit(of = "time for which a consumer hides a message", per = Limit.Per.REQUEST, unit = Limit.Unit.MILLISECONDS)
     public static final long INVISIBLE_MILLIS_MAX = 43_200_000;
 
     /// The longest retry delay of a new group. With delays that double up to this value, 16 retries

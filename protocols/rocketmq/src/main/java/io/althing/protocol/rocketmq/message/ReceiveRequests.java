@@ -45,13 +45,17 @@ public final class ReceiveRequests {
     private static final int BYTES_MAX = 2 << 20;
 
     /// The maximum number of messages in one response, which is the same as in RocketMQ.
-    @Limit(of = "messages in one response", beyond = "the response is shorter")
+    @Limit(of = "messages in one response", per = Limit.Per.REQUEST, beyond = "the response is shorter")
     private static final int MESSAGES_MAX = 32;
 
     /// How long a push consumer can keep a message while it is connected.
     private static final long PUSH_MILLIS_MAX = Duration.ofHours(3).toMillis();
 
-    @Limit(of = "wait for messages in one call", unit = Limit.Unit.MILLISECONDS, beyond = "the call returns earlier")
+    @Limit(
+            of = "wait for messages in one call",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.MILLISECONDS,
+            beyond = "the call returns earlier")
     private static final long POLLING_MILLIS_MAX = Duration.ofMinutes(1).toMillis();
 
     /// How long before the request's deadline the wait ends, so that the response arrives in time.

@@ -19,10 +19,18 @@ import java.util.TreeMap;
 public final class RemotingCodec extends ByteToMessageDecoder {
     /// The maximum size of a frame. It allows for the largest message, and as much again for the
     /// data that is sent with it.
-    @Limit(of = "request of a classic client", unit = Limit.Unit.BYTES, beyond = "the connection is closed")
+    @Limit(
+            of = "request of a classic client",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.BYTES,
+            beyond = "the connection is closed")
     private static final int FRAME_BYTES_MAX = 8 << 20;
 
-    @Limit(of = "header of a request of a classic client", unit = Limit.Unit.BYTES, beyond = "the connection is closed")
+    @Limit(
+            of = "header of a request of a classic client",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.BYTES,
+            beyond = "the connection is closed")
     private static final int HEADER_BYTES_MAX = 128 << 10;
 
     private static final List<String> LANGUAGES =

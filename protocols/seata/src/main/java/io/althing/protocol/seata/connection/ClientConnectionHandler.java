@@ -42,12 +42,12 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
     private static final LogThrottle LOG_THROTTLE = new LogThrottle();
 
     /// When this many requests await their response, the member stops reading from the connection.
-    @Limit(of = "requests of a connection under way", beyond = "the connection is not read")
+    @Limit(of = "requests of a connection under way", per = Limit.Per.CONNECTION, beyond = "the connection is not read")
     private static final int REQUESTS_MAX = 1_000;
 
     /// The most resources that one connection may register. Their names stay in memory until the
     /// client disconnects.
-    @Limit(of = "resources of a connection", beyond = "the connection is closed")
+    @Limit(of = "resources of a connection", per = Limit.Per.CONNECTION, beyond = "the connection is closed")
     private static final int RESOURCES_MAX = 10_000;
 
     private final SeataEnvironment environment;

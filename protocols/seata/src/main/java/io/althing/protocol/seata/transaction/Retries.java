@@ -13,7 +13,11 @@ import java.util.function.Supplier;
 /// Retries requests inside the member. Seata's protocol has no response that means "try later", and
 /// its clients fail the application's transaction after any error. Thread-safe.
 record Retries(Executor executor) {
-    @Limit(of = "wait of a Seata request while the member is overloaded", unit = SECONDS, beyond = "the request fails")
+    @Limit(
+            of = "wait of a Seata request while the member is overloaded",
+            per = Limit.Per.REQUEST,
+            unit = SECONDS,
+            beyond = "the request fails")
     private static final long OVERLOADED_SECONDS_MAX = 5;
 
     private static final long PAUSE_MILLIS = 250;

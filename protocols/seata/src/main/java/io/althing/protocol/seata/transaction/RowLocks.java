@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Computes the lock names of the database rows that a branch changes.
 final class RowLocks {
-    @Limit(of = "rows that one branch of Seata locks or asks for")
+    @Limit(of = "rows that one branch of Seata locks or asks for", per = Limit.Per.REQUEST)
     private static final int ROWS_MAX = 100_000;
 
     private RowLocks() {}

@@ -11,7 +11,7 @@ import java.util.List;
 /// the connection. The exception's message is logged.
 public final class SeataFrameDecoder extends ByteToMessageDecoder {
     /// The largest frame that is accepted. Seata's server has the same limit.
-    @Limit(of = "request", unit = Limit.Unit.BYTES, beyond = "the connection is closed")
+    @Limit(of = "request", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES, beyond = "the connection is closed")
     static final int FRAME_BYTES_MAX = 8 << 20;
 
     private static final Frame.Type[] TYPES = Frame.Type.values();

@@ -21,7 +21,11 @@ import org.jspecify.annotations.Nullable;
 /// Holds the logins of one connection. These are ZooKeeper identities, which node ACLs check, and
 /// users of the cluster, whose roles are checked. A request must pass both checks.
 final class Credentials {
-    @Limit(of = "identities of a connection", unit = Limit.Unit.BYTES, beyond = "the login fails")
+    @Limit(
+            of = "identities of a connection",
+            per = Limit.Per.CONNECTION,
+            unit = Limit.Unit.BYTES,
+            beyond = "the login fails")
     private static final int BYTES_MAX = 8 << 10;
 
     private final Member member;

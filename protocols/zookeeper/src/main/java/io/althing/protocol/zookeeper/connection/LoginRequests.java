@@ -35,6 +35,7 @@ final class LoginRequests {
 
     @Limit(
             of = "wait of a digest after wrong passwords from its address",
+            per = Limit.Per.CONNECTION,
             unit = Limit.Unit.MILLISECONDS,
             beyond = "the connection is closed")
     private static final int WAIT_MILLIS_MAX = 10_000;

@@ -89,11 +89,12 @@ final class ReadRequests {
     /// The most bytes of node data and child names in the response to one `multiRead`. A name
     /// counts with its overhead, because a short name takes far more memory and time than its
     /// length.
-    @Limit(of = "nodes in the response to one `multiRead`", unit = Limit.Unit.BYTES)
+    @Limit(of = "nodes in the response to one `multiRead`", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     private static final long TOGETHER_BYTES_MAX = 16 << 20;
 
     @Limit(
             of = "names in one list of children, with 40 more bytes for each",
+            per = Limit.Per.REQUEST,
             unit = Limit.Unit.BYTES,
             beyond = "`MARSHALLINGERROR`")
     private static final long CHILDREN_BYTES_MAX = 32 << 20;

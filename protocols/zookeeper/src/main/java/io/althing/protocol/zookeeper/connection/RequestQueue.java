@@ -11,7 +11,7 @@ import java.util.Objects;
 /// A first-in, first-out queue of the unprocessed requests of one connection.
 final class RequestQueue {
     /// When this many requests are queued, the member stops reading from the connection.
-    @Limit(of = "requests of a connection under way", beyond = "the connection is not read")
+    @Limit(of = "requests of a connection under way", per = Limit.Per.CONNECTION, beyond = "the connection is not read")
     private static final int COUNT_MAX = 1_000;
 
     private static final long BYTES_MAX = 4 << 20;

@@ -35,13 +35,21 @@ import org.apache.zookeeper.proto.GetSASLRequest;
 /// connection are applied on this member.
 final class SessionConnection extends SimpleChannelInboundHandler<Object> {
     /// A client that does not read its events is disconnected when so many bytes wait for it.
-    @Limit(of = "events that a client has not read", unit = Limit.Unit.BYTES, beyond = "the connection is closed")
+    @Limit(
+            of = "events that a client has not read",
+            per = Limit.Per.CONNECTION,
+            unit = Limit.Unit.BYTES,
+            beyond = "the connection is closed")
     private static final long UNREAD_BYTES_MAX = 16 << 20;
 
     private static final long RETRY_MILLIS = 20;
 
     /// A connection that has no session after this time is closed.
-    @Limit(of = "time until a connection has a session", unit = Limit.Unit.SECONDS, beyond = "the connection is closed")
+    @Limit(
+            of = "time until a connection has a session",
+            per = Limit.Per.CONNECTION,
+            unit = Limit.Unit.SECONDS,
+            beyond = "the connection is closed")
     private static final long CONNECT_SECONDS_MAX = 10;
 
     /// How long a client has to read its last responses before a closing connection is dropped.

@@ -38,7 +38,10 @@ public final class WatchTable {
     /// The most watches that one task removes, so that other connections do not have to wait.
     private static final int REMOVED_AT_ONCE = 10_000;
 
-    @Limit(of = "changes of the tree while one read waits for the disk", beyond = "the connection is closed")
+    @Limit(
+            of = "changes of the tree while one read waits for the disk",
+            per = Limit.Per.CLUSTER,
+            beyond = "the connection is closed")
     private static final int DEFERRED_MAX = 200_000;
 
     private final Executor eventLoop;

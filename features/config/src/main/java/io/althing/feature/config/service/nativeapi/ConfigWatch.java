@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// is ready. So nothing is buffered for a slow client, which receives the latest state when it
 /// reads again.
 final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
-    @Limit(of = "namespaces in one watch")
+    @Limit(of = "namespaces in one watch", per = Limit.Per.REQUEST)
     private static final int NAMESPACES_MAX = 100;
 
     private final ConfigAccess access;

@@ -40,7 +40,7 @@ public final class SpringCloudConfig {
 
     private static final String NO_FILES = "files are not served here: use `ctl config render`";
 
-    @Limit(of = "namespaces in one request of Spring Cloud Config")
+    @Limit(of = "namespaces in one request of Spring Cloud Config", per = Limit.Per.REQUEST)
     private static final int NAMESPACES_MAX = 50;
 
     private final ConfigAccess access;

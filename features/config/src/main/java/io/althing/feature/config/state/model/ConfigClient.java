@@ -18,7 +18,7 @@ public record ConfigClient(String id, String ip, String zone, SortedSet<String> 
 
     /// The length is limited because the description is replicated with each report, and every
     /// client that may read a file can send reports.
-    @Limit(of = "description of a client", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "description of a client", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     public static final int LENGTH_MAX = 2_048;
 
     public ConfigClient {

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /// @param labels metadata that protocols store with the text, such as Nacos' `encryptedDataKey`
 public record NamespaceFile(FileFormat format, String text, SortedMap<String, String> labels) implements Validated {
     /// The length is limited because a request must fit into one log entry.
-    @Limit(of = "configuration file", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "configuration file", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     public static final int TEXT_LENGTH_MAX = 1 << 20;
 
     public NamespaceFile {

@@ -19,7 +19,7 @@ public record NamespaceId(String organisation, String application, String enviro
     /// The name of the organisation, environment or cluster when a request does not specify it.
     public static final String DEFAULT = "default";
 
-    @Limit(of = "each part of the name of a namespace", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "each part of the name of a namespace", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     private static final int NAME_LENGTH_MAX = 256;
 
     /// Validates the names from a request, and returns the namespace.

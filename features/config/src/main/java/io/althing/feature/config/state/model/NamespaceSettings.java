@@ -23,6 +23,7 @@ public record NamespaceSettings(
         implements Validated {
     @Limit(
             of = "releases of a namespace, unless its settings say otherwise",
+            per = Limit.Per.OWNER,
             beyond = "the oldest is deleted",
             harmless = "the audit log keeps who made it")
     private static final int RELEASES_KEPT_DEFAULT = 1_000;
@@ -31,7 +32,7 @@ public record NamespaceSettings(
     public static final NamespaceSettings DEFAULT =
             new NamespaceSettings("", false, null, 0, RELEASES_KEPT_DEFAULT, "");
 
-    @Limit(of = "JSON Schema of a namespace", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "JSON Schema of a namespace", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     private static final int TEXT_LENGTH_MAX = 64 << 10;
 
     /// Returns whether the settings affect clients or future releases while the namespace has no

@@ -13,7 +13,7 @@ import java.util.UUID;
 public record AclLinks(List<UUID> policies, List<UUID> roles, List<AclIdentity> identities) implements Validated {
     public static final AclLinks NONE = new AclLinks(List.of(), List.of(), List.of());
 
-    @Limit(of = "policies, roles and identities of an ACL token or role")
+    @Limit(of = "policies, roles and identities of an ACL token or role", per = Limit.Per.OWNER)
     private static final int LINKS_MAX = 256;
 
     private static final int NAME_BYTES = 16;

@@ -16,7 +16,7 @@ import java.util.UUID;
 public record AclPolicy(
         UUID id, String name, String description, String text, List<String> datacenters, List<AclRule> rules)
         implements Validated {
-    @Limit(of = "rules of an ACL policy", unit = Limit.Unit.BYTES)
+    @Limit(of = "rules of an ACL policy", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     private static final int BYTES_MAX = 256 << 10;
 
     public static final AclPolicy MANAGEMENT = builtIn(1, "global-management", Disposition.WRITE, "unlimited access");

@@ -12,7 +12,7 @@ import java.util.Set;
 final class SelectorValidation {
     /// The maximum number of labels and values in a selector. It is limited because controllers
     /// match each selector of a namespace against each pod in it.
-    @Limit(of = "labels and values in the selector of a Kubernetes object")
+    @Limit(of = "labels and values in the selector of a Kubernetes object", per = Limit.Per.REQUEST)
     private static final int TERMS_MAX = 500;
 
     private SelectorValidation() {}

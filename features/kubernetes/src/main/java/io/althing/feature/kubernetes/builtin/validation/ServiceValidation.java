@@ -13,7 +13,7 @@ import java.util.Set;
 final class ServiceValidation {
     /// Ports are limited, because the work of controllers and nodes grows with ports times
     /// endpoints.
-    @Limit(of = "ports of a Kubernetes Service, and of its endpoints")
+    @Limit(of = "ports of a Kubernetes Service, and of its endpoints", per = Limit.Per.REQUEST)
     private static final int PORTS_MAX = 250;
 
     private ServiceValidation() {}

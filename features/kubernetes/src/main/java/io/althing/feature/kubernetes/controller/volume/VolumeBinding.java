@@ -36,6 +36,7 @@ public final class VolumeBinding {
 
     @Limit(
             of = "unclaimed PersistentVolumes that are compared with one claim",
+            per = Limit.Per.CLUSTER,
             beyond = "the others are used only if the claim names them")
     private static final int CANDIDATES_MAX = 1_000;
 

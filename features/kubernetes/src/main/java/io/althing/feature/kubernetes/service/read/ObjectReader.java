@@ -36,7 +36,10 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
     private static final int PART_OBJECTS = 256;
     private static final int PART_BYTES = 256 << 10;
 
-    @Limit(of = "changes in one page of a Kubernetes object's history", beyond = "the client asks for the earlier ones")
+    @Limit(
+            of = "changes in one page of a Kubernetes object's history",
+            per = Limit.Per.REQUEST,
+            beyond = "the client asks for the earlier ones")
     private static final int HISTORY_MAX = 1_000;
 
     private static final int HISTORY_BYTES = 2 << 20;

@@ -30,10 +30,13 @@ import java.util.function.Consumer;
 /// Converts objects to and from their stored form. That form is JSON that begins with `apiVersion`,
 /// `kind` and `metadata`, so a read can insert the `resourceVersion` without parsing. Thread-safe.
 public final class ObjectCodec {
-    @Limit(of = "Kubernetes object as JSON", unit = Limit.Unit.BYTES)
+    @Limit(of = "Kubernetes object as JSON", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     static final int OBJECT_BYTES_MAX = 3 << 19;
 
-    @Limit(of = "memory of one Kubernetes object; a value counts 100 bytes", unit = Limit.Unit.BYTES)
+    @Limit(
+            of = "memory of one Kubernetes object; a value counts 100 bytes",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.BYTES)
     public static final int MEMORY_BYTES_MAX = 16 << 20;
 
     /// The assumed ratio of heap size to stored size for an encrypted object, whose values cannot

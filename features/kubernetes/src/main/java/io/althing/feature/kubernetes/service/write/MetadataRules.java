@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Sets and validates the `metadata` of objects. These rules are the same for all kinds.
 final class MetadataRules {
-    @Limit(of = "annotations of a Kubernetes object", unit = Limit.Unit.BYTES)
+    @Limit(of = "annotations of a Kubernetes object", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     private static final int ANNOTATIONS_BYTES_MAX = 256 << 10;
 
     /// The maximum number of owner references of an object, and also of its finalizers. For each
     /// reference, the garbage collector reads an owner with its own lists, so long lists would make
     /// it slow.
-    @Limit(of = "owners of a Kubernetes object, and its finalizers")
+    @Limit(of = "owners of a Kubernetes object, and its finalizers", per = Limit.Per.REQUEST)
     private static final int REFERENCES_MAX = 250;
 
     /// The metadata fields that only the server may set.

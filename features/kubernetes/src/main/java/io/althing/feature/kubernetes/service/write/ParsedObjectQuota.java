@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ParsedObjectQuota {
     @Limit(
             of = "memory of one pod, workload, Service, Lease or role of Kubernetes; a value counts 100 bytes",
+            per = Limit.Per.REQUEST,
             unit = Limit.Unit.BYTES)
     private static final int OBJECT_BYTES_MAX = 4 << 20;
 

@@ -33,7 +33,10 @@ record WriteLoop(
         String namespace,
         String name,
         Function<WriteTarget, CompletableFuture<PlannedWrite>> compute) {
-    @Limit(of = "attempts of a write to a Kubernetes object that other writes keep changing", beyond = "409 Conflict")
+    @Limit(
+            of = "attempts of a write to a Kubernetes object that other writes keep changing",
+            per = Limit.Per.REQUEST,
+            beyond = "409 Conflict")
     private static final int ATTEMPTS_MAX = 200;
 
     /// The state that one attempt has read.

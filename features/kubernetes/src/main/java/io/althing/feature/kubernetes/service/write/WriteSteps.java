@@ -41,7 +41,7 @@ record WriteSteps(
         UserInfo user,
         WriteOptions options,
         WriteTarget target) {
-    @Limit(of = "life of a Kubernetes Event after its last change", beyond = "it is deleted")
+    @Limit(of = "life of a Kubernetes Event after its last change", per = Limit.Per.OWNER, beyond = "it is deleted")
     private static final Duration EVENT_LIFE = Duration.ofHours(1);
 
     private static final int CAUSES_MAX = 100;

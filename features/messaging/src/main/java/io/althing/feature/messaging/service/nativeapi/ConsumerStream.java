@@ -43,10 +43,16 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     private static final long EXPIRES_MILLIS = 300_000;
     private static final long SETTLE_AGAIN_MILLIS = 500;
 
-    @Limit(of = "attempts to store a consumer's acknowledgements, two a second", beyond = "its stream ends")
+    @Limit(
+            of = "attempts to store a consumer's acknowledgements, two a second",
+            per = Limit.Per.CONNECTION,
+            beyond = "its stream ends")
     private static final int SETTLE_ATTEMPTS_MAX = 60;
 
-    @Limit(of = "requests with acknowledgements of one consumer under way", beyond = "its stream ends")
+    @Limit(
+            of = "requests with acknowledgements of one consumer under way",
+            per = Limit.Per.CONNECTION,
+            beyond = "its stream ends")
     private static final int SETTLEMENTS_MAX = 100;
 
     /// The estimated memory of a settlement request with the maximum number of handles.

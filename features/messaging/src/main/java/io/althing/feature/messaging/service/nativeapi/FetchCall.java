@@ -19,12 +19,16 @@ import java.util.concurrent.atomic.AtomicLong;
 final class FetchCall {
     private static final int MESSAGES = 500;
 
-    @Limit(of = "messages in one fetch", beyond = "the response is shorter")
+    @Limit(of = "messages in one fetch", per = Limit.Per.REQUEST, beyond = "the response is shorter")
     private static final int MESSAGES_MAX = 1_000;
 
     private static final int BYTES = 1 << 20;
 
-    @Limit(of = "messages in one fetch", unit = Limit.Unit.BYTES, beyond = "the response is shorter")
+    @Limit(
+            of = "messages in one fetch",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.BYTES,
+            beyond = "the response is shorter")
     private static final int BYTES_MAX = 4 << 20;
 
     /// The estimated memory overhead of one message.

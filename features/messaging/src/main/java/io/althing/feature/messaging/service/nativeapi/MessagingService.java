@@ -81,7 +81,11 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
     private static final int BYTES = 4 << 20;
     private static final long EXPIRES_MILLIS = 30_000;
 
-    @Limit(of = "wait for messages in one call", unit = Limit.Unit.MILLISECONDS, beyond = "the call returns earlier")
+    @Limit(
+            of = "wait for messages in one call",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.MILLISECONDS,
+            beyond = "the call returns earlier")
     private static final int WAIT_MILLIS_MAX = 60_000;
 
     private static final int REPLAYED = 100;

@@ -18,7 +18,10 @@ public record ProducerWindow(long seenMillis, long floor, SortedSet<Long> above)
 
     /// The maximum number of sequence numbers that are remembered above the floor. It limits how
     /// far out of order a request may arrive.
-    @Limit(of = "requests of a producer that feature level 1 remembers", beyond = "an older request is refused")
+    @Limit(
+            of = "requests of a producer that feature level 1 remembers",
+            per = Limit.Per.OWNER,
+            beyond = "an older request is refused")
     public static final int SIZE_MAX = 1_000;
 
     public static final ProducerWindow NEW = new ProducerWindow(0, -1, new TreeSet<>());

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class TopicBacklog {
     @Limit(
             of = "unacknowledged messages of all protected groups in a topic that has reached its default size",
+            per = Limit.Per.OWNER,
             beyond = "publishers can be refused")
     private static final int EXAMINED_MAX = 100_000;
 

@@ -19,7 +19,7 @@ public final class MessageFilter implements Predicate<Message> {
     /// The prefix of a filter that is an SQL condition; see [SqlCondition].
     public static final String SQL = "sql:";
 
-    @Limit(of = "filter of a consumer group", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "filter of a consumer group", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     private static final int LENGTH_MAX = 4_096;
 
     private static final int PARSE_STEPS_PER_CHARACTER = 4;

@@ -12,7 +12,7 @@ import java.util.Locale;
 final class SqlCondition {
     /// The maximum nesting depth. Each level is a recursive call on the thread that applies the
     /// log, whose stack must not overflow.
-    @Limit(of = "nesting of an SQL filter")
+    @Limit(of = "nesting of an SQL filter", per = Limit.Per.REQUEST)
     private static final int DEPTH_MAX = 50;
 
     private static final List<String> KEYWORDS =

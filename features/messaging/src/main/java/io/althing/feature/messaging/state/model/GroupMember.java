@@ -17,13 +17,16 @@ import java.util.TreeMap;
 public record GroupMember(
         String address, String language, int version, boolean isBroadcasting, SortedMap<String, String> filters)
         implements Validated {
-    @Limit(of = "consumers of a group that share its queues")
+    @Limit(of = "consumers of a group that share its queues", per = Limit.Per.OWNER)
     public static final int MEMBERS_MAX = 1_000;
 
-    @Limit(of = "connections of one consumer that shares queues")
+    @Limit(of = "connections of one consumer that shares queues", per = Limit.Per.OWNER)
     public static final int CONNECTIONS_MAX = 32;
 
-    @Limit(of = "topics and filters of a consumer that shares queues", unit = Limit.Unit.CHARACTERS)
+    @Limit(
+            of = "topics and filters of a consumer that shares queues",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.CHARACTERS)
     private static final int FILTERS_LENGTH_MAX = 32 << 10;
 
     public GroupMember {

@@ -31,22 +31,25 @@ public record Message(
         Bytes body,
         long bornMillis)
         implements Validated {
-    @Limit(of = "body of a message", unit = Limit.Unit.BYTES)
+    @Limit(of = "body of a message", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     public static final int BODY_BYTES_MAX = 1_000_000;
 
-    @Limit(of = "body of a message of RocketMQ's classic clients, or for a chosen queue", unit = Limit.Unit.BYTES)
+    @Limit(
+            of = "body of a message of RocketMQ's classic clients, or for a chosen queue",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.BYTES)
     public static final int LARGE_BODY_BYTES_MAX = 4 << 20;
 
-    @Limit(of = "id, order key or tag of a message", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "id, order key or tag of a message", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     public static final int TEXT_LENGTH_MAX = 128;
 
-    @Limit(of = "properties of a message")
+    @Limit(of = "properties of a message", per = Limit.Per.REQUEST)
     public static final int PROPERTIES_MAX = 128;
 
-    @Limit(of = "keys and properties of a message together", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "keys and properties of a message together", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     public static final int PROPERTIES_LENGTH_MAX = 16 << 10;
 
-    @Limit(of = "keys of a message")
+    @Limit(of = "keys of a message", per = Limit.Per.REQUEST)
     public static final int KEYS_MAX = 1_000;
 
     /// An upper bound for the field tags, the lengths and the timestamp in the encoding of a

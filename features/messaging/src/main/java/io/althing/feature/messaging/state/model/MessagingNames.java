@@ -7,14 +7,14 @@ import java.util.regex.Pattern;
 /// Validates the names of topics and consumer groups, and maps them to the keys that permissions
 /// refer to.
 public final class MessagingNames {
-    @Limit(of = "name of a topic or group", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "name of a topic or group", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     public static final int LENGTH_MAX = 200;
 
     private static final Pattern ALLOWED = Pattern.compile("[A-Za-z0-9._%|-]{1," + LENGTH_MAX + "}");
 
     /// The maximum length of a producer's name. It is long enough for the id of a transaction
     /// and the name of a branch.
-    @Limit(of = "name of a producer", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "name of a producer", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     public static final int PRODUCER_LENGTH_MAX = 300;
 
     private MessagingNames() {}

@@ -24,7 +24,7 @@ public record Topic(
         long quotaMessages,
         long quotaBytes)
         implements Validated {
-    @Limit(of = "queues of a topic")
+    @Limit(of = "queues of a topic", per = Limit.Per.OWNER)
     public static final int QUEUES_MAX = 64;
 
     public static final long RETENTION_MILLIS_DEFAULT = 3 * 86_400_000L;

@@ -31,11 +31,12 @@ import java.util.stream.IntStream;
 final class EvalCommands {
     @Limit(
             of = "stored Lua scripts",
+            per = Limit.Per.CLUSTER,
             beyond = "the oldest is forgotten, and its clients load it again",
             harmless = "they get `NOSCRIPT`, as from Redis")
     private static final int SCRIPTS_MAX = 1_000;
 
-    @Limit(of = "commands that one run of a Lua script calls")
+    @Limit(of = "commands that one run of a Lua script calls", per = Limit.Per.REQUEST)
     private static final int CALLS_MAX = 10_000;
 
     private static final int COMPILE_STEPS_PER_BYTE = 5;

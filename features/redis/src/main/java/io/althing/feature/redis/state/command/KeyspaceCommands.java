@@ -31,7 +31,7 @@ import java.util.List;
 /// The commands for keys of any type and for whole databases, and other commands that scripts and
 /// transactions may use, such as `PUBLISH` and `PING`.
 final class KeyspaceCommands {
-    @Limit(of = "keys that one SCAN examines", beyond = "its cursor continues")
+    @Limit(of = "keys that one SCAN examines", per = Limit.Per.REQUEST, beyond = "its cursor continues")
     private static final int SCAN_COUNT_MAX = 10_000;
 
     private static final int ROUGH_CURSOR_BITS = 0xFFF;

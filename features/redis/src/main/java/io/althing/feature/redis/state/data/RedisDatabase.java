@@ -21,23 +21,24 @@ import org.jspecify.annotations.Nullable;
 /// that it encounters, so once any client has seen that a key is gone, it is gone for all clients.
 /// Not thread-safe.
 public final class RedisDatabase {
-    @Limit(of = "databases of Redis")
+    @Limit(of = "databases of Redis", per = Limit.Per.REQUEST)
     public static final int COUNT = 16;
 
-    @Limit(of = "name of a Redis key or channel", unit = Limit.Unit.BYTES)
+    @Limit(of = "name of a Redis key or channel", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     public static final int NAME_BYTES_MAX = 4 << 10;
 
-    @Limit(of = "Redis string", unit = Limit.Unit.BYTES)
+    @Limit(of = "Redis string", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     public static final int STRING_BYTES_MAX = 1 << 20;
 
     /// The maximum number of elements in one key. One operation must be able to delete them all.
-    @Limit(of = "elements of a hash, list, set or sorted set")
+    @Limit(of = "elements of a hash, list, set or sorted set", per = Limit.Per.OWNER)
     public static final int ELEMENTS_MAX = 50_000;
 
     /// Limits the work of deleting a key. The row of each element contains both its own name and
     /// the key's name, and a deletion copies both.
     @Limit(
             of = "elements of a Redis key, times the length of its name and that of a new field or member",
+            per = Limit.Per.OWNER,
             unit = Limit.Unit.BYTES)
     private static final int ELEMENT_NAME_BYTES_MAX = 8 << 20;
 
@@ -45,10 +46,13 @@ public final class RedisDatabase {
     /// of a key that expires within this margin goes through the log.
     private static final long TIME_MARGIN_MILLIS = 1_000;
 
-    @Limit(of = "size up to which the value of an expiring Redis key may grow at the quota", unit = Limit.Unit.BYTES)
+    @Limit(
+            of = "size up to which the value of an expiring Redis key may grow at the quota",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.BYTES)
     private static final int LOCK_VALUE_BYTES_MAX = 128;
 
-    @Limit(of = "markers of Redisson's unlocks up to which more are stored at the quota")
+    @Limit(of = "markers of Redisson's unlocks up to which more are stored at the quota", per = Limit.Per.CLUSTER)
     private static final int UNLOCK_MARKERS_MAX = 10_000;
 
     private static final int KEY_USE_BYTES = 320;

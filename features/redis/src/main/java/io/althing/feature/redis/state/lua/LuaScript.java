@@ -17,7 +17,7 @@ import java.util.List;
 /// They have no coroutines, `loadstring`, `cmsgpack` or `os`. `pairs` visits the list part of a
 /// table first, and the other keys in their order.
 public final class LuaScript {
-    @Limit(of = "source of a Lua script", unit = Limit.Unit.BYTES)
+    @Limit(of = "source of a Lua script", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     public static final int SOURCE_MAX = 64 << 10;
 
     /// What a script needs from the state machine.

@@ -12,11 +12,13 @@ import org.jspecify.annotations.Nullable;
 final class ScriptRun {
     @Limit(
             of = "steps of a Lua script, about one for each operator, variable and statement",
+            per = Limit.Per.REQUEST,
             beyond = "the script ends with an error")
     static final long STEPS_MAX = 2_000_000;
 
     @Limit(
             of = "strings and tables that a Lua script creates, including those that it drops",
+            per = Limit.Per.REQUEST,
             unit = Limit.Unit.BYTES,
             beyond = "the script ends with an error")
     static final long ALLOCATED_MAX = 32L << 20;
@@ -25,6 +27,7 @@ final class ScriptRun {
     /// overflow would happen at different points on different members.
     @Limit(
             of = "nested calls, blocks and expressions in a Lua script",
+            per = Limit.Per.REQUEST,
             beyond = "the script gets the error `stack overflow`")
     static final int DEPTH_MAX = 300;
 

@@ -27,7 +27,10 @@ public final class MemberChecks implements Controller, CheckSchedule.Timers {
     public static final ControllerSpec SPEC = ControllerSpec.atEveryMember("health-checks", MemberChecks::new);
 
     /// The maximum number of checks that a member runs, or reports as not run, at the same time.
-    @Limit(of = "health checks that a member runs at the same time", beyond = "the others wait")
+    @Limit(
+            of = "health checks that a member runs at the same time",
+            per = Limit.Per.CLUSTER,
+            beyond = "the others wait")
     public static final int RUNS_MAX = 1_000;
 
     /// The polling interval. Polling is needed because no watch reports changes of the members or

@@ -37,7 +37,7 @@ public record CheckDefinition(
         Duration deregisterAfter,
         String agent) {
     /// The maximum size of the output of any check.
-    @Limit(of = "output of a health check", unit = Limit.Unit.BYTES, beyond = "it is cut")
+    @Limit(of = "output of a health check", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES, beyond = "it is cut")
     public static final int OUTPUT_BYTES_MAX = 4_096;
 
     /// The definition of a check that is never run. Its health changes only when a client reports

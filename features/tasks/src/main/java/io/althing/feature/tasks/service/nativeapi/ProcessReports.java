@@ -20,12 +20,14 @@ import java.util.function.ToLongFunction;
 public final class ProcessReports {
     @Limit(
             of = "calls of tasks and actors that a member lists",
+            per = Limit.Per.CLUSTER,
             beyond = "the oldest is forgotten",
             harmless = "the list is only for display")
     private static final int CALLS_MAX = 1_000;
 
     @Limit(
             of = "drivers and workers whose objects a member lists",
+            per = Limit.Per.CLUSTER,
             beyond = "the longest silent one is forgotten",
             harmless = "the list is only for display")
     private static final int PROCESSES_MAX = 500;

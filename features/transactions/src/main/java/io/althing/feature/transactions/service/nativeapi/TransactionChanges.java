@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// Executes the calls with which an application drives a transaction, alone or in a batch.
 /// Thread-safe.
 record TransactionChanges(TransactionAccess access, ParticipantAddresses addresses, TopicTargets topics) {
-    @Limit(of = "changes in one Batch, and transactions in one AwaitAny")
+    @Limit(of = "changes in one Batch, and transactions in one AwaitAny", per = Limit.Per.REQUEST)
     static final int BATCH_MAX = 100;
 
     static CompletableFuture<TransactionChangeResponse> response(String id, CompletableFuture<Done> written) {

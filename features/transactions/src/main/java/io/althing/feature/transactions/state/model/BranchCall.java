@@ -15,10 +15,10 @@ import io.althing.store.data.Limit;
 /// @param orderKey the order key of the message if the target is a topic, at most 128 characters;
 ///     otherwise empty
 public record BranchCall(String target, String action, int timeoutMillis, String orderKey) implements Validated {
-    @Limit(of = "timeout of a call to a participant", unit = Limit.Unit.MILLISECONDS)
+    @Limit(of = "timeout of a call to a participant", per = Limit.Per.REQUEST, unit = Limit.Unit.MILLISECONDS)
     public static final int TIMEOUT_MILLIS_MAX = 600_000;
 
-    @Limit(of = "address of a participant", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "address of a participant", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     public static final int TARGET_LENGTH_MAX = 1_024;
 
     /// The prefix of a target that names a worker, which is a program connected with the SDK.

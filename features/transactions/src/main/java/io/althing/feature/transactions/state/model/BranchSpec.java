@@ -29,14 +29,14 @@ public record BranchSpec(
         Bytes input,
         List<String> locks)
         implements Validated {
-    @Limit(of = "input of a branch", unit = Limit.Unit.BYTES)
+    @Limit(of = "input of a branch", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     public static final int INPUT_BYTES_MAX = 65_536;
 
     /// How many steps a step can directly follow, and how many can directly follow it.
-    @Limit(of = "steps directly before or after a step")
+    @Limit(of = "steps directly before or after a step", per = Limit.Per.REQUEST)
     public static final int LINKS_MAX = 100;
 
-    @Limit(of = "row locks of a branch")
+    @Limit(of = "row locks of a branch", per = Limit.Per.REQUEST)
     public static final int LOCKS_MAX = 1_000;
 
     public static final int LOCK_LENGTH_MAX = 1_024;

@@ -5,7 +5,7 @@ import io.althing.store.data.Limit;
 /// Validates the names of transactions, applications and branches, and limits the length of answers
 /// and reasons.
 public final class Names {
-    @Limit(of = "name of a transaction, application or branch", unit = Limit.Unit.CHARACTERS)
+    @Limit(of = "name of a transaction, application or branch", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     public static final int LENGTH_MAX = 128;
 
     private static final int REMARK_LENGTH_MAX = 1_024;

@@ -37,11 +37,11 @@ public final class CheckRunner {
 
     /// The maximum timeout; longer timeouts are reduced to it. Otherwise targets that never respond
     /// could keep other checks waiting.
-    @Limit(of = "timeout of a health check", beyond = "the check fails after this time")
+    @Limit(of = "timeout of a health check", per = Limit.Per.REQUEST, beyond = "the check fails after this time")
     static final Duration TIMEOUT_MAX = Duration.ofMinutes(1);
 
     /// The limit is the same as in Go's HTTP client, which Consul uses.
-    @Limit(of = "redirects of an HTTP check", beyond = "the check fails")
+    @Limit(of = "redirects of an HTTP check", per = Limit.Per.REQUEST, beyond = "the check fails")
     private static final int REDIRECTS_MAX = 10;
 
     /// The maximum size of the status line, and also of the headers, of a response.
