@@ -178,6 +178,20 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The harness for comparisons with the original system. -->
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-platform</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <!-- The tests are in the folder of the protocol. They have a module of their own because the libraries of their clients
