@@ -17,7 +17,7 @@ final class ReliabilityReport {
     private static final String MUTANTS_HEADING = "## Deliberate bugs";
     private static final String NOT_FOUND = "**not found**";
     private static final String NOT_RUN = "**not run**";
-    private static final String LEFT = "left to ";
+    private static final String LEFT = "left to a test";
 
     private final List<String> lines = new ArrayList<>();
 
@@ -59,7 +59,7 @@ final class ReliabilityReport {
         if (mutantResult.failure() != null) {
             return mutantResult.foundBy();
         }
-        return mutantResult.isLeftToItsTest() ? LEFT + mutantResult.mutant().test() : NOT_FOUND;
+        return mutantResult.isLeftToItsTest() ? LEFT : NOT_FOUND;
     }
 
     private String text() {
@@ -131,25 +131,25 @@ final class ReliabilityReport {
 
     private void mutants(Map<String, String> outcomes) {
         List<Patch> mutants = PatchFile.of(Patch.Kind.MUTANT);
-        List<String> all = mutants.stream()
-                .map(mutant -> outcomes.getOrDefault(mutant.name(), NOT_RUN))
-                .toList();
-        long left = all.stream().filter(each -> each.startsWith(LEFT)).count();
-        long missed = all.stream()
-                .filter(each -> each.equals(NOT_FOUND) || each.equals(NOT_RUN))
-                .count();
+        List<String> rows = new ArrayList<>();
+        int found = 0;
+        for (Patch mutant : mutants) {
+            String outcome = outcomes.getOrDefault(mutant.name(), mutant.test().isEmpty() ? NOT_RUN : LEFT);
+            if (!outcome.equals(LEFT)) {
+                rows.add("| " + mutant.name() + " | " + outcome + " |");
+                found += outcome.equals(NOT_FOUND) || outcome.equals(NOT_RUN) ? 0 : 1;
+            }
+        }
         say(
                 MUTANTS_HEADING,
                 "",
                 "Each bug is compiled into production code by itself. A script that names it runs first, then seeds",
-                "from 1 on until one fails: " + (all.size() - left - missed) + " of " + (all.size() - left)
-                        + " were found. " + left + " more are left to a test.",
-                "Letters and numbers are those of [invariants.md](invariants.md).",
+                "from 1 on until one fails: " + found + " of " + rows.size() + " were found. "
+                        + (mutants.size() - rows.size()) + " more are left to a test.",
+                "The files `mutants.txt` describe each bug.",
                 "",
-                "| bug | what it breaks | found by |",
-                "|---|---|---|");
-        for (int i = 0; i < mutants.size(); i++) {
-            say("| " + mutants.get(i).name() + " | " + mutants.get(i).description() + " | " + all.get(i) + " |");
-        }
+                "| bug | found by |",
+                "|---|---|");
+        lines.addAll(rows);
     }
 }
