@@ -29,7 +29,7 @@ public final class StateReaders implements AutoCloseable {
     @Limit(
             of = "reads of features' state that wait for a thread at one member",
             per = Limit.Per.CLUSTER,
-            beyond = "try later; the last eighth is for users who have few")
+            beyond = "try later; the busiest users are refused at 7/8 of the limit")
     static final int WAITING_MAX = 20_000;
 
     /// The most bytes that a short read may load. A read that needs more is restarted on the single

@@ -66,7 +66,7 @@ public final class SearchService extends SearchGrpc.SearchImplBase {
     @Limit(
             of = "searches that wait at one member",
             per = Limit.Per.CLUSTER,
-            beyond = "try later; the last eighth is for users who have few")
+            beyond = "try later; the busiest users are refused at 7/8 of the limit")
     private static final int WAITING_MAX = 32;
 
     private static final List<NameSource> OF_CLUSTER = List.of(

@@ -47,7 +47,8 @@ final class StepShares {
         long contestedNanos;
     }
 
-    /// The buckets that are not full. Each took apply time to empty, so there are few.
+    /// The bucket of each user who has recently spent steps. A bucket is removed when it has refilled.
+    /// The map stays small, because only expensive writes add a bucket, and few of them fit into a second.
     private final Map<String, Bucket> buckets = new HashMap<>();
 
     private volatile boolean isEmpty = true;

@@ -5,7 +5,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Marks a constant as a limit that a client can meet. The table in `docs/operate/limits.md` is made from these
+/// Marks a constant as a limit that a client can meet. The table in `docs/reference/limits.md` is made from these
 /// constants, whose type is `int`, `long` or [java.time.Duration]:
 ///
 /// ```java

@@ -75,7 +75,7 @@ class ConsoleTest {
         results.filter(new Locator.FilterOptions().setHasText("Find a metric"))
                 .first()
                 .click();
-        page.waitForURL("**/operate/metrics.html#find-a-metric");
+        page.waitForURL("**/reference/metrics.html#find-a-metric");
         page.getByRole(AriaRole.SEARCHBOX).fill("集群");
         page.locator("#results a[href*='.zh.html']").first().click();
         page.locator("html[lang=zh] article").waitFor();

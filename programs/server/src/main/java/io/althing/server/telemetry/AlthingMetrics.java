@@ -30,7 +30,7 @@ import java.util.Locale;
 import java.util.TreeMap;
 
 /// Writes the metrics that etcd has no equivalent for, such as queue lengths and the latency of
-/// each stage of a write. docs/operate/metrics.md explains each metric and how to react to it.
+/// each stage of a write. docs/reference/metrics.md explains each metric and how to react to it.
 public final class AlthingMetrics implements MetricsSource {
     private final Member member;
     private final NettyPeerNetwork network;

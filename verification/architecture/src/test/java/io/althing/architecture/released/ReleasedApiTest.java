@@ -86,7 +86,7 @@ class ReleasedApiTest {
     @Test
     void theReleasedFlagsCommandsAndMetricsStillExist() throws IOException {
         List<String> pages = new ArrayList<>();
-        for (String page : List.of("operate/flags.md", "operate/metrics.md", "use/commands.md")) {
+        for (String page : List.of("reference/flags.md", "reference/metrics.md", "reference/commands.md")) {
             pages.add(Files.readString(ROOT.resolve("docs").resolve(page)));
         }
         compare("names.txt", ListedNames.of(pages));

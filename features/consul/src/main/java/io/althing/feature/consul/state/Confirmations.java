@@ -36,7 +36,7 @@ public final class Confirmations {
     /// A request for a prefix with more keys waits until all keys are confirmed.
     private static final int PREFIX_KEYS_MAX = 1_000;
 
-    /// There cannot be more migrations.
+    /// The most migrations that can have unconfirmed keys. It equals the limit on concurrent live migrations.
     static final int MIGRATIONS_MAX = 16;
 
     /// An unconfirmed name, and the lease of its migration.

@@ -22,7 +22,7 @@ public final class CallsInProgress {
     @Limit(
             of = "requests of Kubernetes' API in progress at a member, without watches",
             per = Limit.Per.CLUSTER,
-            beyond = "status 429; the last eighth is for users who have few")
+            beyond = "status 429; the busiest users are refused at 7/8 of the limit")
     private static final int REQUESTS_MAX = 1_024;
 
     /// The estimated bytes of memory for each byte of a body, not counting its parsed trees.

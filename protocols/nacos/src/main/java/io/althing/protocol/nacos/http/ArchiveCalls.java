@@ -32,7 +32,7 @@ final class ArchiveCalls {
     @Limit(
             of = "imports and exports that wait at one member",
             per = Limit.Per.CLUSTER,
-            beyond = "try later; the last eighth is for users who have few")
+            beyond = "try later; the busiest users are refused at 7/8 of the limit")
     private static final int WAITING_MAX = 64;
 
     /// The estimated memory of a file of an import, without its texts.
