@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.List;
 
 /// Lists and restores the versions that one Kubernetes object has had since the last compaction.
-/// The permissions of the Kubernetes API apply. See docs/kubernetes/history.md.
+/// The permissions of the Kubernetes API apply. See docs/kubernetes/README.md.
 public final class ObjectHistory {
     private final Rpc rpc;
     private final ObjectHistoryRequest object;
