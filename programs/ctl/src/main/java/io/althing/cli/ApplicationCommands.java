@@ -28,61 +28,60 @@ final class ApplicationCommands {
         return List.of(
                 Subcommand.of(
                         "services",
-                        () -> ServiceCommands.of(terminal),
+                        () -> ServiceCommands.of(),
                         "The service registry: list, show, register, set-state, drain, deregister,"
                                 + " watch, subscribers."),
                 Subcommand.of(
                         "config",
-                        () -> ConfigCommands.of(terminal),
+                        () -> ConfigCommands.of(),
                         "Configuration of applications: publish, get, list, show, history, diff, rollback, remove,"
                                 + " end-canary, edit, review, release, render, export, import."),
                 Subcommand.of(
                         "tasks",
-                        () -> TaskCommands.of(terminal),
+                        () -> TaskCommands.of(),
                         "Recent calls of tasks and actors; objects, nodes, jobs, groups."),
-                Subcommand.of(
-                        "actors", () -> ActorCommands.of(terminal), "Actors with their nodes and incarnations; kill."),
+                Subcommand.of("actors", () -> ActorCommands.of(), "Actors with their nodes and incarnations; kill."),
                 Subcommand.of(
                         "stack",
                         () -> StackCommands.of(terminal),
                         "Terraform configurations: plan, apply, destroy, drift, import, output, graph, recover."),
-                Subcommand.of("object", () -> ObjectCommands.of(terminal), "Objects of Kubernetes: history, restore."),
+                Subcommand.of("object", () -> ObjectCommands.of(), "Objects of Kubernetes: history, restore."),
                 Subcommand.of(
                         "state",
-                        () -> StateCommands.of(terminal),
+                        () -> StateCommands.of(),
                         "States of Terraform: list, show, history, diff, restore, unlock, drift, approve, and more."),
                 Subcommand.of(
                         "shards",
-                        () -> ShardCommands.of(terminal),
+                        () -> ShardCommands.of(),
                         "Keys across clusters: list, add, move, get, put, del, clean-up."),
                 Subcommand.of(
                         "key-transactions",
-                        () -> new KeyTransactionsCommand(terminal),
+                        () -> new KeyTransactionsCommand(),
                         "Show which transactions over keys wait for which, and the keys with most conflicts."),
                 Subcommand.of(
                         "tx",
-                        () -> TransactionCommands.of(terminal),
+                        () -> TransactionCommands.of(),
                         "Transactions across services: list, show, retry, resolve, commit, rollback."),
                 Subcommand.of(
                         "topic",
-                        () -> TopicCommands.of(terminal),
+                        () -> TopicCommands.of(),
                         "Topics of messages: create, quota, retention, list, delete, publish, read."),
                 Subcommand.of(
                         "group",
-                        () -> GroupCommands.of(terminal),
+                        () -> GroupCommands.of(),
                         "Consumer groups of topics: create, list, delete, seek, replay."),
                 Subcommand.of(
                         "datacenters",
-                        () -> new DatacentersCommand(terminal),
+                        () -> new DatacentersCommand(),
                         "Show the data centres whose services are known here, and how current that is."),
                 Subcommand.of(
                         "agents",
-                        () -> new AgentsCommand(terminal),
+                        () -> new AgentsCommand(),
                         "Show the agents, which run beside applications: their health, as their peers see it, and"
                                 + " their number of instances."),
                 Subcommand.of(
                         "zk",
-                        () -> ZooKeeperCommands.of(terminal),
+                        () -> ZooKeeperCommands.of(),
                         "The tree of ZooKeeper's clients: ls, get, stat, create, set, rm, rmr, sessions; and import,"
                                 + " mirror, verify to move in from ZooKeeper."));
     }

@@ -111,7 +111,7 @@ public final class Cli {
     /// commands take to run.
     public CommandLine commands() {
         CommandLine root = new CommandLine(CommandSpec.create().name("althing ctl"));
-        all().forEach(each -> each.addTo(root));
+        all().forEach(each -> each.addTo(root, terminal));
         return root;
     }
 
@@ -136,7 +136,7 @@ public final class Cli {
         all.addAll(ApplicationCommands.all(terminal));
         all.addAll(cluster());
         more.stream().filter(each -> !isOfTeams(each)).forEach(all::add);
-        all.addAll(LoginCommands.all(terminal));
+        all.addAll(LoginCommands.all());
         all.addAll(own());
         return all;
     }
@@ -151,7 +151,7 @@ public final class Cli {
         Optional<Subcommand> meant =
                 all.stream().filter(each -> each.name().equals(name)).findFirst();
         if (meant.isPresent()) {
-            meant.get().addTo(root);
+            meant.get().addTo(root, terminal);
         } else {
             // The command is unknown. Register all names, so that picocli can suggest similar ones.
             all.forEach(each -> each.mentionIn(root));
@@ -172,13 +172,13 @@ public final class Cli {
         return List.of(
                 Subcommand.of(
                         "get",
-                        () -> new GetCommand(terminal),
+                        () -> new GetCommand(),
                         "Show the value of a key, or all keys and values with a prefix."),
-                Subcommand.of("put", () -> new PutCommand(terminal), "Write a key."),
-                Subcommand.of("del", () -> new DelCommand(terminal), "Delete a key, or all keys with a prefix."),
+                Subcommand.of("put", () -> new PutCommand(), "Write a key."),
+                Subcommand.of("del", () -> new DelCommand(), "Delete a key, or all keys with a prefix."),
                 Subcommand.of(
                         "txn",
-                        () -> new TxnCommand(terminal),
+                        () -> new TxnCommand(),
                         "Run a transaction: several operations together, depending on conditions. It is read from a"
                                 + " file or"
                                 + " standard input, in etcdctl's format:",
@@ -191,36 +191,34 @@ public final class Cli {
                         "    put key \"is new\""),
                 Subcommand.of(
                         "ls",
-                        () -> new LsCommand(terminal),
+                        () -> new LsCommand(),
                         "Show one level below a prefix: keys, and folders with their number of keys."),
                 Subcommand.of(
-                        "tree",
-                        () -> new TreeCommand(terminal),
-                        "Show the keys below a prefix as a tree, split at slashes."),
+                        "tree", () -> new TreeCommand(), "Show the keys below a prefix as a tree, split at slashes."),
                 Subcommand.of(
                         "log",
-                        () -> new LogCommand(terminal),
+                        () -> new LogCommand(),
                         "Show the history of a key since the last compaction, also of a deleted one; the newest"
                                 + " revision first."),
                 Subcommand.of(
                         "watch",
-                        () -> new WatchCommand(terminal),
+                        () -> new WatchCommand(),
                         "Show changes of a key, or of all keys with a prefix, until Ctrl-C."),
                 Subcommand.of(
                         "edit",
-                        () -> new EditCommand(terminal),
+                        () -> new EditCommand(),
                         "Edit a value in $VISUAL or $EDITOR. Refused if another client changed it meanwhile."),
                 Subcommand.of(
                         "consul",
-                        () -> ConsulKeyCommands.of(terminal),
+                        () -> ConsulKeyCommands.of(),
                         "The keys of Consul's clients: get, list, put, delete."),
                 Subcommand.of(
                         "migrate",
-                        () -> MigrateCommands.of(terminal),
+                        () -> MigrateCommands.of(),
                         "Move in from another system while it runs, with a way back; or copy its data once."),
                 Subcommand.of(
                         "import",
-                        () -> new ImportCommand(terminal),
+                        () -> new ImportCommand(),
                         "Import the keys of a file that `get --prefix -o json`, `etcdctl get -w json` or the JSON"
                                 + " gateway"
                                 + " wrote. Existing keys are replaced. Leases are not imported."));
@@ -229,77 +227,69 @@ public final class Cli {
     private List<Subcommand> coordination() {
         return List.of(
                 Subcommand.of(
-                        "lease",
-                        () -> LeaseCommands.of(terminal),
-                        "Leases of keys: grant, list, show, keep-alive, revoke."),
+                        "lease", () -> LeaseCommands.of(), "Leases of keys: grant, list, show, keep-alive, revoke."),
                 Subcommand.of(
                         "lock",
-                        () -> LockCommand.of(terminal),
+                        () -> LockCommand.of(),
                         "Hold a lock while a command runs, or until Ctrl-C. The command finds the fencing token in"
                                 + " $ALTHING_TOKEN."),
                 Subcommand.of(
                         "elect",
-                        () -> new ElectCommand(terminal),
+                        () -> new ElectCommand(),
                         "Wait for leadership, and lead while a command runs or until Ctrl-C; or show the leaders of"
                                 + " an election, with --listen.",
                         "The command finds the fencing token in $ALTHING_TOKEN and the election in $ALTHING_ELECTION."),
                 Subcommand.of(
                         "session",
-                        () -> SessionCommands.of(terminal),
+                        () -> SessionCommands.of(),
                         "Sessions, in which locks, semaphores and elections are held: list, end."),
                 Subcommand.of(
                         "id",
-                        () -> IdCommands.of(terminal),
+                        () -> IdCommands.of(),
                         "Unique ids: snowflake, segment, sequence, uuid, ulid; decode shows the parts of an id."));
     }
 
     private List<Subcommand> cluster() {
         List<Subcommand> all = new ArrayList<>(List.of(
                 Subcommand.of(
-                        "member",
-                        () -> MemberCommands.of(terminal),
-                        "Members: list, add, remove, update, promote, replace."),
-                Subcommand.of(
-                        "endpoint", () -> EndpointCommands.of(terminal), "Single members: health, status, hashkv."),
+                        "member", () -> MemberCommands.of(), "Members: list, add, remove, update, promote, replace."),
+                Subcommand.of("endpoint", () -> EndpointCommands.of(), "Single members: health, status, hashkv."),
                 Subcommand.of(
                         "standby",
-                        () -> StandbyCommands.of(terminal),
+                        () -> StandbyCommands.of(),
                         "A standby at another site: status, switch, promote, rejoin."),
-                Subcommand.of("alarm", () -> AlarmCommands.of(terminal), "Alarms, which stop writes: list, disarm."),
+                Subcommand.of("alarm", () -> AlarmCommands.of(), "Alarms, which stop writes: list, disarm."),
                 Subcommand.of(
                         "auth",
-                        () -> AuthCommands.of(terminal),
+                        () -> AuthCommands.of(),
                         "Authentication: enable, disable, status, allow-anonymous, deny-anonymous."),
                 Subcommand.of(
                         "user",
-                        () -> UserCommands.of(terminal),
+                        () -> UserCommands.of(),
                         "Users: add, delete, get, list, passwd, grant-role, revoke-role."),
-                Subcommand.of(
-                        "token",
-                        () -> TokenCommands.of(terminal),
-                        "Tokens for programs: create, list, rotate, revoke."),
+                Subcommand.of("token", () -> TokenCommands.of(), "Tokens for programs: create, list, rotate, revoke."),
                 Subcommand.of(
                         "role",
-                        () -> RoleCommands.of(terminal),
+                        () -> RoleCommands.of(),
                         "Roles: add, delete, get, list, grant-permission, revoke-permission."),
                 Subcommand.of(
                         "team",
                         () -> TeamCommands.of(
-                                terminal, more.stream().filter(Cli::isOfTeams).toList()),
+                                more.stream().filter(Cli::isOfTeams).toList()),
                         "Teams that share the cluster: add, list, show, update, delete, export, restore, delete-data."),
                 Subcommand.of(
                         "limit",
-                        () -> LimitCommands.of(terminal),
+                        () -> LimitCommands.of(),
                         "Limits of users, roles and teams: set, remove, show, usage."),
                 Subcommand.of(
                         "audit",
-                        () -> new AuditCommand(terminal),
+                        () -> new AuditCommand(),
                         "Show administrative changes of the cluster, the newest last: users, roles, members,"
                                 + " leadership, alarms, compactions, locks released by force. It needs the role"
                                 + " root, or permission"
                                 + " to read althing/audit/.")));
-        all.addAll(MaintenanceCommands.all(terminal));
-        all.addAll(DiagnosticCommands.all(terminal));
+        all.addAll(MaintenanceCommands.all());
+        all.addAll(DiagnosticCommands.all());
         return all;
     }
 

@@ -17,7 +17,6 @@ import io.althing.cli.migrate.services.ConsulServices;
 import io.althing.cli.migrate.services.NacosServices;
 import io.althing.cli.migrate.zookeeper.EnsembleOptions;
 import io.althing.cli.migrate.zookeeper.ZooKeeperMigration;
-import io.althing.cli.terminal.Terminal;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
@@ -26,20 +25,20 @@ import picocli.CommandLine;
 final class MigrateCommands {
     private MigrateCommands() {}
 
-    static CommandLine of(Terminal terminal) {
+    static CommandLine of() {
         CommandLine from = CommandGroup.of(
-                new EtcdMigration(terminal),
-                new ZooKeeperMigration(terminal),
-                new ConsulMigration(terminal),
-                new NacosMigration(terminal),
-                new ApolloMigration(terminal),
-                new RocketMqMigration(terminal),
-                new RedisMigration(terminal));
+                new EtcdMigration(),
+                new ZooKeeperMigration(),
+                new ConsulMigration(),
+                new NacosMigration(),
+                new ApolloMigration(),
+                new RocketMqMigration(),
+                new RedisMigration());
         from.getCommandSpec()
                 .name("from")
                 .usageMessage()
                 .description("Copy the data of another system, from its files or while it runs.");
-        List<Object> commands = new ArrayList<>(LiveCommands.of(terminal, MigrateCommands::systems));
+        List<Object> commands = new ArrayList<>(LiveCommands.of(MigrateCommands::systems));
         commands.add(from);
         return CommandGroup.of(commands.toArray());
     }

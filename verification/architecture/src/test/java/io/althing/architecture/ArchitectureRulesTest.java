@@ -312,6 +312,7 @@ class ArchitectureRulesTest {
                 // The SDK returns the messages of live migrations unchanged.
                 "com.google.protobuf..",
                 "com.google.gson..",
+                "com.fasterxml.jackson..",
                 "com.github.difflib..",
                 "org.snakeyaml.engine..",
                 "org.apache.zookeeper..",

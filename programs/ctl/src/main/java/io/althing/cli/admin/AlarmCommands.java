@@ -1,9 +1,9 @@
 package io.althing.cli.admin;
 
-import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandGroup;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.command.Subcommand;
+import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.admin.Alarm;
 import java.util.List;
@@ -14,35 +14,24 @@ import picocli.CommandLine;
 public final class AlarmCommands {
     private AlarmCommands() {}
 
-    public static CommandLine of(Terminal terminal) {
-        return CommandGroup.of(new ListAlarms(terminal), new Disarm(terminal));
+    public static CommandLine of() {
+        return CommandGroup.of(
+                Subcommand.of("list", ListAlarms::new, "Show the alarms of all members."),
+                Subcommand.of("disarm", Disarm::new, "Disarm all alarms. Remove their causes first."));
     }
 
     private abstract static class AlarmSubcommand extends ClusterCommand {
-        AlarmSubcommand(Terminal terminal) {
-            super(terminal);
-        }
-
         void show(List<Alarm> alarms) {
             for (Alarm each : alarms) {
                 String member = Long.toHexString(each.member());
                 commonOptions.print(
-                        "member " + member + " alarm:" + each.kind(), "member", member, "alarm", each.kind());
+                        "member " + member + " alarm:" + each.kind(),
+                        Json.of("member", member).with("alarm", each.kind()));
             }
         }
     }
 
     private static final class ListAlarms extends AlarmSubcommand {
-        ListAlarms(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("list", "Show the alarms of all members.");
-        }
-
         @Override
         protected void execute(Althing althing) {
             show(althing.maintenance().alarms().await());
@@ -50,16 +39,6 @@ public final class AlarmCommands {
     }
 
     private static final class Disarm extends AlarmSubcommand {
-        Disarm(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("disarm", "Disarm all alarms. Remove their causes first.");
-        }
-
         @Override
         protected void execute(Althing althing) {
             for (Alarm each : althing.maintenance().alarms().await()) {

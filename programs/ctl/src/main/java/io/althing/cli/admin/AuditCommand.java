@@ -1,14 +1,12 @@
 package io.althing.cli.admin;
 
-import com.google.gson.JsonObject;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.InstantFormat;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.admin.AuditEntry;
@@ -23,47 +21,26 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /// The command `audit`. It shows the audit log, which records administrative changes to the
 /// cluster.
-public final class AuditCommand implements Callable<Integer>, HasArguments {
+public final class AuditCommand extends Command {
     private static final int PAGE = 1000;
     private static final long LOOK_MILLIS = 500;
 
-    private final CommonOptions commonOptions;
-    private String user = "";
-    private String action = "";
-    private String team = "";
-    private String since = "";
-    private String until = "";
-    private int limit = 50;
-    private boolean isFollowed;
-
-    public AuditCommand(Terminal terminal) {
-        this.commonOptions = new CommonOptions(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        commonOptions.declare(arguments);
-        arguments.option("--by", "NAME", "changes by this user", value -> user = value);
-        arguments.option("--team", "NAME", "changes that concern this team", value -> team = value);
-        arguments.option(
-                "--action",
-                "WORD",
-                "changes whose action begins with this, such as user. or member.remove",
-                value -> action = value);
-        arguments.option(
-                "--since", "TIME", "from this time on: 15m, 2h or 3d ago, or a date or time", value -> since = value);
-        arguments.option("--until", "TIME", "before this time", value -> until = value);
-        arguments.option(
-                "--limit", "N", "the newest N changes, 50 by default; 0 for all", int.class, value -> limit = value);
-        arguments.flag("-f,--follow", "also show new changes, until Ctrl-C", value -> isFollowed = value);
-    }
+    private final Argument<String> user = option("--by", "NAME", "changes by this user");
+    private final Argument<String> team = option("--team", "NAME", "changes that concern this team");
+    private final Argument<String> action =
+            option("--action", "WORD", "changes whose action begins with this, such as user. or member.remove");
+    private final Argument<String> since =
+            option("--since", "TIME", "from this time on: 15m, 2h or 3d ago, or a date or time");
+    private final Argument<String> until = option("--until", "TIME", "before this time");
+    private final Argument<Integer> limit =
+            option("--limit", "N", "the newest N changes, 50 by default; 0 for all", 50);
+    private final Argument<Boolean> isFollowed = flag("-f,--follow", "also show new changes, until Ctrl-C");
 
     @Override
     public Integer call() throws InterruptedException {
@@ -73,9 +50,10 @@ public final class AuditCommand implements Callable<Integer>, HasArguments {
                     .filter(each -> !each.name().isEmpty())
                     .collect(Collectors.toMap(ClusterMember::id, ClusterMember::name));
             try (Rows rows = new Rows(commonOptions, members)) {
-                Collection<AuditEntry> newest = newest(althing.audit(), filter, limit == 0 ? Integer.MAX_VALUE : limit);
+                Collection<AuditEntry> newest =
+                        newest(althing.audit(), filter, limit.get() == 0 ? Integer.MAX_VALUE : limit.get());
                 rows.show(newest);
-                if (isFollowed) {
+                if (isFollowed.get()) {
                     follow(althing.audit(), filter, rows);
                 } else if (newest.isEmpty()) {
                     commonOptions.printNote("the audit log has no matching entries");
@@ -89,21 +67,25 @@ public final class AuditCommand implements Callable<Integer>, HasArguments {
     }
 
     private AuditFilter filter() {
-        if (limit < 0) {
+        if (limit.get() < 0) {
             throw CommandFailure.misused("--limit must be 0 or more, not " + limit);
         }
-        if (isFollowed && !until.isEmpty()) {
+        if (isFollowed.get() && !until.get().isEmpty()) {
             throw CommandFailure.misused("--follow and --until contradict each other: use one of them");
         }
         Instant now = Instant.now();
         try {
             return AuditFilter.ALL
-                    .user(user)
-                    .action(action)
-                    .team(team)
+                    .user(user.get())
+                    .action(action.get())
+                    .team(team.get())
                     .between(
-                            since.isEmpty() ? Instant.EPOCH : InstantFormat.read(since, now, ZoneId.systemDefault()),
-                            until.isEmpty() ? Instant.MAX : InstantFormat.read(until, now, ZoneId.systemDefault()));
+                            since.get().isEmpty()
+                                    ? Instant.EPOCH
+                                    : InstantFormat.read(since.get(), now, ZoneId.systemDefault()),
+                            until.get().isEmpty()
+                                    ? Instant.MAX
+                                    : InstantFormat.read(until.get(), now, ZoneId.systemDefault()));
         } catch (IllegalArgumentException e) {
             throw CommandFailure.misused(String.valueOf(e.getMessage()));
         }
@@ -177,7 +159,7 @@ public final class AuditCommand implements Callable<Integer>, HasArguments {
             for (AuditEntry each : entries) {
                 last = Math.max(last, each.place());
                 if (commonOptions.isStructured()) {
-                    commonOptions.print(json(each));
+                    commonOptions.print(Json.from(each));
                 } else {
                     textTable.row(
                             InstantFormat.of(each.at()),
@@ -189,19 +171,6 @@ public final class AuditCommand implements Callable<Integer>, HasArguments {
                             EscapedText.cell(members.getOrDefault(each.member(), Long.toHexString(each.member()))));
                 }
             }
-        }
-
-        private static JsonObject json(AuditEntry entry) {
-            return Json.object(
-                    "place", entry.place(),
-                    "at", entry.at().toString(),
-                    "atMillis", entry.at().toEpochMilli(),
-                    "user", entry.user(),
-                    "address", entry.address(),
-                    "member", Long.toHexString(entry.member()),
-                    "action", entry.action(),
-                    "subject", entry.subject(),
-                    "detail", entry.detail());
         }
 
         /// Fixes the column widths, so that later entries are printed immediately instead of being

@@ -1,13 +1,13 @@
 package io.althing.cli.admin;
 
-import com.google.gson.JsonObject;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.ConfirmOption;
+import io.althing.cli.command.Subcommand;
 import io.althing.cli.diagnostics.AnonymousAccess;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
 import io.althing.client.admin.Access;
@@ -21,33 +21,32 @@ import picocli.CommandLine;
 public final class AuthCommands {
     private AuthCommands() {}
 
-    public static CommandLine of(Terminal terminal) {
+    public static CommandLine of() {
         return CommandGroup.of(
-                new Enable(terminal),
-                new Disable(terminal),
-                new Status(terminal),
-                new AllowAnonymous(terminal),
-                new DenyAnonymous(terminal));
+                Subcommand.of(
+                        "enable",
+                        Enable::new,
+                        "Require clients to log in, except in protocols that allow-anonymous has named. A user"
+                                + " root with the role root must exist."),
+                Subcommand.of("disable", Disable::new, "Disable authentication: every client has all permissions."),
+                Subcommand.of(
+                        "status",
+                        Status::new,
+                        "Show whether authentication is enabled, and which protocols admit clients without a login."),
+                Subcommand.of(
+                        "allow-anonymous",
+                        AllowAnonymous::new,
+                        "Admit the clients of one protocol without a login, with the permissions of a role."),
+                Subcommand.of(
+                        "deny-anonymous", DenyAnonymous::new, "Require the clients of one protocol to log in again."));
     }
 
     private static final class Enable extends ClusterCommand {
-        Enable(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "enable",
-                    "Require clients to log in, except in protocols that allow-anonymous has named. A user"
-                            + " root with the role root must exist.");
-        }
-
         @Override
         protected void execute(Althing althing) {
             long revision = althing.access().enable().await();
-            commonOptions.print("Authentication Enabled", "enabled", true, "revision", revision);
+            commonOptions.print(
+                    "Authentication Enabled", Json.of("enabled", true).with("revision", revision));
             var anonymous = AnonymousAccess.fetch(commonOptions);
             anonymous.describe().forEach(commonOptions::printNote);
             if (!anonymous.with("none").isEmpty()) {
@@ -58,18 +57,7 @@ public final class AuthCommands {
     }
 
     private static final class Disable extends ClusterCommand {
-        private final ConfirmOption confirmOption = new ConfirmOption();
-
-        Disable(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("disable", "Disable authentication: every client has all permissions.");
-            confirmOption.declare(arguments);
-        }
+        private final ConfirmOption confirmOption = include(new ConfirmOption());
 
         @Override
         protected void execute(Althing althing) {
@@ -78,23 +66,12 @@ public final class AuthCommands {
                             + " except for znodes whose ACL names only users of the cluster (digest:USER:*)",
                     confirmOption.isConfirmed());
             long revision = althing.access().disable().await();
-            commonOptions.print("Authentication Disabled", "enabled", false, "revision", revision);
+            commonOptions.print(
+                    "Authentication Disabled", Json.of("enabled", false).with("revision", revision));
         }
     }
 
     private static final class Status extends ClusterCommand {
-        Status(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "status",
-                    "Show whether authentication is enabled, and which protocols admit clients without a login.");
-        }
-
         /// Connects without logging in, because the status request needs no login. A lazy client
         /// sends nothing before that request.
         @Override
@@ -106,20 +83,16 @@ public final class AuthCommands {
         protected void execute(Althing althing) {
             AccessState state = althing.access().status().await();
             var anonymous = AnonymousAccess.fetch(commonOptions);
-            var byProtocol = new JsonObject();
-            anonymous.byProtocol().forEach(byProtocol::addProperty);
+
             String when = state.isEnabled() ? "\nNow, " : "\nOnce it is enabled, ";
             commonOptions.print(
                     "Authentication Status: " + state.isEnabled() + "\nAuthRevision: " + state.revision()
                             + anonymous.describe().stream()
                                     .map(line -> when + line)
                                     .collect(Collectors.joining()),
-                    "enabled",
-                    state.isEnabled(),
-                    "authRevision",
-                    state.revision(),
-                    "anonymous",
-                    byProtocol);
+                    Json.of("enabled", state.isEnabled())
+                            .with("authRevision", state.revision())
+                            .with("anonymous", anonymous.byProtocol()));
         }
     }
 
@@ -142,54 +115,37 @@ public final class AuthCommands {
                 "terraform",
                 "zookeeper");
 
-        private String protocol = "";
-        private String role = "";
-
-        AllowAnonymous(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "allow-anonymous",
-                    "Admit the clients of one protocol without a login, with the permissions of a role.");
-            arguments.parameter("PROTOCOL", "as `auth status` lists it", value -> protocol = value);
-            arguments.parameter("ROLE", "replaces the role that they had", value -> role = value);
-        }
+        private final Argument<String> protocol = parameter("PROTOCOL", "as `auth status` lists it");
+        private final Argument<String> role = parameter("ROLE", "replaces the role that they had");
 
         @Override
         protected void execute(Althing althing) {
             var served = AnonymousAccess.fetch(commonOptions).byProtocol().keySet();
             var known = new TreeSet<>(served);
             known.addAll(BUILT_IN);
-            if (!known.contains(protocol)) {
+            if (!known.contains(protocol.get())) {
                 throw CommandFailure.misused(
                         "there is no protocol " + protocol + ": use one of " + String.join(", ", known));
             }
             Access access = althing.access();
-            if (!role.equals("root") && !access.roles().await().contains(role)) {
+            if (!role.get().equals("root") && !access.roles().await().contains(role.get())) {
                 throw CommandFailure.failed("there is no role " + role + ": add it with `ctl role add " + role + "`");
             }
-            String user = AnonymousAccess.USER_PREFIX + protocol;
+            String user = AnonymousAccess.USER_PREFIX + protocol.get();
             if (!access.users().await().contains(user)) {
                 access.addUserWithoutPassword(user).await();
             }
             // Grant the new role before revoking the old ones, so that no request is rejected in between.
-            access.grantRole(user, role).await();
+            access.grantRole(user, role.get()).await();
             for (String other : access.rolesOf(user).await()) {
-                if (!other.equals(role)) {
+                if (!other.equals(role.get())) {
                     access.revokeRole(user, other).await();
                 }
             }
             commonOptions.print(
                     "Clients of " + protocol + " without a login act as the user " + user + " with the role " + role,
-                    "user",
-                    user,
-                    "role",
-                    role);
-            if (!served.isEmpty() && !served.contains(protocol)) {
+                    Json.of("user", user).with("role", role.get()));
+            if (!served.isEmpty() && !served.contains(protocol.get())) {
                 commonOptions.printNote("this has no effect yet: the members serve " + String.join(", ", served)
                         + ", but not " + protocol);
             }
@@ -197,28 +153,17 @@ public final class AuthCommands {
     }
 
     private static final class DenyAnonymous extends ClusterCommand {
-        private String protocol = "";
-
-        DenyAnonymous(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("deny-anonymous", "Require the clients of one protocol to log in again.");
-            arguments.parameter("PROTOCOL", "as `auth status` lists it", value -> protocol = value);
-        }
+        private final Argument<String> protocol = parameter("PROTOCOL", "as `auth status` lists it");
 
         @Override
         protected void execute(Althing althing) {
-            String user = AnonymousAccess.USER_PREFIX + protocol;
+            String user = AnonymousAccess.USER_PREFIX + protocol.get();
             if (!althing.access().users().await().contains(user)) {
                 throw CommandFailure.failed("clients of " + protocol
                         + " are not admitted without a login: `ctl auth status` lists those that are");
             }
             althing.access().deleteUser(user).await();
-            commonOptions.print("Clients of " + protocol + " must log in", "protocol", protocol);
+            commonOptions.print("Clients of " + protocol + " must log in", "protocol", protocol.get());
         }
     }
 }

@@ -1,14 +1,11 @@
 package io.althing.cli.admin;
 
-import com.google.gson.JsonObject;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandGroup;
-import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
+import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.ByteSize;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
-import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.admin.MemberStatus;
 import io.althing.client.admin.Membership.Warmth;
@@ -17,10 +14,12 @@ import io.althing.client.error.AccessDeniedException;
 import io.althing.client.error.AlthingException;
 import io.althing.client.kv.Bytes;
 import io.althing.client.kv.Get;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import picocli.CommandLine;
 
 /// The `endpoint` commands, which query each member separately. The exit code is 1 if any member
@@ -28,28 +27,22 @@ import picocli.CommandLine;
 public final class EndpointCommands {
     private EndpointCommands() {}
 
-    public static CommandLine of(Terminal terminal) {
-        return CommandGroup.of(new Health(terminal), new Status(terminal), new HashKv(terminal));
+    public static CommandLine of() {
+        return CommandGroup.of(
+                Subcommand.of(
+                        "health",
+                        Health::new,
+                        "Check each member with a linearizable read, and show how long it took."),
+                Subcommand.of("status", Status::new, "Show the status of each member."),
+                Subcommand.of(
+                        "hashkv",
+                        HashKv::new,
+                        "Show a hash of etcd's keys at each member. Healthy members have equal hashes at the same revision."
+                                + " The hash does not cover the data of other features."));
     }
 
-    private static JsonObject failed(MemberQuery.Response<?> response) {
-        return Json.object("endpoint", response.endpoint(), "error", response.failure());
-    }
-
-    private static final class Health implements Callable<Integer>, HasArguments {
-        private final CommonOptions commonOptions;
-        private final MemberQuery members = new MemberQuery();
-
-        Health(Terminal terminal) {
-            this.commonOptions = new CommonOptions(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            arguments.name("health", "Check each member with a linearizable read, and show how long it took.");
-            commonOptions.declare(arguments);
-            members.declare(arguments);
-        }
+    private static final class Health extends Command {
+        private final MemberQuery members = include(new MemberQuery());
 
         @Override
         public Integer call() {
@@ -79,52 +72,46 @@ public final class EndpointCommands {
                 }
             });
             if (commonOptions.isStructured()) {
-                commonOptions.print(Json.object(
-                        "endpoint",
-                        response.endpoint(),
-                        "health",
-                        response.answer().isPresent(),
-                        "tookMicros",
-                        response.answer().map(TimeUnit.NANOSECONDS::toMicros).orElse(0L),
-                        "error",
-                        response.failure()));
+                commonOptions.print(Json.of("endpoint", response.endpoint())
+                        .with("health", response.answer().isPresent())
+                        .with(
+                                "tookMicros",
+                                response.answer()
+                                        .map(TimeUnit.NANOSECONDS::toMicros)
+                                        .orElse(0L))
+                        .with("error", response.failure()));
             }
         }
     }
 
-    private static final class Status implements Callable<Integer>, HasArguments {
-        private final CommonOptions commonOptions;
-        private final MemberQuery members = new MemberQuery();
-
-        Status(Terminal terminal) {
-            this.commonOptions = new CommonOptions(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            arguments.name("status", "Show the status of each member.");
-            commonOptions.declare(arguments);
-            members.declare(arguments);
-        }
+    private static final class Status extends Command {
+        private final MemberQuery members = include(new MemberQuery());
 
         @Override
         public Integer call() {
-            if (commonOptions.isStructured()) {
-                return members.ask(
-                                commonOptions,
-                                Status::ask,
-                                response -> commonOptions.print(response.answer()
-                                        .map(report -> json(response.endpoint(), report))
-                                        .orElseGet(() -> failed(response))))
-                        ? 0
-                        : 1;
-            }
-            String[] titles = {
-                "ENDPOINT", "ID", "VERSION", "DB SIZE", "IN USE", "QUOTA", "ROLE", "TERM", "INDEX", "APPLIED", "ERRORS"
-            };
-            try (TextTable textTable = commonOptions.table(titles)) {
-                return members.ask(commonOptions, Status::ask, response -> row(textTable, response)) ? 0 : 1;
-            }
+            List<MemberQuery.Response<Report>> responses = new ArrayList<>();
+            boolean isWell = members.ask(commonOptions, Status::ask, responses::add);
+            listing(responses)
+                    .json(each -> each.json(report -> Json.from(report.status())
+                            .with("warmth", report.warmth().map(Status::label))))
+                    .fields("endpoint")
+                    .column("ID", cell(status -> Long.toHexString(status.id())))
+                    .column("VERSION", cell(MemberStatus::version))
+                    .column("DB SIZE", cell(status -> ByteSize.of(status.dbBytes())))
+                    .column("IN USE", cell(status -> ByteSize.of(status.dbBytesInUse())))
+                    .column("QUOTA", cell(status -> status.quotaBytes() == 0 ? "" : ByteSize.of(status.quotaBytes())))
+                    .column("ROLE", each -> each.answer().map(Report::roleWithWarmth))
+                    .column("TERM", cell(MemberStatus::raftTerm))
+                    .column("INDEX", cell(MemberStatus::raftIndex))
+                    .column("APPLIED", cell(MemberStatus::raftAppliedIndex))
+                    .text(
+                            "ERRORS",
+                            each -> each.answer()
+                                    .map(report ->
+                                            String.join("; ", report.status().errors()))
+                                    .orElse(each.failure()))
+                    .print();
+            return isWell ? 0 : 1;
         }
 
         /// What one member reports.
@@ -160,110 +147,38 @@ public final class EndpointCommands {
             return warmth.name().toLowerCase(Locale.ROOT);
         }
 
-        private static void row(TextTable textTable, MemberQuery.Response<Report> response) {
-            if (response.answer().isEmpty()) {
-                textTable.row(response.endpoint(), "-", "-", "-", "-", "-", "-", "-", "-", "-", response.failure());
-            }
-            response.answer()
-                    .map(Report::status)
-                    .ifPresent(status -> textTable.row(
-                            response.endpoint(),
-                            Long.toHexString(status.id()),
-                            status.version(),
-                            ByteSize.of(status.dbBytes()),
-                            ByteSize.of(status.dbBytesInUse()),
-                            status.quotaBytes() == 0 ? "-" : ByteSize.of(status.quotaBytes()),
-                            response.answer().orElseThrow().roleWithWarmth(),
-                            String.valueOf(status.raftTerm()),
-                            String.valueOf(status.raftIndex()),
-                            String.valueOf(status.raftAppliedIndex()),
-                            String.join("; ", status.errors())));
+        private static Function<MemberQuery.Response<Report>, ?> cell(Function<MemberStatus, ?> value) {
+            return response -> response.answer().map(Report::status).map(value);
         }
 
         private static String role(MemberStatus status) {
             return status.isLeader() ? "leader" : status.isLearner() ? "learner" : "follower";
         }
-
-        private static JsonObject json(String endpoint, Report report) {
-            MemberStatus status = report.status();
-            JsonObject out = Json.object("endpoint", endpoint, "id", Long.toHexString(status.id()));
-            out.addProperty("clusterId", Long.toHexString(status.clusterId()));
-            out.addProperty("version", status.version());
-            out.addProperty("role", role(status));
-            report.warmth().ifPresent(each -> out.addProperty("warmth", label(each)));
-            out.addProperty("leader", Long.toHexString(status.leader()));
-            out.addProperty("revision", status.revision());
-            out.addProperty("raftTerm", status.raftTerm());
-            out.addProperty("raftIndex", status.raftIndex());
-            out.addProperty("raftAppliedIndex", status.raftAppliedIndex());
-            out.addProperty("dbSize", status.dbBytes());
-            out.addProperty("dbSizeInUse", status.dbBytesInUse());
-            out.addProperty("dbSizeQuota", status.quotaBytes());
-            out.add("errors", Json.object("all", status.errors()).get("all"));
-            return out;
-        }
     }
 
-    private static final class HashKv implements Callable<Integer>, HasArguments {
-        private final CommonOptions commonOptions;
-        private final MemberQuery members = new MemberQuery();
-        private long revision;
-
-        HashKv(Terminal terminal) {
-            this.commonOptions = new CommonOptions(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            arguments.name(
-                    "hashkv",
-                    "Show a hash of etcd's keys at each member. Healthy members have equal hashes at the same revision."
-                            + " The hash does not cover the data of other features.");
-            commonOptions.declare(arguments);
-            members.declare(arguments);
-            arguments.option(
-                    "--rev", "N", "up to this revision; the latest by default", long.class, value -> revision = value);
-        }
+    private static final class HashKv extends Command {
+        private final MemberQuery members = include(new MemberQuery());
+        private final Argument<Long> revision = option("--rev", "N", "up to this revision; the latest by default", 0L);
 
         @Override
         public Integer call() {
-            if (commonOptions.isStructured()) {
-                return members.ask(
-                                commonOptions,
-                                this::hash,
-                                response -> commonOptions.print(response.answer()
-                                        .map(hash -> Json.object(
-                                                "endpoint",
-                                                response.endpoint(),
-                                                "hash",
-                                                hash.hash(),
-                                                "revision",
-                                                hash.revision(),
-                                                "compactRevision",
-                                                hash.compactRevision()))
-                                        .orElseGet(() -> failed(response))))
-                        ? 0
-                        : 1;
-            }
-            try (TextTable textTable = commonOptions.table("ENDPOINT", "HASH", "REVISION")) {
-                return members.ask(
-                                commonOptions,
-                                this::hash,
-                                response -> textTable.row(
-                                        response.endpoint(),
-                                        response.answer()
-                                                .map(hash -> String.valueOf(hash.hash()))
-                                                .orElse(response.failure()),
-                                        response.answer()
-                                                .map(hash -> String.valueOf(hash.revision()))
-                                                .orElse("-")))
-                        ? 0
-                        : 1;
-            }
+            List<MemberQuery.Response<StateHash>> responses = new ArrayList<>();
+            boolean isWell = members.ask(commonOptions, this::hash, responses::add);
+            listing(responses)
+                    .json(each -> each.json(Json::from))
+                    .fields("endpoint")
+                    .text(
+                            "HASH",
+                            each -> each.answer()
+                                    .map(hash -> String.valueOf(hash.hash()))
+                                    .orElse(each.failure()))
+                    .column("REVISION", each -> each.answer().map(StateHash::revision))
+                    .print();
+            return isWell ? 0 : 1;
         }
 
         private StateHash hash(Althing althing) {
-            return althing.maintenance().hash(revision).await();
+            return althing.maintenance().hash(revision.get()).await();
         }
     }
 }

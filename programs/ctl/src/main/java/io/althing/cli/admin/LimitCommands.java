@@ -3,15 +3,15 @@ package io.althing.cli.admin;
 import static io.althing.cli.diagnostics.UsageCommand.format;
 import static io.althing.cli.diagnostics.UsageCommand.isSize;
 
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
+import io.althing.cli.command.HasArguments;
+import io.althing.cli.command.Subcommand;
 import io.althing.cli.diagnostics.UsageCommand;
 import io.althing.cli.terminal.EscapedText;
-import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
-import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.error.RefusedException;
 import io.althing.client.limits.LimitKind;
@@ -34,9 +34,25 @@ public final class LimitCommands {
 
     private LimitCommands() {}
 
-    public static CommandLine of(Terminal terminal) {
+    public static CommandLine of() {
         return CommandGroup.of(
-                new SetLimits(terminal), new Remove(terminal), new Show(terminal), new UsageCommand(terminal));
+                Subcommand.of(
+                        "set",
+                        SetLimits::new,
+                        "Set limits of a user, of each user with a role, or of a whole team. The other limits stay.",
+                        "A user's own value is in force, else the greatest that one of its roles sets."),
+                Subcommand.of(
+                        "remove",
+                        Remove::new,
+                        "Remove limits of a user, a role or a team; without options, all of them."),
+                Subcommand.of(
+                        "show",
+                        Show::new,
+                        "Show the limits of all roles and users. A * marks a value that comes from a role."),
+                Subcommand.of(
+                        "usage",
+                        UsageCommand::new,
+                        "Show what each user has used at all members in the last 10 to 20 seconds, and which limits slow it."));
     }
 
     private static long parse(LimitKind kind, String text) {
@@ -58,10 +74,11 @@ public final class LimitCommands {
     }
 
     /// The options that give values to limits.
-    static final class Values {
+    static final class Values implements HasArguments {
         private final Map<LimitKind, String> texts = new EnumMap<>(LimitKind.class);
 
-        void declare(Arguments arguments) {
+        @Override
+        public void declare(Arguments arguments) {
             for (LimitKind kind : LimitKind.values()) {
                 arguments.option(
                         "--" + kind.label(),
@@ -81,29 +98,18 @@ public final class LimitCommands {
 
     private abstract static class Change extends ClusterCommand {
         final Map<LimitKind, Long> limits = new EnumMap<>(LimitKind.class);
-        private String kind = "";
-        private String name = "";
-
-        Change(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.parameter("KIND", "user, role or team", value -> kind = value);
-            arguments.parameter("NAME", value -> name = value);
-        }
+        private final Argument<String> kind = parameter("KIND", "user, role or team");
+        private final Argument<String> name = parameter("NAME");
 
         void change(Althing althing, String outcome) {
-            var answer = switch (kind) {
-                case "user" -> althing.limits().setForUser(name, limits);
-                case "team" -> althing.limits().setForTeam(name, limits);
-                case "role" -> althing.limits().setForRole(name, limits);
+            var answer = switch (kind.get()) {
+                case "user" -> althing.limits().setForUser(name.get(), limits);
+                case "team" -> althing.limits().setForTeam(name.get(), limits);
+                case "role" -> althing.limits().setForRole(name.get(), limits);
                 default ->
                     throw CommandFailure.misused("the first argument must be `user`, `role` or `team`, not " + kind);
             };
-            String subject = kind + " " + EscapedText.cell(name);
+            String subject = kind + " " + EscapedText.cell(name.get());
             try {
                 commonOptions.print(subject + ": " + outcome, "revision", answer.await());
             } catch (RefusedException e) {
@@ -116,21 +122,7 @@ public final class LimitCommands {
     }
 
     private static final class SetLimits extends Change {
-        private final Values values = new Values();
-
-        SetLimits(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "set",
-                    "Set limits of a user, of each user with a role, or of a whole team. The other limits stay.",
-                    "A user's own value is in force, else the greatest that one of its roles sets.");
-            values.declare(arguments);
-        }
+        private final Values values = include(new Values());
 
         @Override
         protected void execute(Althing althing) {
@@ -146,14 +138,9 @@ public final class LimitCommands {
     }
 
     private static final class Remove extends Change {
-        Remove(Terminal terminal) {
-            super(terminal);
-        }
-
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
-            arguments.name("remove", "Remove limits of a user, a role or a team; without options, all of them.");
             for (LimitKind kind : LimitKind.values()) {
                 arguments.flag("--" + kind.label(), "remove this limit", isSet -> {
                     if (isSet) {
@@ -175,49 +162,18 @@ public final class LimitCommands {
     }
 
     private static final class Show extends ClusterCommand {
-        Show(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("show", "Show the limits of all roles and users. A * marks a value that comes from a role.");
-        }
-
         @Override
         protected void execute(Althing althing) {
             List<Limits.Entry> all = althing.limits().list().await();
-            if (commonOptions.isStructured()) {
-                all.forEach(each -> commonOptions.print(Json.object(
-                        "kind",
-                        kind(each),
-                        "name",
-                        each.name(),
-                        "own",
-                        byLabel(each.own()),
-                        "inForce",
-                        byLabel(each.inForce()))));
-            } else if (all.isEmpty()) {
+            if (all.isEmpty() && !commonOptions.isStructured()) {
                 commonOptions.print("no user or role has limits");
-            } else {
-                try (TextTable table = commonOptions.table(
-                        "KIND", "NAME", "REQUESTS/S", "BYTES/S", "STORED", "CONNECTIONS", "WATCHES")) {
-                    all.forEach(each -> table.row(Stream.concat(
-                                    Stream.of(kind(each), EscapedText.cell(each.name())),
-                                    Stream.of(LimitKind.values()).map(kind -> cell(each, kind)))
-                            .toArray(String[]::new)));
-                }
+                return;
             }
-        }
-
-        private static String kind(Limits.Entry entry) {
-            return entry.isRole() ? "role" : "user";
-        }
-
-        private static Map<String, Long> byLabel(Map<LimitKind, Long> limits) {
-            return limits.entrySet().stream()
-                    .collect(Collectors.toMap(each -> each.getKey().label(), Map.Entry::getValue));
+            var listing = listing(all).fields("kind", "name");
+            for (LimitKind kind : LimitKind.values()) {
+                listing.column(UsageCommand.title(kind), each -> cell(each, kind));
+            }
+            listing.print();
         }
 
         private static String cell(Limits.Entry entry, LimitKind kind) {

@@ -1,13 +1,13 @@
 package io.althing.cli.admin;
 
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
-import io.althing.cli.command.CommonOptions;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.ConfirmOption;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.DurationText;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
 import io.althing.client.admin.ClusterMember;
@@ -15,7 +15,6 @@ import io.althing.client.admin.Membership;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 /// The maintenance commands `compact`, `defrag`, `move-leader`, `rolling-restart`,
@@ -23,46 +22,34 @@ import java.util.concurrent.TimeUnit;
 public final class MaintenanceCommands {
     private MaintenanceCommands() {}
 
-    public static List<Subcommand> all(Terminal terminal) {
+    public static List<Subcommand> all() {
         return List.of(
                 Subcommand.of(
                         "compact",
-                        () -> new Compact(terminal),
+                        () -> new Compact(),
                         "Compact the history up to a revision: values that were replaced or deleted before can no"
                                 + " longer be read."),
-                Subcommand.of("defrag", () -> new Defrag(terminal), "Defragment the files of members."),
-                Subcommand.of("move-leader", () -> new MoveLeader(terminal), "Transfer leadership to another member."),
+                Subcommand.of("defrag", () -> new Defrag(), "Defragment the files of members."),
+                Subcommand.of("move-leader", () -> new MoveLeader(), "Transfer leadership to another member."),
                 Subcommand.of(
                         "rolling-restart",
-                        () -> new RollingRestartCommand(terminal),
+                        () -> new RollingRestartCommand(),
                         "Restart all members one after another, the leader last, while the others serve."),
                 Subcommand.of(
                         "accept-clock-jump",
-                        () -> new AcceptClockJump(terminal),
+                        () -> new AcceptClockJump(),
                         "Accept a jump of the clocks that the cluster has held back."),
                 Subcommand.of(
                         "skip-command",
-                        () -> new SkipCommand(terminal),
+                        () -> new SkipCommand(),
                         "Make all members skip a command of the log that kills or hangs them."));
     }
 
     private static final class SkipCommand extends ClusterCommand {
-        private final ConfirmOption confirmOption = new ConfirmOption();
-        private String command = "";
-        private boolean ignoresAbsent;
-
-        SkipCommand(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.parameter("COMMAND", "as doctor names it", String.class, value -> command = value);
-            arguments.flag(
-                    "--ignore-absent", "skip it although some members do not respond", value -> ignoresAbsent = value);
-            confirmOption.declare(arguments);
-        }
+        private final Argument<String> command = parameter("COMMAND", "as doctor names it", String.class);
+        private final Argument<Boolean> ignoresAbsent =
+                flag("--ignore-absent", "skip it although some members do not respond");
+        private final ConfirmOption confirmOption = include(new ConfirmOption());
 
         @Override
         protected Althing connect() {
@@ -74,18 +61,14 @@ public final class MaintenanceCommands {
             commonOptions.confirm(
                     "lose the command " + command + " on all members, which cannot be undone",
                     confirmOption.isConfirmed());
-            Membership.Skipped skipped =
-                    althing.membership().skipCommand(command, ignoresAbsent).await();
+            Membership.Skipped skipped = althing.membership()
+                    .skipCommand(command.get(), ignoresAbsent.get())
+                    .await();
             commonOptions.print(
                     "these members skip the command: " + String.join(", ", skipped.skipping())
                             + line("these hang in it and now exit; start them again", skipped.restarting())
                             + line("these learn the decision when they connect", skipped.unconfirmed()),
-                    "skipping",
-                    skipped.skipping(),
-                    "restarting",
-                    skipped.restarting(),
-                    "unconfirmed",
-                    skipped.unconfirmed());
+                    Json.from(skipped));
         }
 
         private static String line(String text, List<String> members) {
@@ -94,17 +77,7 @@ public final class MaintenanceCommands {
     }
 
     private static final class AcceptClockJump extends ClusterCommand {
-        private final ConfirmOption confirmOption = new ConfirmOption();
-
-        AcceptClockJump(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            confirmOption.declare(arguments);
-        }
+        private final ConfirmOption confirmOption = include(new ConfirmOption());
 
         @Override
         protected void execute(Althing althing) {
@@ -123,52 +96,31 @@ public final class MaintenanceCommands {
     }
 
     static final class Compact extends ClusterCommand {
-        private long revision;
-
-        boolean isPhysical;
-
-        private final ConfirmOption confirmOption = new ConfirmOption();
-
-        Compact(Terminal terminal) {
-            super(terminal);
-        }
+        private final Argument<Long> revision = parameter("REVISION", "", long.class);
+        final Argument<Boolean> isPhysical = flag("--physical", "wait until the member has removed the old values");
+        private final ConfirmOption confirmOption = include(new ConfirmOption());
 
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
             arguments.alias("compaction");
-            arguments.parameter("REVISION", "", long.class, value -> revision = value);
-            arguments.flag(
-                    "--physical", "wait until the member has removed the old values", value -> isPhysical = value);
-            confirmOption.declare(arguments);
         }
 
         @Override
         protected void execute(Althing althing) {
             commonOptions.confirm("delete the history before revision " + revision, confirmOption.isConfirmed());
-            (isPhysical
-                            ? althing.kv().compactPhysically(revision)
-                            : althing.kv().compact(revision))
+            (isPhysical.get()
+                            ? althing.kv().compactPhysically(revision.get())
+                            : althing.kv().compact(revision.get()))
                     .await();
-            commonOptions.print("compacted revision " + revision, "compacted", revision);
+            commonOptions.print("compacted revision " + revision, "compacted", revision.get());
         }
     }
 
-    private static final class Defrag implements Callable<Integer>, HasArguments {
+    private static final class Defrag extends Command {
         private static final Duration AT_MOST = Duration.ofMinutes(10);
 
-        private final CommonOptions commonOptions;
-        private final MemberQuery members = new MemberQuery();
-
-        Defrag(Terminal terminal) {
-            this.commonOptions = new CommonOptions(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            commonOptions.declare(arguments);
-            members.declare(arguments);
-        }
+        private final MemberQuery members = include(new MemberQuery());
 
         @Override
         public Integer call() {
@@ -191,27 +143,13 @@ public final class MaintenanceCommands {
                 String took = String.format(Locale.ROOT, "%.1f s", millis / 1000.0);
                 commonOptions.print(
                         "Finished defragmenting member " + response.endpoint() + ", took " + took,
-                        "endpoint",
-                        response.endpoint(),
-                        "tookMillis",
-                        millis);
+                        Json.of("endpoint", response.endpoint()).with("tookMillis", millis));
             });
         }
     }
 
-    private static final class MoveLeader implements Callable<Integer>, HasArguments {
-        private final CommonOptions commonOptions;
-        private String member = "";
-
-        MoveLeader(Terminal terminal) {
-            this.commonOptions = new CommonOptions(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            commonOptions.declare(arguments);
-            arguments.parameter("ID|NAME", "the new leader", value -> member = value);
-        }
+    private static final class MoveLeader extends Command {
+        private final Argument<String> member = parameter("ID|NAME", "the new leader");
 
         /// Finds the current leader and sends the request to it, because only the leader can
         /// transfer leadership.
@@ -220,7 +158,7 @@ public final class MaintenanceCommands {
             ClusterMember next;
             String leader;
             try (Althing althing = commonOptions.connect()) {
-                next = MemberCommands.find(althing, member);
+                next = MemberCommands.find(althing, member.get());
                 long leading = althing.maintenance().status().await().leader();
                 leader = althing.membership().list().await().stream()
                         .filter(each -> each.id() == leading)

@@ -1,14 +1,13 @@
 package io.althing.cli.admin;
 
-import com.google.gson.JsonObject;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.ConfirmOption;
+import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
-import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.admin.ClusterMember;
 import io.althing.client.admin.Membership;
@@ -20,14 +19,14 @@ import picocli.CommandLine;
 public final class MemberCommands {
     private MemberCommands() {}
 
-    public static CommandLine of(Terminal terminal) {
+    public static CommandLine of() {
         return CommandGroup.of(
-                new ListMembers(terminal),
-                new Add(terminal),
-                new Remove(terminal),
-                new Update(terminal),
-                new Promote(terminal),
-                new Replace(terminal));
+                Subcommand.of("list", ListMembers::new, "Show the members."),
+                Subcommand.of("add", Add::new, "Add a member, and show how to start it."),
+                Subcommand.of("remove", Remove::new, "Remove a member permanently."),
+                Subcommand.of("update", Update::new, "Change a member's addresses for other members."),
+                Subcommand.of("promote", Promote::new, "Make a learner a voter."),
+                Subcommand.of("replace", Replace::new, "Replace a member, running or lost, by a new one."));
     }
 
     private static String name(ClusterMember member) {
@@ -47,50 +46,16 @@ public final class MemberCommands {
                                 .collect(Collectors.joining(", "))));
     }
 
-    private static JsonObject json(ClusterMember member) {
-        return Json.object(
-                "id",
-                Long.toHexString(member.id()),
-                "name",
-                member.name(),
-                "role",
-                role(member),
-                "peerUrls",
-                member.peerUrls(),
-                "clientUrls",
-                member.clientUrls());
-    }
-
-    private static String role(ClusterMember member) {
-        return member.isLearner() ? "learner" : "voter";
-    }
-
     private static final class ListMembers extends ClusterCommand {
-        ListMembers(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("list", "Show the members.");
-        }
-
         @Override
         protected void execute(Althing althing) {
-            List<ClusterMember> all = althing.membership().list().await();
-            if (commonOptions.isStructured()) {
-                all.forEach(each -> commonOptions.print(json(each)));
-                return;
-            }
-            try (TextTable textTable = commonOptions.table("ID", "NAME", "ROLE", "PEERS REACH IT AT", "CLIENTS")) {
-                all.forEach(each -> textTable.row(
-                        Long.toHexString(each.id()),
-                        name(each),
-                        role(each),
-                        String.join(",", each.peerUrls()),
-                        String.join(",", each.clientUrls())));
-            }
+            listing(althing.membership().list().await())
+                    .fields("id")
+                    .column("NAME", MemberCommands::name)
+                    .fields("role")
+                    .text("PEERS REACH IT AT", ClusterMember::peerUrls)
+                    .text("CLIENTS", ClusterMember::clientUrls)
+                    .print();
         }
     }
 
@@ -99,14 +64,9 @@ public final class MemberCommands {
         private List<String> urls = List.of();
         private boolean isLearner;
 
-        Add(Terminal terminal) {
-            super(terminal);
-        }
-
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
-            arguments.name("add", "Add a member, and show how to start it.");
             arguments.parameter("NAME", "its name", value -> name = value);
             arguments
                     .list(
@@ -136,41 +96,27 @@ public final class MemberCommands {
                             + "  --name " + name + " --initial-cluster-state existing\n"
                             + "  --initial-advertise-peer-urls "
                             + String.join(",", added.member().peerUrls()) + "\n  --initial-cluster " + cluster,
-                    "id",
-                    Long.toHexString(id),
-                    "name",
-                    name,
-                    "peerUrls",
-                    added.member().peerUrls(),
-                    "initialCluster",
-                    cluster);
+                    Json.of("id", Long.toHexString(id))
+                            .with("name", name)
+                            .with("peerUrls", added.member().peerUrls())
+                            .with("initialCluster", cluster));
         }
     }
 
     private static final class Remove extends ClusterCommand {
-        private String member = "";
-        private final ConfirmOption confirmOption = new ConfirmOption();
-
-        Remove(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("remove", "Remove a member permanently.");
-            arguments.parameter("ID|NAME", value -> member = value);
-            confirmOption.declare(arguments);
-        }
+        private final Argument<String> member = parameter("ID|NAME");
+        private final ConfirmOption confirmOption = include(new ConfirmOption());
 
         @Override
         protected void execute(Althing althing) {
-            ClusterMember meant = find(althing, member);
+            ClusterMember meant = find(althing, member.get());
             String id = Long.toHexString(meant.id());
             commonOptions.confirm(
                     "remove the member " + id + " (" + name(meant) + ") permanently", confirmOption.isConfirmed());
             int left = althing.membership().remove(meant.id()).await().size();
-            commonOptions.print("member " + id + " is removed; " + left + " are left", "id", id, "members", left);
+            commonOptions.print(
+                    "member " + id + " is removed; " + left + " are left",
+                    Json.of("id", id).with("members", left));
         }
     }
 
@@ -178,14 +124,9 @@ public final class MemberCommands {
         private String member = "";
         private List<String> urls = List.of();
 
-        Update(Terminal terminal) {
-            super(terminal);
-        }
-
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
-            arguments.name("update", "Change a member's addresses for other members.");
             arguments.parameter("ID|NAME", value -> member = value);
             arguments
                     .list("--peer-urls", "URL,...", "", String.class, value -> urls = value)
@@ -199,27 +140,17 @@ public final class MemberCommands {
             althing.membership().update(meant.id(), urls).await();
             String id = Long.toHexString(meant.id());
             commonOptions.print(
-                    "member " + id + " is reached at " + String.join(",", urls), "id", id, "peerUrls", urls);
+                    "member " + id + " is reached at " + String.join(",", urls),
+                    Json.of("id", id).with("peerUrls", urls));
         }
     }
 
     private static final class Promote extends ClusterCommand {
-        private String member = "";
-
-        Promote(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("promote", "Make a learner a voter.");
-            arguments.parameter("ID|NAME", value -> member = value);
-        }
+        private final Argument<String> member = parameter("ID|NAME");
 
         @Override
         protected void execute(Althing althing) {
-            ClusterMember meant = find(althing, member);
+            ClusterMember meant = find(althing, member.get());
             althing.membership().promote(meant.id()).await();
             String id = Long.toHexString(meant.id());
             commonOptions.print("member " + id + " votes", "id", id);
@@ -227,32 +158,14 @@ public final class MemberCommands {
     }
 
     private static final class Replace extends ClusterCommand {
-        private String member = "";
-        private List<String> urls = List.of();
-
-        Replace(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("replace", "Replace a member, running or lost, by a new one.");
-            arguments.parameter("ID|NAME", value -> member = value);
-            arguments
-                    .list(
-                            "--peer-urls",
-                            "URL,...",
-                            "addresses of the new member; those of the old one by default",
-                            String.class,
-                            value -> urls = value)
-                    .splitRegex(",");
-        }
+        private final Argument<String> member = parameter("ID|NAME");
+        private final Argument<List<String>> urls =
+                listOption("--peer-urls", "URL,...", "addresses of the new member; those of the old one by default");
 
         @Override
         protected void execute(Althing althing) {
             Membership.Replaced done =
-                    althing.membership().replace(member, urls).await();
+                    althing.membership().replace(member.get(), urls.get()).await();
             String cluster = String.join(",", done.cluster());
             commonOptions.print(
                     "member " + Long.toHexString(done.id()) + " takes the place of "
@@ -261,16 +174,11 @@ public final class MemberCommands {
                             + "  --name " + done.name() + " --initial-cluster-state existing\n"
                             + "  --initial-advertise-peer-urls " + String.join(",", done.peerUrls()) + "\n"
                             + "  --initial-cluster " + cluster,
-                    "id",
-                    Long.toHexString(done.id()),
-                    "replaced",
-                    Long.toHexString(done.replaced()),
-                    "name",
-                    done.name(),
-                    "peerUrls",
-                    done.peerUrls(),
-                    "initialCluster",
-                    cluster);
+                    Json.of("id", Long.toHexString(done.id()))
+                            .with("replaced", Long.toHexString(done.replaced()))
+                            .with("name", done.name())
+                            .with("peerUrls", done.peerUrls())
+                            .with("initialCluster", cluster));
         }
     }
 }

@@ -4,6 +4,7 @@ import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommonOptions;
 import io.althing.cli.command.HasArguments;
+import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.admin.ClusterMember;
 import io.althing.client.error.AlthingException;
@@ -21,7 +22,12 @@ public final class MemberQuery implements HasArguments {
     ///
     /// @param answer the member's response; empty if the request failed
     /// @param failure the reason why the request failed; empty on success
-    public record Response<T>(String endpoint, Optional<T> answer, String failure) {}
+    public record Response<T>(String endpoint, Optional<T> answer, String failure) {
+        /// Returns the endpoint with the fields of the answer, or with the error.
+        Json json(Function<T, Json> fields) {
+            return Json.of("endpoint", endpoint).withAll(answer.map(fields).orElse(Json.of("error", failure)));
+        }
+    }
 
     @Override
     public void declare(Arguments arguments) {

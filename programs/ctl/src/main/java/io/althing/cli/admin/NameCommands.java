@@ -1,9 +1,8 @@
 package io.althing.cli.admin;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.ConfirmOption;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.admin.Access;
 import io.althing.client.rpc.Answer;
@@ -15,46 +14,37 @@ import java.util.function.Function;
 final class NameCommands {
     private NameCommands() {}
 
-    abstract static class Delete extends ClusterCommand {
+    static final class Delete extends ClusterCommand {
         private final String noun;
         private final BiFunction<Access, String, Answer<Long>> deletion;
-        private String name = "";
-        private final ConfirmOption confirmOption = new ConfirmOption();
+        private final Argument<String> name = parameter("NAME");
+        private final ConfirmOption confirmOption = include(new ConfirmOption());
 
         /// Creates the command.
         ///
         /// @param noun `user` or `role`
-        Delete(Terminal terminal, String noun, BiFunction<Access, String, Answer<Long>> deletion) {
-            super(terminal);
+        Delete(String noun, BiFunction<Access, String, Answer<Long>> deletion) {
             this.noun = noun;
             this.deletion = deletion;
         }
 
         @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.parameter("NAME", value -> name = value);
-            confirmOption.declare(arguments);
-        }
-
-        @Override
         protected void execute(Althing althing) {
             commonOptions.confirm("delete the " + noun + " " + name, confirmOption.isConfirmed());
-            deletion.apply(althing.access(), name).await();
+            deletion.apply(althing.access(), name.get()).await();
             String label = Character.toUpperCase(noun.charAt(0)) + noun.substring(1);
-            commonOptions.print(label + " " + name + " deleted", noun, name);
+            commonOptions.print(label + " " + name + " deleted", noun, name.get());
         }
     }
 
-    abstract static class ListNames extends ClusterCommand {
+    static final class ListNames extends ClusterCommand {
         private final String noun;
         private final Function<Access, Answer<List<String>>> names;
 
         /// Creates the command.
         ///
         /// @param noun `user` or `role`
-        ListNames(Terminal terminal, String noun, Function<Access, Answer<List<String>>> names) {
-            super(terminal);
+        ListNames(String noun, Function<Access, Answer<List<String>>> names) {
             this.noun = noun;
             this.names = names;
         }

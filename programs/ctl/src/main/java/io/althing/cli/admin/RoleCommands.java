@@ -1,16 +1,15 @@
 package io.althing.cli.admin;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.CommonOptions;
 import io.althing.cli.command.HasArguments;
+import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.admin.Access;
@@ -25,14 +24,19 @@ import picocli.CommandLine;
 public final class RoleCommands {
     private RoleCommands() {}
 
-    public static CommandLine of(Terminal terminal) {
+    public static CommandLine of() {
         return CommandGroup.of(
-                new Add(terminal),
-                new Delete(terminal),
-                new Get(terminal),
-                new ListRoles(terminal),
-                new GrantPermission(terminal),
-                new RevokePermission(terminal));
+                Subcommand.of("add", Add::new, "Add a role."),
+                Subcommand.of(
+                        "delete",
+                        () -> new NameCommands.Delete("role", Access::deleteRole),
+                        "Delete a role. Its users lose it."),
+                Subcommand.of("get", Get::new, "Show the permissions of a role."),
+                Subcommand.of("list", () -> new NameCommands.ListNames("role", Access::roles), "Show all roles."),
+                Subcommand.of(
+                        "grant-permission", GrantPermission::new, "Grant a role permission to read or write keys."),
+                Subcommand.of(
+                        "revoke-permission", RevokePermission::new, "Revoke the permission for exactly these keys."));
     }
 
     static void show(CommonOptions commonOptions, String role, List<Permission> permissions) {
@@ -42,15 +46,8 @@ public final class RoleCommands {
         }
     }
 
-    static JsonObject json(String role, List<Permission> permissions) {
-        JsonArray all = new JsonArray();
-        for (Permission each : permissions) {
-            JsonObject out = Json.object("may", name(each.kind()));
-            Json.add(out, "key", each.keys().from());
-            Json.add(out, "rangeEnd", each.keys().end());
-            all.add(out);
-        }
-        return Json.object("role", role, "permissions", all);
+    static Json json(String role, List<Permission> permissions) {
+        return Json.of("role", role).with("permissions", permissions);
     }
 
     private static String name(Permission.Kind kind) {
@@ -104,135 +101,59 @@ public final class RoleCommands {
     }
 
     private static final class Add extends ClusterCommand {
-        private String name = "";
-
-        Add(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("add", "Add a role.");
-            arguments.parameter("NAME", value -> name = value);
-        }
+        private final Argument<String> name = parameter("NAME");
 
         @Override
         protected void execute(Althing althing) {
-            althing.access().addRole(name).await();
-            commonOptions.print("Role " + name + " created", "role", name);
-        }
-    }
-
-    private static final class Delete extends NameCommands.Delete {
-        Delete(Terminal terminal) {
-            super(terminal, "role", Access::deleteRole);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("delete", "Delete a role. Its users lose it.");
+            althing.access().addRole(name.get()).await();
+            commonOptions.print("Role " + name + " created", "role", name.get());
         }
     }
 
     private static final class Get extends ClusterCommand {
-        private String name = "";
-
-        Get(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("get", "Show the permissions of a role.");
-            arguments.parameter("NAME", value -> name = value);
-        }
+        private final Argument<String> name = parameter("NAME");
 
         @Override
         protected void execute(Althing althing) {
-            List<Permission> permissions = althing.access().permissionsOf(name).await();
+            List<Permission> permissions =
+                    althing.access().permissionsOf(name.get()).await();
             if (commonOptions.isStructured()) {
-                commonOptions.print(json(name, permissions));
+                commonOptions.print(json(name.get(), permissions));
             } else {
-                show(commonOptions, name, permissions);
+                show(commonOptions, name.get(), permissions);
             }
         }
     }
 
-    private static final class ListRoles extends NameCommands.ListNames {
-        ListRoles(Terminal terminal) {
-            super(terminal, "role", Access::roles);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("list", "Show all roles.");
-        }
-    }
-
     private static final class GrantPermission extends ClusterCommand {
-        private String role = "";
-        private Permission.Kind kind = Permission.Kind.READ;
-        private String key = "";
-        private String end = "";
-        private final KeyRangeOptions keyRangeOptions = new KeyRangeOptions();
-
-        GrantPermission(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("grant-permission", "Grant a role permission to read or write keys.");
-            arguments.parameter("ROLE", value -> role = value);
-            arguments.parameter("read|write|readwrite", "", Permission.Kind.class, value -> kind = value);
-            arguments.parameter("KEY", value -> key = value);
-            arguments
-                    .parameter("ENDKEY", "end of the range, exclusive", value -> end = value)
-                    .arity("0..1");
-            keyRangeOptions.declare(arguments);
-        }
+        private final Argument<String> role = parameter("ROLE");
+        private final Argument<Permission.Kind> kind = parameter("read|write|readwrite", "", Permission.Kind.class);
+        private final Argument<String> key = parameter("KEY");
+        private final Argument<String> end = optionalParameter("ENDKEY", "end of the range, exclusive", "");
+        private final KeyRangeOptions keyRangeOptions = include(new KeyRangeOptions());
 
         @Override
         protected void execute(Althing althing) {
-            Keys keys = keyRangeOptions.of(commonOptions, key, end);
-            althing.access().grant(role, new Permission(kind, keys)).await();
+            Keys keys = keyRangeOptions.of(commonOptions, key.get(), end.get());
+            althing.access().grant(role.get(), new Permission(kind.get(), keys)).await();
             commonOptions.print(
-                    "Role " + role + " may " + name(kind) + " " + describe(keys), "role", role, "may", name(kind));
+                    "Role " + role + " may " + name(kind.get()) + " " + describe(keys),
+                    Json.of("role", role.get()).with("may", name(kind.get())));
         }
     }
 
     private static final class RevokePermission extends ClusterCommand {
-        private String role = "";
-        private String key = "";
-        private String end = "";
-        private final KeyRangeOptions keyRangeOptions = new KeyRangeOptions();
-
-        RevokePermission(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("revoke-permission", "Revoke the permission for exactly these keys.");
-            arguments.parameter("ROLE", value -> role = value);
-            arguments.parameter("KEY", value -> key = value);
-            arguments
-                    .parameter("ENDKEY", "end of the range, exclusive", value -> end = value)
-                    .arity("0..1");
-            keyRangeOptions.declare(arguments);
-        }
+        private final Argument<String> role = parameter("ROLE");
+        private final Argument<String> key = parameter("KEY");
+        private final Argument<String> end = optionalParameter("ENDKEY", "end of the range, exclusive", "");
+        private final KeyRangeOptions keyRangeOptions = include(new KeyRangeOptions());
 
         @Override
         protected void execute(Althing althing) {
-            Keys keys = keyRangeOptions.of(commonOptions, key, end);
-            althing.access().revoke(role, keys).await();
-            commonOptions.print("Permission of " + describe(keys) + " is revoked from role " + role, "role", role);
+            Keys keys = keyRangeOptions.of(commonOptions, key.get(), end.get());
+            althing.access().revoke(role.get(), keys).await();
+            commonOptions.print(
+                    "Permission of " + describe(keys) + " is revoked from role " + role, "role", role.get());
         }
     }
 }

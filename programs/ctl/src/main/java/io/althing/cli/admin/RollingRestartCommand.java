@@ -1,10 +1,8 @@
 package io.althing.cli.admin;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.coordination.Grant;
 import io.althing.client.error.AlthingException;
@@ -20,7 +18,6 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The command `rolling-restart`. It runs the operator's shell command for one member after the
 /// other, in the order of [RollingRestart].
-final class RollingRestartCommand implements Callable<Integer>, HasArguments {
+final class RollingRestartCommand extends Command {
     private static final String LOCK = "althing/rolling-restart";
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(name|host|id)}");
 
@@ -38,59 +35,37 @@ final class RollingRestartCommand implements Callable<Integer>, HasArguments {
     /// Long enough for the session of a killed run to expire.
     private static final Duration LOCK_WAIT = Duration.ofSeconds(30);
 
-    private final CommonOptions commonOptions;
-    private String command = "";
-    private String startedBefore = "";
-    private int waitSeconds = 600;
-    private int pauseSeconds;
-    private boolean isDryRun;
-
-    RollingRestartCommand(Terminal terminal) {
-        this.commonOptions = new CommonOptions(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        commonOptions.declare(arguments);
-        arguments.parameter(
-                "COMMAND",
-                "a shell command that restarts one member; {name}, {host} and {id} stand for the member",
-                value -> command = value);
-        arguments.option(
-                "--started-before",
-                "TIME",
-                "leave out the members that have started since this time, to continue an interrupted run",
-                value -> startedBefore = value);
-        arguments.option(
-                "--wait",
-                "SECONDS",
-                "time limit of each step; 600 by default",
-                int.class,
-                value -> waitSeconds = value);
-        arguments.option(
-                "--pause", "SECONDS", "additional time between two members", int.class, value -> pauseSeconds = value);
-        arguments.flag("--dry-run", "show the commands in their order, and run none", value -> isDryRun = value);
-    }
+    private final Argument<String> command = parameter(
+            "COMMAND", "a shell command that restarts one member; {name}, {host} and {id} stand for the member");
+    private final Argument<String> startedBefore = option(
+            "--started-before",
+            "TIME",
+            "leave out the members that have started since this time, to continue an interrupted run");
+    private final Argument<Integer> waitSeconds =
+            option("--wait", "SECONDS", "time limit of each step; 600 by default", 600);
+    private final Argument<Integer> pauseSeconds =
+            option("--pause", "SECONDS", "additional time between two members", 0);
+    private final Argument<Boolean> isDryRun = flag("--dry-run", "show the commands in their order, and run none");
 
     @Override
     public Integer call() throws InterruptedException {
-        if (!PLACEHOLDER.matcher(command).find()) {
+        if (!PLACEHOLDER.matcher(command.get()).find()) {
             throw CommandFailure.misused("the command must name the member with {name}, {host} or {id}, as in"
                     + " 'ssh {host} sudo systemctl restart althing'");
         }
-        if (waitSeconds < 1 || pauseSeconds < 0) {
+        if (waitSeconds.get() < 1 || pauseSeconds.get() < 0) {
             throw CommandFailure.misused("--wait must be at least 1, and --pause must not be negative");
         }
         Instant began = began();
         try (var restart = new RollingRestart(
                 commonOptions.addresses(),
                 commonOptions::connectForDiagnosis,
-                Duration.ofSeconds(waitSeconds),
+                Duration.ofSeconds(waitSeconds.get()),
                 this::say)) {
             List<ObservedMember> plan = restart.plan(began);
             // Build all commands now, so that a name that cannot be inserted fails before the first restart.
             List<String> commands = plan.stream().map(this::commandFor).toList();
-            if (isDryRun) {
+            if (isDryRun.get()) {
                 commands.forEach(each -> commonOptions.print(each, "command", each));
             } else {
                 run(restart, began);
@@ -103,9 +78,9 @@ final class RollingRestartCommand implements Callable<Integer>, HasArguments {
 
     private Instant began() {
         try {
-            return startedBefore.isEmpty()
+            return startedBefore.get().isEmpty()
                     ? Instant.now().truncatedTo(ChronoUnit.MILLIS)
-                    : Instant.parse(startedBefore);
+                    : Instant.parse(startedBefore.get());
         } catch (DateTimeParseException _) {
             throw CommandFailure.misused(
                     "--started-before must be a time such as 2026-03-01T14:00:00Z, not " + startedBefore);
@@ -127,7 +102,7 @@ final class RollingRestartCommand implements Callable<Integer>, HasArguments {
                             : "restarting in this order: " + String.join(", ", names) + "; after an interruption, "
                                     + again);
             try {
-                restart.run(member -> execute(member, lock), Duration.ofSeconds(pauseSeconds));
+                restart.run(member -> execute(member, lock), Duration.ofSeconds(pauseSeconds.get()));
             } catch (RestartFailedException | AlthingException e) {
                 throw CommandFailure.failed(e.getMessage() + "; remove the cause, and " + again);
             }
@@ -141,7 +116,7 @@ final class RollingRestartCommand implements Callable<Integer>, HasArguments {
         if (althing.standbys().status().await().role() == Standbys.Role.PRIMARY) {
             try {
                 var lock = althing.locks().lock(LOCK);
-                Duration wait = Duration.ofSeconds(Math.min(LOCK_WAIT.toSeconds(), waitSeconds));
+                Duration wait = Duration.ofSeconds(Math.min(LOCK_WAIT.toSeconds(), waitSeconds.get()));
                 // The first attempt does not wait. A short wait can end before a slow cluster has granted a free lock.
                 return lock.tryAcquire()
                         .await()
@@ -174,7 +149,7 @@ final class RollingRestartCommand implements Callable<Integer>, HasArguments {
         } catch (IOException e) {
             throw new RestartFailedException("cannot run sh: " + e.getMessage());
         }
-        if (!process.waitFor(waitSeconds, TimeUnit.SECONDS)) {
+        if (!process.waitFor(waitSeconds.get(), TimeUnit.SECONDS)) {
             throw new RestartFailedException("the command for " + member.name() + " has not ended after " + waitSeconds
                     + " s, and still runs as process " + process.pid());
         }
@@ -185,7 +160,7 @@ final class RollingRestartCommand implements Callable<Integer>, HasArguments {
     }
 
     private String commandFor(ObservedMember member) {
-        return PLACEHOLDER.matcher(command).replaceAll(found -> {
+        return PLACEHOLDER.matcher(command.get()).replaceAll(found -> {
             String value = switch (found.group(1)) {
                 case "name" -> member.name();
                 case "id" -> Long.toHexString(member.member().id());

@@ -1,16 +1,14 @@
 package io.althing.cli.admin;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.ConfirmOption;
+import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.ByteSize;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
 import io.althing.client.standby.Standbys;
@@ -20,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /// The commands `standby status`, `standby switch`, `standby promote` and `standby rejoin`.
@@ -28,9 +25,24 @@ public final class StandbyCommands {
 
     private StandbyCommands() {}
 
-    public static CommandLine of(Terminal terminal) {
+    public static CommandLine of() {
         return CommandGroup.of(
-                new ShowStatus(terminal), new Switch(terminal), new Promote(terminal), new Rejoin(terminal));
+                Subcommand.of(
+                        "status",
+                        ShowStatus::new,
+                        "Show the role of the cluster, and how far it or its standbys are behind."),
+                Subcommand.of(
+                        "switch",
+                        Switch::new,
+                        "Stop the writes of the primary, and make this standby the primary without any loss."),
+                Subcommand.of(
+                        "promote",
+                        Promote::new,
+                        "Make this cluster the primary, even if the last writes of the old primary are lost."),
+                Subcommand.of(
+                        "rejoin",
+                        Rejoin::new,
+                        "Make a retired primary a standby. A copy from its --standby-of replaces all its data."));
     }
 
     private static String text(Duration duration) {
@@ -46,11 +58,6 @@ public final class StandbyCommands {
 
     /// A command that also works at a standby without a copy, which serves no reads of keys.
     private abstract static class SiteCommand extends ClusterCommand {
-
-        SiteCommand(Terminal terminal) {
-            super(terminal);
-        }
-
         @Override
         protected Althing connect() {
             return commonOptions.connect(AlthingOptions::lazily);
@@ -58,73 +65,36 @@ public final class StandbyCommands {
     }
 
     private static final class ShowStatus extends SiteCommand {
-
-        ShowStatus(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("status", "Show the role of the cluster, and how far it or its standbys are behind.");
-        }
-
         @Override
         protected void execute(Althing althing) {
             Standbys.Status status = althing.standbys().status().await();
             String role = status.role().name().toLowerCase(Locale.ROOT);
             List<String> lines = new ArrayList<>(
                     List.of("role: " + role, "cluster: " + status.cluster(), "revision: " + status.revision()));
-            JsonObject json = Json.object(
-                    "role",
-                    role,
-                    "cluster",
-                    status.cluster(),
-                    "revision",
-                    status.revision(),
-                    "source",
-                    status.source(),
-                    "primary",
-                    String.join(",", status.primaryUrls()),
-                    "old_primary_unconfirmed",
-                    status.isOldPrimaryUnconfirmed(),
-                    "lock_wait_millis",
-                    status.lockWait().toMillis());
             if (!status.source().isEmpty()) {
                 lines.add("source: " + status.source());
             }
             if (!status.primaryUrls().isEmpty()) {
                 lines.add("primary: " + String.join(",", status.primaryUrls()));
             }
-            status.progress().ifPresent(progress -> json.add("progress", describe(progress, lines)));
-            var standbys = new JsonArray();
+            status.progress().ifPresent(progress -> describe(progress, lines));
             for (Standbys.Known each : status.standbys()) {
                 String urls = String.join(",", each.clientUrls());
                 lines.add("standby: " + each.cluster() + " at " + urls + ", "
                         + each.lag().map(lag -> "lag " + text(lag)).orElse("copying") + ", reported "
                         + text(each.silence()) + " ago");
-                standbys.add(Json.object(
-                        "cluster",
-                        each.cluster(),
-                        "client_urls",
-                        urls,
-                        "lag_millis",
-                        each.lag().map(Duration::toMillis).orElse(-1L),
-                        "silent_millis",
-                        each.silence().toMillis()));
             }
-            json.add("standbys", standbys);
             if (status.isOldPrimaryUnconfirmed()) {
                 lines.add("warning: the old primary has not confirmed that it has retired; keep clients away from it");
             }
             if (commonOptions.isStructured()) {
-                commonOptions.print(json);
+                commonOptions.print(Json.from(status));
             } else {
                 lines.forEach(line -> commonOptions.print(EscapedText.line(line)));
             }
         }
 
-        private static JsonObject describe(Standbys.Progress progress, List<String> lines) {
+        private static void describe(Standbys.Progress progress, List<String> lines) {
             lines.add("lag: "
                     + progress.lag().map(StandbyCommands::text).orElse("unknown until the full copy has arrived"));
             progress.completeUntil().ifPresent(time -> lines.add("complete until: " + time));
@@ -148,45 +118,12 @@ public final class StandbyCommands {
             if (!progress.problem().isEmpty()) {
                 lines.add("problem: " + progress.problem());
             }
-            return Json.object(
-                    "has_data",
-                    progress.hasData(),
-                    "lag_millis",
-                    progress.lag().map(Duration::toMillis).orElse(-1L),
-                    "complete_until",
-                    progress.completeUntil().map(Instant::toString).orElse(""),
-                    "missing_revisions",
-                    progress.missingRevisions(),
-                    "index",
-                    progress.index(),
-                    "checked_index",
-                    progress.checkedIndex(),
-                    "diverged",
-                    progress.isDiverged(),
-                    "mismatches",
-                    progress.mismatches(),
-                    "problem",
-                    progress.problem(),
-                    "copy_bytes",
-                    progress.copyBytes(),
-                    "copy_received_bytes",
-                    progress.copyReceivedBytes());
         }
     }
 
     /// A command that changes the role of the cluster after a confirmation.
     private abstract static class RoleChange extends SiteCommand {
-        private final ConfirmOption confirmOption = new ConfirmOption();
-
-        RoleChange(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            confirmOption.declare(arguments);
-        }
+        private final ConfirmOption confirmOption = include(new ConfirmOption());
 
         void confirm(String what) {
             commonOptions.confirm(what, confirmOption.isConfirmed());
@@ -212,30 +149,11 @@ public final class StandbyCommands {
                                     + promoted.revision()
                             : "this cluster is the primary now; it continues at revision " + promoted.revision()
                                     + "\nmay be lost: " + lostWrites(promoted.completeUntil(), promoted.lastRevision()),
-                    "lost_nothing",
-                    promoted.hasLostNothing(),
-                    "last_revision",
-                    promoted.lastRevision(),
-                    "complete_until",
-                    promoted.completeUntil().map(Instant::toString).orElse(""),
-                    "revision",
-                    promoted.revision());
+                    Json.from(promoted));
         }
     }
 
     private static final class Switch extends RoleChange {
-
-        Switch(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "switch", "Stop the writes of the primary, and make this standby the primary without any loss.");
-        }
-
         @Override
         protected void execute(Althing althing) {
             confirm("stop all writes at " + String.join(",", promotable(althing).primaryUrls())
@@ -245,29 +163,13 @@ public final class StandbyCommands {
     }
 
     private static final class Promote extends RoleChange {
-        private @Nullable Integer lockWaitSeconds;
-        private boolean isDivergenceAccepted;
-
-        Promote(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "promote", "Make this cluster the primary, even if the last writes of the old primary are lost.");
-            arguments.option(
-                    "--lock-wait",
-                    "SECONDS",
-                    "how long the old primary must have been silent; by default the longest TTL of a lease, at most 60",
-                    Integer.class,
-                    value -> lockWaitSeconds = value);
-            arguments.flag(
-                    "--accept-divergence",
-                    "promote even if the data differs from the primary's",
-                    value -> isDivergenceAccepted = value);
-        }
+        private final Argument<Integer> lockWaitSeconds = option(
+                "--lock-wait",
+                "SECONDS",
+                "how long the old primary must have been silent; by default the longest TTL of a lease, at most 60",
+                Integer.class);
+        private final Argument<Boolean> isDivergenceAccepted =
+                flag("--accept-divergence", "promote even if the data differs from the primary's");
 
         @Override
         protected void execute(Althing althing) {
@@ -279,28 +181,17 @@ public final class StandbyCommands {
                             problem -> commonOptions.printNote("this standby reports: " + EscapedText.line(problem)));
             Optional<Instant> completeUntil = status.progress().flatMap(Standbys.Progress::completeUntil);
             confirm("make this cluster the primary, and risk losing " + lostWrites(completeUntil, status.revision()));
-            Duration wait = lockWaitSeconds == null ? status.lockWait() : Duration.ofSeconds(lockWaitSeconds);
+            Duration wait =
+                    !lockWaitSeconds.isPresent() ? status.lockWait() : Duration.ofSeconds(lockWaitSeconds.get());
             if (wait.isPositive()) {
                 commonOptions.printNote("unless the old primary answers, it must first have been silent for "
                         + text(wait) + ", so that its clients have given up their locks");
             }
-            show(althing.standbys().promote(wait, isDivergenceAccepted).await());
+            show(althing.standbys().promote(wait, isDivergenceAccepted.get()).await());
         }
     }
 
     private static final class Rejoin extends RoleChange {
-
-        Rejoin(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "rejoin", "Make a retired primary a standby. A copy from its --standby-of replaces all its data.");
-        }
-
         @Override
         protected void execute(Althing althing) {
             Standbys.Status status = althing.standbys().status().await();

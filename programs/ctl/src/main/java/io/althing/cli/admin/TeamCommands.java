@@ -1,17 +1,14 @@
 package io.althing.cli.admin;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.ConfirmOption;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.diagnostics.UsageCommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.admin.Access;
@@ -29,69 +26,55 @@ public final class TeamCommands {
     private TeamCommands() {}
 
     /// @param more further commands of the group, which need the server's libraries
-    public static CommandLine of(Terminal terminal, List<Subcommand> more) {
+    public static CommandLine of(List<Subcommand> more) {
         CommandLine group = CommandGroup.of(
-                new Add(terminal),
-                new ListTeams(terminal),
-                new Show(terminal),
-                new Update(terminal),
-                new Delete(terminal));
-        more.forEach(each -> group.addSubcommand(
-                Arguments.commandLine((HasArguments) each.command().get())));
+                Subcommand.of(
+                        "add",
+                        Add::new,
+                        "Add a team with its own names in every feature, and roles for admins, writers and readers."),
+                Subcommand.of("list", ListTeams::new, "Show your teams; for root, all teams."),
+                Subcommand.of(
+                        "show",
+                        Show::new,
+                        "Show a team's users, its limits and usage, and its names in each feature and protocol."),
+                Subcommand.of(
+                        "update",
+                        Update::new,
+                        "Give a team what it lacks of a new team, such as its names in a new feature."),
+                Subcommand.of(
+                        "delete",
+                        Delete::new,
+                        "Delete a team's roles, and its users who have no other roles. Its data stays."));
+        more.forEach(
+                each -> group.addSubcommand(Arguments.commandLine(each.command().get())));
         return group;
     }
 
     private abstract static class OfTeam extends ClusterCommand {
-        String name = "";
-
-        OfTeam(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.parameter("NAME", "the team: 2 to 24 lower-case letters and digits", value -> name = value);
-        }
+        final Argument<String> name = parameter("NAME", "the team: 2 to 24 lower-case letters and digits");
     }
 
     private static final class Add extends OfTeam {
-        private final LimitCommands.Values limits = new LimitCommands.Values();
-        private String admin = "";
-
-        Add(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "add",
-                    "Add a team with its own names in every feature, and roles for admins, writers and readers.");
-            arguments.option(
-                    "--admin",
-                    "USER",
-                    "the team's first administrator; a new user gets a random password, which is shown",
-                    value -> admin = value);
-            limits.declare(arguments);
-        }
+        private final Argument<String> admin = option(
+                "--admin", "USER", "the team's first administrator; a new user gets a random password, which is shown");
+        private final LimitCommands.Values limits = include(new LimitCommands.Values());
 
         @Override
         protected void execute(Althing althing) {
             Map<LimitKind, Long> values = limits.parsed();
-            althing.teams().add(name).await();
+            althing.teams().add(name.get()).await();
             if (!values.isEmpty()) {
-                althing.limits().setForTeam(name, values).await();
+                althing.limits().setForTeam(name.get(), values).await();
             }
-            String password = admin.isEmpty() ? "" : addAdmin(althing.access());
+            String password = admin.get().isEmpty() ? "" : addAdmin(althing.access());
             if (commonOptions.isStructured()) {
-                commonOptions.print(Json.object("team", name, "admin", admin, "password", password));
+                commonOptions.print(
+                        Json.of("team", name.get()).with("admin", admin.get()).with("password", password));
                 return;
             }
             commonOptions.print("Team " + name + " created: `ctl team show " + name + "` lists its names");
-            if (!admin.isEmpty()) {
-                commonOptions.print("Its administrator is " + EscapedText.cell(admin)
+            if (!admin.get().isEmpty()) {
+                commonOptions.print("Its administrator is " + EscapedText.cell(admin.get())
                         + (password.isEmpty() ? "" : ", with the password " + password));
             }
             if (values.isEmpty()) {
@@ -105,121 +88,59 @@ public final class TeamCommands {
         /// Returns the password of a new user, or an empty text if the user existed.
         private String addAdmin(Access access) {
             String password = "";
-            if (!access.users().await().contains(admin)) {
+            if (!access.users().await().contains(admin.get())) {
                 byte[] random = new byte[16];
                 new SecureRandom().nextBytes(random);
                 password = HexFormat.of().formatHex(random);
-                access.addUser(admin, password).await();
+                access.addUser(admin.get(), password).await();
             }
-            access.grantRole(admin, name + ":admin").await();
+            access.grantRole(admin.get(), name + ":admin").await();
             return password;
         }
     }
 
     private static final class Update extends OfTeam {
-        Update(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("update", "Give a team what it lacks of a new team, such as its names in a new feature.");
-        }
-
         @Override
         protected void execute(Althing althing) {
-            althing.teams().update(name).await();
-            commonOptions.print("Team " + name + " updated", "team", name);
+            althing.teams().update(name.get()).await();
+            commonOptions.print("Team " + name + " updated", "team", name.get());
         }
     }
 
     private static final class Delete extends OfTeam {
-        private final ConfirmOption confirmOption = new ConfirmOption();
-
-        Delete(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("delete", "Delete a team's roles, and its users who have no other roles. Its data stays.");
-            confirmOption.declare(arguments);
-        }
+        private final ConfirmOption confirmOption = include(new ConfirmOption());
 
         @Override
         protected void execute(Althing althing) {
             commonOptions.confirm("delete the team " + name + " with its users", confirmOption.isConfirmed());
-            althing.teams().delete(name).await();
-            commonOptions.print("Team " + name + " deleted; its data stays", "team", name);
+            althing.teams().delete(name.get()).await();
+            commonOptions.print("Team " + name + " deleted; its data stays", "team", name.get());
         }
     }
 
     private static final class ListTeams extends ClusterCommand {
-        ListTeams(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("list", "Show your teams; for root, all teams.");
-        }
-
         @Override
         protected void execute(Althing althing) {
-            List<Teams.Summary> teams = althing.teams().list().await();
-            if (commonOptions.isStructured()) {
-                teams.forEach(each -> commonOptions.print(Json.object(
-                        "team",
-                        each.name(),
-                        "users",
-                        each.users(),
-                        "storedBytes",
-                        each.storedBytes(),
-                        "ownRoles",
-                        each.ownRoles())));
-            } else if (teams.isEmpty()) {
-                commonOptions.printNote("there is no team that you may see: root adds one with `ctl team add NAME`");
-            } else {
-                try (TextTable table = commonOptions.table("TEAM", "USERS", "STORED", "YOUR ROLES")) {
-                    teams.forEach(each -> table.row(
-                            each.name(),
-                            Integer.toString(each.users()),
-                            UsageCommand.format(LimitKind.STORED_BYTES, each.storedBytes()),
-                            roles(each.ownRoles())));
-                }
-            }
+            listing(althing.teams().list().await())
+                    .fields("team", "users")
+                    .column("STORED", each -> UsageCommand.format(LimitKind.STORED_BYTES, each.storedBytes()))
+                    .column("YOUR ROLES", each -> String.join(" ", each.ownRoles()))
+                    .printOr("there is no team that you may see: root adds one with `ctl team add NAME`");
         }
-    }
-
-    private static String roles(List<String> roles) {
-        return roles.isEmpty() ? "-" : EscapedText.cell(String.join(" ", roles));
     }
 
     private static final class Show extends OfTeam {
-        Show(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "show", "Show a team's users, its limits and usage, and its names in each feature and protocol.");
-        }
-
         @Override
         protected void execute(Althing althing) {
-            Teams.Details team = althing.teams().get(name).await();
+            Teams.Details team = althing.teams().get(name.get()).await();
             if (commonOptions.isStructured()) {
-                commonOptions.print(json(team));
+                commonOptions.print(Json.from(team));
                 return;
             }
-            try (TextTable table = commonOptions.table("USER", "ROLES")) {
-                team.users().forEach(each -> table.row(EscapedText.cell(each.name()), roles(each.roles())));
-            }
+            listing(team.users())
+                    .fields("user")
+                    .column("ROLES", each -> String.join(" ", each.roles()))
+                    .print();
             commonOptions.print("");
             try (TextTable table = commonOptions.table("LIMIT", "USED", "MAXIMUM", "DELAYED", "REFUSED", "COUNTED")) {
                 team.usage()
@@ -247,48 +168,6 @@ public final class TeamCommands {
                         "the team lacks some of these permissions: root grants them with `ctl team update " + name
                                 + "`");
             }
-        }
-
-        private static JsonObject json(Teams.Details team) {
-            var users = new JsonArray();
-            team.users().forEach(each -> users.add(Json.object("user", each.name(), "roles", each.roles())));
-            var usage = new JsonObject();
-            team.usage()
-                    .forEach((kind, use) -> usage.add(
-                            kind.label(),
-                            Json.object(
-                                    "used",
-                                    use.used(),
-                                    "max",
-                                    use.max(),
-                                    "delayed",
-                                    use.delayed(),
-                                    "refused",
-                                    use.refused())));
-            var areas = new JsonArray();
-            team.areas()
-                    .forEach(each -> areas.add(Json.object(
-                            "name",
-                            each.name(),
-                            "isProtocol",
-                            each.isProtocol(),
-                            "usage",
-                            each.usage(),
-                            "keys",
-                            each.keys())));
-            return Json.object(
-                    "team",
-                    team.name(),
-                    "users",
-                    users,
-                    "usage",
-                    usage,
-                    "areas",
-                    areas,
-                    "isOutdated",
-                    team.isOutdated(),
-                    "isFrozen",
-                    team.isFrozen());
         }
     }
 }

@@ -1,14 +1,14 @@
 package io.althing.cli.admin;
 
-import com.google.gson.JsonArray;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.CommonOptions;
 import io.althing.cli.command.HasArguments;
+import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.admin.Access;
 import java.io.BufferedReader;
@@ -25,15 +25,15 @@ import picocli.CommandLine;
 public final class UserCommands {
     private UserCommands() {}
 
-    public static CommandLine of(Terminal terminal) {
+    public static CommandLine of() {
         return CommandGroup.of(
-                new Add(terminal),
-                new Delete(terminal),
-                new Get(terminal),
-                new ListUsers(terminal),
-                new Passwd(terminal),
-                new GrantRole(terminal),
-                new RevokeRole(terminal));
+                Subcommand.of("add", Add::new, "Add a user; asks for the password."),
+                Subcommand.of("delete", () -> new NameCommands.Delete("user", Access::deleteUser), "Delete a user."),
+                Subcommand.of("get", Get::new, "Show the roles of a user."),
+                Subcommand.of("list", () -> new NameCommands.ListNames("user", Access::users), "Show all users."),
+                Subcommand.of("passwd", Passwd::new, "Change your own password, or that of a user you manage."),
+                Subcommand.of("grant-role", GrantRole::new, "Grant a role to a user."),
+                Subcommand.of("revoke-role", RevokeRole::new, "Revoke a role from a user."));
     }
 
     /// Reads a new password from the terminal or from standard input.
@@ -85,48 +85,27 @@ public final class UserCommands {
     }
 
     private static final class Add extends ClusterCommand {
-        private String name = "";
-        private final NewPassword password = new NewPassword();
-        private boolean isWithoutPassword;
-        private String given = "";
-
-        Add(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("add", "Add a user; asks for the password.");
-            arguments.parameter(
-                    "NAME",
-                    "the user; NAME:PASSWORD works, but other users of the machine can read it",
-                    value -> name = value);
-            password.declare(arguments);
-            arguments.flag(
-                    "--no-password",
-                    "a user that logs in with tokens or a client certificate only",
-                    value -> isWithoutPassword = value);
-            arguments.option(
-                    "--new-user-password",
-                    "PASSWORD",
-                    "as in etcdctl; other users of the machine can read it",
-                    value -> given = value);
-        }
+        private final Argument<String> name =
+                parameter("NAME", "the user; NAME:PASSWORD works, but other users of the machine can read it");
+        private final NewPassword password = include(new NewPassword());
+        private final Argument<Boolean> isWithoutPassword =
+                flag("--no-password", "a user that logs in with tokens or a client certificate only");
+        private final Argument<String> given =
+                option("--new-user-password", "PASSWORD", "as in etcdctl; other users of the machine can read it");
 
         @Override
         protected void execute(Althing althing) throws IOException {
-            int colon = name.indexOf(':');
-            boolean isGiven = !given.isEmpty() || colon >= 0;
-            if (isWithoutPassword && isGiven) {
+            int colon = name.get().indexOf(':');
+            boolean isGiven = !given.get().isEmpty() || colon >= 0;
+            if (isWithoutPassword.get() && isGiven) {
                 throw CommandFailure.misused("--no-password and a password exclude each other");
             }
-            String user = isGiven && given.isEmpty() ? name.substring(0, colon) : name;
+            String user = isGiven && given.get().isEmpty() ? name.get().substring(0, colon) : name.get();
             Access access = althing.access();
-            if (isWithoutPassword) {
+            if (isWithoutPassword.get()) {
                 access.addUserWithoutPassword(user).await();
             } else if (isGiven) {
-                access.addUser(user, nonEmpty(given.isEmpty() ? name.substring(colon + 1) : given))
+                access.addUser(user, nonEmpty(given.get().isEmpty() ? name.get().substring(colon + 1) : given.get()))
                         .await();
             } else {
                 access.addUser(user, password.of(commonOptions, user)).await();
@@ -135,88 +114,39 @@ public final class UserCommands {
         }
     }
 
-    private static final class Delete extends NameCommands.Delete {
-        Delete(Terminal terminal) {
-            super(terminal, "user", Access::deleteUser);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("delete", "Delete a user.");
-        }
-    }
-
     private static final class Get extends ClusterCommand {
-        private String name = "";
-        private boolean isDetailed;
-
-        Get(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("get", "Show the roles of a user.");
-            arguments.parameter("NAME", value -> name = value);
-            arguments.flag("--detail", "with the permissions of each role", value -> isDetailed = value);
-        }
+        private final Argument<String> name = parameter("NAME");
+        private final Argument<Boolean> isDetailed = flag("--detail", "with the permissions of each role");
 
         @Override
         protected void execute(Althing althing) {
             Access access = althing.access();
-            List<String> roles = access.rolesOf(name).await();
+            List<String> roles = access.rolesOf(name.get()).await();
             if (commonOptions.isStructured()) {
-                JsonArray all = new JsonArray();
-                roles.forEach(role -> all.add(
-                        isDetailed
+                var all = roles.stream()
+                        .map(role -> isDetailed.get()
                                 ? RoleCommands.json(
                                         role, access.permissionsOf(role).await())
-                                : Json.object("role", role)));
-                commonOptions.print(Json.object("user", name, "roles", all));
+                                : Json.of("role", role));
+                commonOptions.print(Json.of("user", name.get()).with("roles", all.toList()));
                 return;
             }
             commonOptions.print("User: " + name);
             commonOptions.print("Roles:" + (roles.isEmpty() ? "" : " " + String.join(" ", roles)));
-            if (isDetailed) {
+            if (isDetailed.get()) {
                 roles.forEach(role -> RoleCommands.show(
                         commonOptions, role, access.permissionsOf(role).await()));
             }
         }
     }
 
-    private static final class ListUsers extends NameCommands.ListNames {
-        ListUsers(Terminal terminal) {
-            super(terminal, "user", Access::users);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("list", "Show all users.");
-        }
-    }
-
     private static final class Passwd extends ClusterCommand {
-        private String name = "";
-        private final NewPassword password = new NewPassword();
-
-        Passwd(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("passwd", "Change your own password, or that of a user you manage.");
-            arguments.parameter("NAME", value -> name = value);
-            password.declare(arguments);
-        }
+        private final Argument<String> name = parameter("NAME");
+        private final NewPassword password = include(new NewPassword());
 
         @Override
         protected void execute(Althing althing) throws IOException {
-            if (name.equals(commonOptions.userName()) && !isRoot(althing)) {
+            if (name.get().equals(commonOptions.userName()) && !isRoot(althing)) {
                 String old = commonOptions.password();
                 if (old.startsWith("althing_")) {
                     old = commonOptions.terminal().input().askPassword("Current password of " + name + ": ");
@@ -226,66 +156,46 @@ public final class UserCommands {
                             "a token cannot change the password: log in with the current password");
                 }
                 althing.logins()
-                        .changePassword(old, password.of(commonOptions, name))
+                        .changePassword(old, password.of(commonOptions, name.get()))
                         .await();
             } else {
                 althing.access()
-                        .changePassword(name, password.of(commonOptions, name))
+                        .changePassword(name.get(), password.of(commonOptions, name.get()))
                         .await();
             }
-            commonOptions.print("Password updated", "user", name);
+            commonOptions.print("Password updated", "user", name.get());
         }
 
         /// Root needs no current password, and neither does anyone while authentication is off.
         private boolean isRoot(Althing althing) {
             return !althing.access().status().await().isEnabled()
-                    || althing.access().rolesOf(name).await().contains("root");
+                    || althing.access().rolesOf(name.get()).await().contains("root");
         }
     }
 
     private static final class GrantRole extends ClusterCommand {
-        private String user = "";
-        private String role = "";
-
-        GrantRole(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("grant-role", "Grant a role to a user.");
-            arguments.parameter("USER", value -> user = value);
-            arguments.parameter("ROLE", value -> role = value);
-        }
+        private final Argument<String> user = parameter("USER");
+        private final Argument<String> role = parameter("ROLE");
 
         @Override
         protected void execute(Althing althing) {
-            althing.access().grantRole(user, role).await();
-            commonOptions.print("Role " + role + " is granted to user " + user, "user", user, "role", role);
+            althing.access().grantRole(user.get(), role.get()).await();
+            commonOptions.print(
+                    "Role " + role + " is granted to user " + user,
+                    Json.of("user", user.get()).with("role", role.get()));
         }
     }
 
     private static final class RevokeRole extends ClusterCommand {
-        private String user = "";
-        private String role = "";
-
-        RevokeRole(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("revoke-role", "Revoke a role from a user.");
-            arguments.parameter("USER", value -> user = value);
-            arguments.parameter("ROLE", value -> role = value);
-        }
+        private final Argument<String> user = parameter("USER");
+        private final Argument<String> role = parameter("ROLE");
 
         @Override
         protected void execute(Althing althing) {
-            althing.access().revokeRole(user, role).await();
-            commonOptions.print("Role " + role + " is revoked from user " + user, "user", user, "role", role);
+            althing.access().revokeRole(user.get(), role.get()).await();
+            commonOptions.print(
+                    "Role " + role + " is revoked from user " + user,
+                    Json.of("user", user.get()).with("role", role.get()));
         }
     }
 }

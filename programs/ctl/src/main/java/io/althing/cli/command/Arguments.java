@@ -29,14 +29,12 @@ public final class Arguments {
 
     /// Converts a command to a picocli command.
     ///
-    /// @param command a [HasArguments], or a [CommandLine], which is returned unchanged
-    static CommandLine commandLine(Object command) {
-        return command instanceof CommandLine ready ? ready : commandLine((HasArguments) command);
-    }
-
-    /// Returns a picocli command that can be executed or given subcommands.
-    public static CommandLine commandLine(HasArguments command) {
-        return new CommandLine(specOf(command));
+    /// @param command a [Subcommand], a [HasArguments], or a [CommandLine]
+    public static CommandLine commandLine(Object command) {
+        if (command instanceof Subcommand named) {
+            return named.create();
+        }
+        return command instanceof CommandLine ready ? ready : new CommandLine(specOf((HasArguments) command));
     }
 
     /// Returns picocli's model of the options and parameters that `declaring` declares.

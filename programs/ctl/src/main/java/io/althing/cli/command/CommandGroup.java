@@ -10,7 +10,12 @@ public final class CommandGroup implements HasArguments {
     ///
     /// @param commands the subcommands, each a [HasArguments] or a [CommandLine]
     public static CommandLine of(Object... commands) {
-        CommandLine group = Arguments.commandLine(new CommandGroup());
+        return below(new CommandGroup(), commands);
+    }
+
+    /// Returns a command that can run by itself, and also has subcommands.
+    public static CommandLine below(HasArguments parent, Object... commands) {
+        CommandLine group = Arguments.commandLine(parent);
         for (Object each : commands) {
             group.addSubcommand(Arguments.commandLine(each));
         }

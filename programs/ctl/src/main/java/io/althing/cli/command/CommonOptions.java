@@ -1,6 +1,5 @@
 package io.althing.cli.command;
 
-import com.google.gson.JsonObject;
 import io.althing.cli.local.RunningCluster;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
@@ -20,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -43,12 +43,12 @@ public final class CommonOptions implements HasArguments {
         JSON,
         YAML;
 
-        String write(JsonObject object) {
+        String write(Json object) {
             return this == YAML ? Yaml.of(object) : object.toString();
         }
     }
 
-    private final Terminal terminal;
+    private @Nullable Terminal attached;
     private @Nullable ClusterContext clusterContext;
     private @Nullable String password;
     private boolean isSavedLoginIgnored;
@@ -63,7 +63,14 @@ public final class CommonOptions implements HasArguments {
     private boolean isEscaped;
 
     public CommonOptions(Terminal terminal) {
-        this.terminal = terminal;
+        attached = terminal;
+    }
+
+    /// Creates the options of a [Command], to which a terminal is attached later.
+    CommonOptions() {}
+
+    void attach(Terminal terminal) {
+        attached = terminal;
     }
 
     @Override
@@ -105,7 +112,7 @@ public final class CommonOptions implements HasArguments {
     }
 
     public Terminal terminal() {
-        return terminal;
+        return Objects.requireNonNull(attached);
     }
 
     /// Returns whether the output format is JSON or YAML, as opposed to text for people.
@@ -114,37 +121,35 @@ public final class CommonOptions implements HasArguments {
     }
 
     public void print(String line) {
-        terminal.out().println(line);
+        terminal().out().println(line);
     }
 
-    public void print(JsonObject object) {
+    public void print(Json object) {
         print(format(object));
     }
 
     /// Formats an object as YAML if that is the output format, and otherwise as JSON.
-    public String format(JsonObject object) {
+    public String format(Json object) {
         return format.write(object);
     }
 
-    /// Prints a line of text or a structured object, depending on the output format.
-    ///
-    /// @param namesAndValues the fields of the object as alternating names and values; see
-    ///     [Json#object]
-    public void print(String human, Object... namesAndValues) {
-        if (isStructured()) {
-            print(Json.object(namesAndValues));
-        } else {
-            print(human);
-        }
+    /// Prints the result of a command: the text for people, or else the object.
+    public void print(String human, Json object) {
+        print(isStructured() ? format(object) : human);
+    }
+
+    /// Prints a result whose object has one field.
+    public void print(String human, String name, Object value) {
+        print(human, Json.of(name, value));
     }
 
     public TextTable table(String... titles) {
-        return new TextTable(terminal.out(), titles);
+        return new TextTable(terminal().out(), titles);
     }
 
     /// Prints a message to standard error, so that it does not mix with the result.
     public void printNote(String line) {
-        terminal.err().println("althing: " + line);
+        terminal().err().println("althing: " + line);
     }
 
     /// Asks the user to confirm an action that cannot be undone. Fails the command if the user
@@ -153,7 +158,7 @@ public final class CommonOptions implements HasArguments {
     /// @param what the action, such as `delete the user ann`
     /// @param isSure whether `--yes` was given, in which case nothing is asked
     public void confirm(String what, boolean isSure) {
-        confirm(terminal, what, isSure);
+        confirm(terminal(), what, isSure);
     }
 
     static void confirm(Terminal terminal, String what, boolean isSure) {
@@ -280,8 +285,9 @@ public final class CommonOptions implements HasArguments {
     /// `https://`.
     public List<String> addresses() {
         boolean isTlsMeant = authorities() != null || certificate() != null;
-        String given =
-                hasEndpoints() ? givenEndpoints() : String.join(",", RunningCluster.endpoints(terminal.environment()));
+        String given = hasEndpoints()
+                ? givenEndpoints()
+                : String.join(",", RunningCluster.endpoints(terminal().environment()));
         return Arrays.stream((given.isEmpty() ? DEFAULT_ENDPOINT : given).split(",", -1))
                 .map(String::strip)
                 .map(each -> isTlsMeant && !each.contains("://") ? "https://" + each : each)
@@ -295,7 +301,7 @@ public final class CommonOptions implements HasArguments {
     }
 
     private String givenEndpoints() {
-        String known = selectedContext().isEmpty() ? terminal.variable("ALTHING_ENDPOINTS") : "";
+        String known = selectedContext().isEmpty() ? terminal().variable("ALTHING_ENDPOINTS") : "";
         String other = known.isEmpty() ? context().endpoints() : known;
         return endpoints.isEmpty() ? other : endpoints;
     }
@@ -312,18 +318,18 @@ public final class CommonOptions implements HasArguments {
     /// Returns the name of the context that `--context` or `ALTHING_CONTEXT` selects, or an empty
     /// string.
     private String selectedContext() {
-        return contextName.isEmpty() ? terminal.variable("ALTHING_CONTEXT") : contextName;
+        return contextName.isEmpty() ? terminal().variable("ALTHING_CONTEXT") : contextName;
     }
 
     private ClusterContext readContext() {
         String selected = selectedContext();
-        boolean isElsewhere =
-                !endpoints.isEmpty() || !terminal.variable("ALTHING_ENDPOINTS").isEmpty();
+        boolean isElsewhere = !endpoints.isEmpty()
+                || !terminal().variable("ALTHING_ENDPOINTS").isEmpty();
         if (selected.isEmpty() && isElsewhere) {
             // Ignore the current context, so that its password is not sent to another cluster.
             return ClusterContext.NONE;
         }
-        Path file = ContextFile.file(terminal.environment());
+        Path file = ContextFile.file(terminal().environment());
         ContextFile contextFile;
         try {
             contextFile = ContextFile.read(file);
@@ -383,7 +389,7 @@ public final class CommonOptions implements HasArguments {
     /// Returns the token in `ALTHING_ACCESS_TOKEN`, unless `--user` is given. Returns an empty
     /// string if there is none. `ALTHING_TOKEN` is the fencing token that `ctl lock` sets.
     public String bearerToken() {
-        return user.isEmpty() && !isSavedLoginIgnored ? terminal.variable("ALTHING_ACCESS_TOKEN") : "";
+        return user.isEmpty() && !isSavedLoginIgnored ? terminal().variable("ALTHING_ACCESS_TOKEN") : "";
     }
 
     /// Makes this command use only the user of `--user` or of the context.
@@ -398,8 +404,10 @@ public final class CommonOptions implements HasArguments {
     }
 
     private @Nullable SavedLogin savedLogin() {
-        boolean isWanted = user.isEmpty() && !isSavedLoginIgnored && SavedLogin.exists(terminal.environment());
-        return isWanted ? SavedLogin.find(terminal.environment(), addresses()) : null;
+        boolean isWanted = user.isEmpty()
+                && !isSavedLoginIgnored
+                && SavedLogin.exists(terminal().environment());
+        return isWanted ? SavedLogin.find(terminal().environment(), addresses()) : null;
     }
 
     public String userName() {
@@ -438,12 +446,12 @@ public final class CommonOptions implements HasArguments {
         if (colon >= 0) {
             return user().substring(colon + 1);
         }
-        String variable = terminal.variable("ALTHING_PASSWORD");
+        String variable = terminal().variable("ALTHING_PASSWORD");
         String stored = user.isEmpty() ? context().password() : "";
         if (!variable.isEmpty() || !stored.isEmpty()) {
             return variable.isEmpty() ? stored : variable;
         }
-        String typed = terminal.input().askPassword("Password of " + userName() + ": ");
+        String typed = terminal().input().askPassword("Password of " + userName() + ": ");
         if (typed == null) {
             throw CommandFailure.misused(
                     "no password for " + userName() + ", and no terminal to read it from: set ALTHING_PASSWORD");

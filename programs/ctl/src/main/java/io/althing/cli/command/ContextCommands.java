@@ -97,12 +97,12 @@ public final class ContextCommands {
                 return 0;
             }
             contextFile.all().forEach((name, each) -> {
-                var out = Json.object("name", name, "inUse", name.equals(contextFile.current()));
+                var out = Json.of("name", name).with("inUse", name.equals(contextFile.current()));
                 for (Map.Entry<String, String> value : each.values().entrySet()) {
                     if (value.getKey().equals("password")) {
-                        out.addProperty("hasPassword", true);
+                        out.with("hasPassword", true);
                     } else {
-                        out.addProperty(value.getKey(), value.getValue());
+                        out.with(value.getKey(), value.getValue());
                     }
                 }
                 terminal.out().println(format.write(out));

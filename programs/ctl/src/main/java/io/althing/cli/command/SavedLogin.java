@@ -1,8 +1,8 @@
 package io.althing.cli.command;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.cli.terminal.Json;
+import io.althing.cli.terminal.JsonInput;
 import io.althing.cli.terminal.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,26 +70,21 @@ public record SavedLogin(List<String> endpoints, String user, String secret, Ins
     }
 
     private static SavedLogin parse(String line) {
-        JsonObject object = JsonParser.parseString(line).getAsJsonObject();
+        JsonNode object = JsonInput.parse(line);
         return new SavedLogin(
-                List.of(object.get("endpoints").getAsString().split(",", -1)),
-                object.get("user").getAsString(),
-                object.get("token").getAsString(),
-                Instant.parse(object.get("expires").getAsString()));
+                List.of(object.get("endpoints").asText().split(",", -1)),
+                object.get("user").asText(),
+                object.get("token").asText(),
+                Instant.parse(object.get("expires").asText()));
     }
 
     private static void write(Map<String, String> environment, List<SavedLogin> all) throws IOException {
         var text = new StringBuilder();
         for (SavedLogin each : all) {
-            text.append(Json.object(
-                            "endpoints",
-                            String.join(",", each.endpoints),
-                            "user",
-                            each.user,
-                            "token",
-                            each.secret,
-                            "expires",
-                            each.expires.toString()))
+            text.append(Json.of("endpoints", String.join(",", each.endpoints))
+                            .with("user", each.user)
+                            .with("token", each.secret)
+                            .with("expires", each.expires.toString()))
                     .append('\n');
         }
         PrivateFiles.write(file(environment), text.toString());

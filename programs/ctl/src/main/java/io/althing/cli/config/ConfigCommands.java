@@ -1,29 +1,73 @@
 package io.althing.cli.config;
 
 import io.althing.cli.command.CommandGroup;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.command.Subcommand;
 import picocli.CommandLine;
 
 /// Builds the group of `config` commands.
 public final class ConfigCommands {
     private ConfigCommands() {}
 
-    public static CommandLine of(Terminal terminal) {
+    public static CommandLine of() {
         return CommandGroup.of(
-                new PublishConfigCommand(terminal),
-                new ReleaseCommands.Get(terminal),
-                new ListNamespacesCommand(terminal),
-                new ShowNamespaceCommand(terminal),
-                new ReleaseCommands.History(terminal),
-                new DiffCommand(terminal),
-                new ReleaseCommands.Rollback(terminal),
-                new ReleaseCommands.Remove(terminal),
-                new ReleaseCommands.EndCanary(terminal),
-                new DraftCommands.Edit(terminal),
-                new DraftCommands.Review(terminal),
-                new DraftCommands.ReleaseDraft(terminal),
-                new RenderCommand(terminal),
-                new FolderCommands.Export(terminal),
-                new FolderCommands.Import(terminal));
+                Subcommand.of(
+                        "publish",
+                        PublishConfigCommand::new,
+                        "Release a file for all clients, or with one of the --canary options for some of them."),
+                Subcommand.of(
+                        "get",
+                        ReleaseCommands.Get::new,
+                        "Print the file as clients get it, with inherited items,"
+                                + " and with secrets in the clear if you may read them."),
+                Subcommand.of(
+                        "list",
+                        ListNamespacesCommand::new,
+                        "Show the namespaces with their releases and numbers of clients."),
+                Subcommand.of(
+                        "show",
+                        ShowNamespaceCommand::new,
+                        "Show the current release, canaries and draft, and which client has which release."),
+                Subcommand.of("history", ReleaseCommands.History::new, "Show the releases, the newest first."),
+                Subcommand.of(
+                        "diff",
+                        DiffCommand::new,
+                        "Show what an import of a folder would change; or, with --app, what has changed between two releases."),
+                Subcommand.of(
+                        "rollback",
+                        ReleaseCommands.Rollback::new,
+                        "Release the file of an earlier release again, for all clients."),
+                Subcommand.of(
+                        "remove",
+                        ReleaseCommands.Remove::new,
+                        "Leave a namespace without a file. Running programs keep their last values; the history"
+                                + " stays."),
+                Subcommand.of(
+                        "end-canary",
+                        ReleaseCommands.EndCanary::new,
+                        "End a canary: its clients get the release of the others again."),
+                Subcommand.of(
+                        "edit",
+                        DraftCommands.Edit::new,
+                        "Edit the draft, or the current release as a new draft, in $VISUAL or $EDITOR. If another"
+                                + " change came first, the editor opens again with both."),
+                Subcommand.of("review", DraftCommands.Review::new, "Approve or reject the draft of another user."),
+                Subcommand.of(
+                        "release",
+                        DraftCommands.ReleaseDraft::new,
+                        "Release the draft for all clients, now or at a time."),
+                Subcommand.of(
+                        "render",
+                        RenderCommand::new,
+                        "Write the items of a namespace as environment variables: `db.max-size` becomes"
+                                + " `DB_MAX_SIZE`. For programs that read them, or a file, at their start."),
+                Subcommand.of(
+                        "export",
+                        FolderCommands.Export::new,
+                        "Write the current releases to a folder, one file each, for Git. Secrets stay encrypted."),
+                Subcommand.of(
+                        "import",
+                        FolderCommands.Import::new,
+                        "Release the files of a folder that differ from the current releases, together."
+                                + " `config diff FOLDER` shows them before. Namespaces without a file in the folder stay."));
     }
 }

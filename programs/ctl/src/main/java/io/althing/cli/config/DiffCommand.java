@@ -7,7 +7,6 @@ import io.althing.cli.command.HasArguments;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.LineDiff;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.config.ConfigAdmin.Release;
 import io.althing.client.config.ConfigName;
@@ -38,16 +37,9 @@ final class DiffCommand extends ClusterCommand {
     private final FolderComparison comparison = new FolderComparison();
     private @Nullable Path folder;
 
-    DiffCommand(Terminal terminal) {
-        super(terminal);
-    }
-
     @Override
     public void declare(Arguments arguments) {
         super.declare(arguments);
-        arguments.name(
-                "diff",
-                "Show what an import of a folder would change; or, with --app, what has changed between two releases.");
         arguments
                 .parameter("FOLDER", "as `config export` writes it", Path.class, value -> folder = value)
                 .arity("0..1");
@@ -96,7 +88,8 @@ final class DiffCommand extends ClusterCommand {
 
     private void show(ConfigName name, String before, String now) {
         if (commonOptions.isStructured()) {
-            commonOptions.print(Json.object("namespace", name.path(), "before", before, "now", now));
+            commonOptions.print(
+                    Json.of("namespace", name.path()).with("before", before).with("now", now));
             return;
         }
         commonOptions.print(EscapedText.cell(name.path()));

@@ -1,10 +1,10 @@
 package io.althing.cli.config;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.Editor;
 import io.althing.cli.terminal.InstantFormat;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.config.ConfigAdmin.Release;
 import io.althing.client.config.ConfigDrafts;
@@ -32,21 +32,7 @@ final class DraftCommands {
     }
 
     static final class Edit extends NamespaceCommand {
-        private String reason = "";
-
-        Edit(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "edit",
-                    "Edit the draft, or the current release as a new draft, in $VISUAL or $EDITOR. If another"
-                            + " change came first, the editor opens again with both.");
-            arguments.option("--reason", "TEXT", "shown to reviewers and in the history", value -> reason = value);
-        }
+        private final Argument<String> reason = option("--reason", "TEXT", "shown to reviewers and in the history");
 
         @Override
         protected void execute(Althing althing) throws IOException, InterruptedException {
@@ -68,10 +54,7 @@ final class DraftCommands {
                     Files.delete(file);
                     commonOptions.print(
                             "saved the draft " + saved.revision(),
-                            "namespace",
-                            name().path(),
-                            "draft",
-                            saved.revision());
+                            Json.of("namespace", name()).with("draft", saved.revision()));
                     return;
                 }
                 commonOptions.printNote((saved.changedBy().isEmpty() ? "another user" : saved.changedBy())
@@ -93,7 +76,7 @@ final class DraftCommands {
 
         private ConfigDrafts.Saved save(ConfigDrafts drafts, ConfigFile edited, String original, Path file) {
             try {
-                return drafts.save(name(), edited, original, reason).await();
+                return drafts.save(name(), edited, original, reason.get()).await();
             } catch (RuntimeException e) {
                 commonOptions.printNote("your text is in " + file);
                 throw e;
@@ -102,81 +85,47 @@ final class DraftCommands {
     }
 
     static final class Review extends NamespaceCommand {
-        private boolean isRejected;
-        private String comment = "";
-
-        Review(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("review", "Approve or reject the draft of another user.");
-            arguments.flag("--reject", "reject it", value -> isRejected = value);
-            arguments.option("--comment", "TEXT", "for its authors", value -> comment = value);
-        }
+        private final Argument<Boolean> isRejected = flag("--reject", "reject it");
+        private final Argument<String> comment = option("--comment", "TEXT", "for its authors");
 
         @Override
         protected void execute(Althing althing) {
             long draft = draft(althing, this).revision();
             althing.configAdmin()
                     .drafts()
-                    .review(name(), draft, !isRejected, comment)
+                    .review(name(), draft, !isRejected.get(), comment.get())
                     .await();
             commonOptions.print(
-                    (isRejected ? "rejected" : "approved") + " the draft " + draft,
-                    "namespace",
-                    name().path(),
-                    "draft",
-                    draft,
-                    "approved",
-                    !isRejected);
+                    (isRejected.get() ? "rejected" : "approved") + " the draft " + draft,
+                    Json.of("namespace", name()).with("draft", draft).with("approved", !isRejected.get()));
         }
     }
 
     static final class ReleaseDraft extends NamespaceCommand {
-        private String at = "";
-        private String reason = "";
-
-        ReleaseDraft(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("release", "Release the draft for all clients, now or at a time.");
-            arguments.option("--at", "TIME", "such as 2030-01-31T03:00; now by default", value -> at = value);
-            arguments.option("--reason", "TEXT", "shown in the history", value -> reason = value);
-        }
+        private final Argument<String> at = option("--at", "TIME", "such as 2030-01-31T03:00; now by default");
+        private final Argument<String> reason = option("--reason", "TEXT", "shown in the history");
 
         @Override
         protected void execute(Althing althing) {
-            Instant time = at.isEmpty() ? Instant.EPOCH : time();
+            Instant time = at.get().isEmpty() ? Instant.EPOCH : time();
             long draft = draft(althing, this).revision();
             long revision = althing.configAdmin()
                     .drafts()
-                    .release(name(), draft, time, reason)
+                    .release(name(), draft, time, reason.get())
                     .await();
-            if (at.isEmpty()) {
+            if (at.get().isEmpty()) {
                 reportChange("released the draft", revision);
             } else {
                 commonOptions.print(
                         "the draft will be released at " + InstantFormat.of(time),
-                        "namespace",
-                        name().path(),
-                        "draft",
-                        draft,
-                        "at",
-                        time.toString());
+                        Json.of("namespace", name()).with("draft", draft).with("at", time.toString()));
             }
         }
 
         private Instant time() {
             Instant time;
             try {
-                time = InstantFormat.read(at, Instant.now(), ZoneId.systemDefault());
+                time = InstantFormat.read(at.get(), Instant.now(), ZoneId.systemDefault());
             } catch (IllegalArgumentException e) {
                 throw CommandFailure.misused(String.valueOf(e.getMessage()));
             }

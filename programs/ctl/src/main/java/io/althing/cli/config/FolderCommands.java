@@ -1,11 +1,11 @@
 package io.althing.cli.config;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.config.FolderComparison.Difference;
 import io.althing.cli.terminal.EscapedText;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.config.ConfigAdmin.Publication;
 import io.althing.client.config.ConfigAdmin.Release;
@@ -30,27 +30,13 @@ final class FolderCommands {
     }
 
     static final class Export extends ClusterCommand {
-        private ListNamespacesCommand.Filter filter = new ListNamespacesCommand.Filter();
-        private Path folder = Path.of("");
-
-        Export(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "export",
-                    "Write the current releases to a folder, one file each, for Git. Secrets stay encrypted.");
-            filter.declare(arguments);
-            arguments.parameter("FOLDER", "", Path.class, value -> folder = value);
-        }
+        private final ListNamespacesCommand.Filter filter = include(new ListNamespacesCommand.Filter());
+        private final Argument<Path> folder = parameter("FOLDER", "", Path.class);
 
         @Override
         protected void execute(Althing althing) throws IOException {
             int count = 0;
-            var target = new ConfigFolder(folder);
+            var target = new ConfigFolder(folder.get());
             Set<ConfigName> all = filter.list(althing).stream()
                     .filter(each -> each.release() != 0)
                     .map(Summary::name)
@@ -68,31 +54,14 @@ final class FolderCommands {
     }
 
     static final class Import extends ClusterCommand {
-        private Path folder = Path.of("");
-
-        private String reason = "";
-        private final FolderComparison comparison = new FolderComparison();
-
-        Import(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "import",
-                    "Release the files of a folder that differ from the current releases, together."
-                            + " `config diff FOLDER` shows them before. Namespaces without a file in the folder stay.");
-            arguments.parameter("FOLDER", "with files at " + ConfigFolder.LAYOUT, Path.class, value -> folder = value);
-            comparison.declare(arguments);
-            arguments.option(
-                    "--reason", "TEXT", "shown in the history, such as the Git commit", value -> reason = value);
-        }
+        private final Argument<Path> folder = parameter("FOLDER", "with files at " + ConfigFolder.LAYOUT, Path.class);
+        private final FolderComparison comparison = include(new FolderComparison());
+        private final Argument<String> reason =
+                option("--reason", "TEXT", "shown in the history, such as the Git commit");
 
         @Override
         protected void execute(Althing althing) throws IOException {
-            List<Difference> differences = comparison.compare(althing, folder);
+            List<Difference> differences = comparison.compare(althing, folder.get());
             if (differences.isEmpty()) {
                 commonOptions.print("the cluster has these files already", "released", 0);
                 return;
@@ -106,7 +75,7 @@ final class FolderCommands {
                             differences.stream()
                                     .map(each -> new Publication(each.name(), each.file(), each.release()))
                                     .toList(),
-                            reason)
+                            reason.get())
                     .await();
             if (!commonOptions.isStructured()) {
                 differences.forEach(
@@ -114,10 +83,7 @@ final class FolderCommands {
             }
             commonOptions.print(
                     "released " + files(differences.size()) + " as release " + revision,
-                    "released",
-                    differences.size(),
-                    "release",
-                    revision);
+                    Json.of("released", differences.size()).with("release", revision));
         }
     }
 }

@@ -3,13 +3,10 @@ package io.althing.cli.config;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.HasArguments;
-import io.althing.cli.terminal.EscapedText;
-import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
-import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.config.ConfigAdmin.Page;
 import io.althing.client.config.ConfigAdmin.Summary;
+import io.althing.client.rpc.Pages;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -39,57 +36,23 @@ final class ListNamespacesCommand extends ClusterCommand {
         }
 
         List<Summary> list(Althing althing) {
-            List<Summary> all = new ArrayList<>();
             List<String> names = organisation.isEmpty() ? List.of() : List.of(organisation);
-            String next = "";
-            do {
-                Page page = althing.configAdmin().list(names, next).await();
-                page.namespaces().stream().filter(this::matches).forEach(all::add);
-                next = page.next();
-            } while (!next.isEmpty());
-            return all;
+            return Pages.stream(page -> althing.configAdmin().list(names, page), Page::namespaces, Page::next)
+                    .filter(this::matches)
+                    .toList();
         }
     }
 
-    private final Filter filter = new Filter();
-
-    ListNamespacesCommand(Terminal terminal) {
-        super(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        arguments.name("list", "Show the namespaces with their releases and numbers of clients.");
-        filter.declare(arguments);
-    }
+    private final Filter filter = include(new Filter());
 
     @Override
     protected void execute(Althing althing) {
-        List<Summary> all = filter.list(althing);
-        if (commonOptions.isStructured()) {
-            all.forEach(each -> commonOptions.print(Json.object(
-                    "namespace",
-                    each.name().path(),
-                    "release",
-                    each.release(),
-                    "draft",
-                    each.hasDraft(),
-                    "canaries",
-                    each.canaries(),
-                    "clients",
-                    each.clients())));
-        } else if (all.isEmpty()) {
-            commonOptions.printNote("there are no namespaces that you may read; `config publish` creates one");
-        } else {
-            try (TextTable textTable = commonOptions.table("NAMESPACE", "RELEASE", "CLIENTS", "NOTES")) {
-                all.forEach(each -> textTable.row(
-                        EscapedText.cell(each.name().path()),
-                        each.release() == 0 ? "-" : String.valueOf(each.release()),
-                        String.valueOf(each.clients()),
-                        notes(each)));
-            }
-        }
+        listing(filter.list(althing))
+                .fields("namespace")
+                .column("RELEASE", each -> each.release() == 0 ? "" : each.release())
+                .fields("clients")
+                .text("NOTES", ListNamespacesCommand::notes)
+                .printOr("there are no namespaces that you may read; `config publish` creates one");
     }
 
     private static String notes(Summary each) {

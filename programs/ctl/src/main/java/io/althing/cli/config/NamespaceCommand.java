@@ -1,9 +1,8 @@
 package io.althing.cli.config;
 
-import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.config.ConfigAdmin.Release;
 import io.althing.client.config.ConfigFile;
@@ -12,17 +11,7 @@ import java.util.List;
 
 /// The base class of the `config` commands that work on one namespace.
 abstract class NamespaceCommand extends ClusterCommand {
-    private final NamespaceOptions namespaceOptions = new NamespaceOptions();
-
-    NamespaceCommand(Terminal terminal) {
-        super(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        namespaceOptions.declare(arguments);
-    }
+    private final NamespaceOptions namespaceOptions = include(new NamespaceOptions());
 
     ConfigName name() {
         return namespaceOptions.name();
@@ -40,7 +29,8 @@ abstract class NamespaceCommand extends ClusterCommand {
 
     /// Prints the result of a change.
     void reportChange(String what, long revision) {
-        commonOptions.print(what + " as release " + revision, "namespace", name().path(), "release", revision);
+        commonOptions.print(
+                what + " as release " + revision, Json.of("namespace", name()).with("release", revision));
     }
 
     /// Returns the file format that the extension in the namespace's name indicates. Without a

@@ -1,20 +1,16 @@
 package io.althing.cli.config;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.ConfirmOption;
-import io.althing.cli.terminal.EscapedText;
-import io.althing.cli.terminal.InstantFormat;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
-import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.config.ConfigAdmin.Release;
 import io.althing.client.config.ConfigFile;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// The `config` commands for the releases of a namespace: `get`, `history`, `rollback`, `remove`
 /// and `end-canary`.
@@ -29,25 +25,11 @@ final class ReleaseCommands {
     }
 
     static final class Get extends NamespaceCommand {
-        Get(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "get",
-                    "Print the file as clients get it, with inherited items,"
-                            + " and with secrets in the clear if you may read them.");
-        }
-
         @Override
         protected void execute(Althing althing) {
             ConfigFile file = althing.configs().read(name()).await();
             if (commonOptions.isStructured()) {
-                commonOptions.print(Json.object(
-                        "namespace", name().path(), "format", word(file.format().name()), "text", file.text()));
+                commonOptions.print(Json.of("namespace", name()).withAll(Json.from(file)));
             } else {
                 commonOptions.terminal().out().print(file.text());
             }
@@ -55,84 +37,44 @@ final class ReleaseCommands {
     }
 
     static final class History extends NamespaceCommand {
-        private int limit = 20;
-
-        History(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("history", "Show the releases, the newest first.");
-            arguments.option("--limit", "N", "number of releases; 20 by default", int.class, value -> limit = value);
-        }
+        private final Argument<Integer> limit = option("--limit", "N", "number of releases; 20 by default", 20);
 
         @Override
         protected void execute(Althing althing) {
-            if (limit < 1) {
+            if (limit.get() < 1) {
                 throw CommandFailure.misused("--limit must be at least 1, not " + limit);
             }
-            if (commonOptions.isStructured()) {
-                show(althing, each -> commonOptions.print(NamespaceFormat.json(each)));
-                return;
-            }
-            try (TextTable textTable = commonOptions.table("RELEASE", "KIND", "TIME", "USER", "REASON")) {
-                show(
-                        althing,
-                        each -> textTable.row(
-                                String.valueOf(each.revision()),
-                                word(each.kind()) + (each.source() == 0 ? "" : " of " + each.source()),
-                                InstantFormat.of(each.time()),
-                                EscapedText.cell(each.user()),
-                                EscapedText.cell(each.reason())));
-            }
+            // A page can have fewer releases than requested if the files are large.
+            var pages = Stream.iterate(
+                    page(althing, 0),
+                    page -> !page.isEmpty(),
+                    page -> page(althing, page.getLast().revision()));
+            listing(pages.flatMap(List::stream).limit(limit.get()))
+                    .fields("release")
+                    .column("KIND", each -> word(each.kind()) + (each.source() == 0 ? "" : " of " + each.source()))
+                    .fields("time")
+                    .text("USER", Release::user)
+                    .text("REASON", Release::reason)
+                    .print();
         }
 
-        private void show(Althing althing, Consumer<Release> each) {
-            long before = 0;
-            int left = limit;
-            while (left > 0) {
-                // A page can have fewer releases than requested if the files are large.
-                List<Release> page = althing.configAdmin()
-                        .history(name(), before, Math.min(left, PAGE))
-                        .await();
-                if (page.isEmpty()) {
-                    return;
-                }
-                page.forEach(each);
-                left -= page.size();
-                before = page.getLast().revision();
-            }
+        private List<Release> page(Althing althing, long before) {
+            return althing.configAdmin()
+                    .history(name(), before, Math.min(limit.get(), PAGE))
+                    .await();
         }
     }
 
     static final class Rollback extends NamespaceCommand {
-        private long release;
-        private String reason = "";
-
-        Rollback(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("rollback", "Release the file of an earlier release again, for all clients.");
-            arguments.option(
-                    "--to",
-                    "RELEASE",
-                    "by default the one before the current release",
-                    long.class,
-                    value -> release = value);
-            arguments.option("--reason", "TEXT", "shown in the history", value -> reason = value);
-        }
+        private final Argument<Long> release =
+                option("--to", "RELEASE", "by default the one before the current release", 0L);
+        private final Argument<String> reason = option("--reason", "TEXT", "shown in the history");
 
         @Override
         protected void execute(Althing althing) {
-            long target = release == 0 ? previous(althing) : release;
+            long target = release.get() == 0 ? previous(althing) : release.get();
             long revision =
-                    althing.configAdmin().rollBack(name(), target, reason).await();
+                    althing.configAdmin().rollBack(name(), target, reason.get()).await();
             reportChange("rolled back to " + target, revision);
         }
 
@@ -152,58 +94,35 @@ final class ReleaseCommands {
     }
 
     static final class Remove extends NamespaceCommand {
-        private String reason = "";
-        private final ConfirmOption confirmOption = new ConfirmOption();
-
-        Remove(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "remove",
-                    "Leave a namespace without a file. Running programs keep their last values; the history"
-                            + " stays.");
-            arguments.option("--reason", "TEXT", "shown in the history", value -> reason = value);
-            confirmOption.declare(arguments);
-        }
+        private final Argument<String> reason = option("--reason", "TEXT", "shown in the history");
+        private final ConfirmOption confirmOption = include(new ConfirmOption());
 
         @Override
         protected void execute(Althing althing) {
             commonOptions.confirm("remove the configuration " + name(), confirmOption.isConfirmed());
-            reportChange("removed", althing.configAdmin().remove(name(), reason).await());
+            reportChange(
+                    "removed",
+                    althing.configAdmin().remove(name(), reason.get()).await());
         }
     }
 
     static final class EndCanary extends NamespaceCommand {
-        private String canary = "canary";
-        private boolean isPromoted;
-        private String reason = "";
-
-        EndCanary(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("end-canary", "End a canary: its clients get the release of the others again.");
-            arguments.option("--canary-name", "NAME", "of the canary; `canary` by default", value -> canary = value);
-            arguments.flag("--promote", "release it for all clients instead", value -> isPromoted = value);
-            arguments.option("--reason", "TEXT", "shown in the history", value -> reason = value);
-        }
+        private final Argument<String> canary =
+                option("--canary-name", "NAME", "of the canary; `canary` by default", "canary");
+        private final Argument<Boolean> isPromoted = flag("--promote", "release it for all clients instead");
+        private final Argument<String> reason = option("--reason", "TEXT", "shown in the history");
 
         @Override
         protected void execute(Althing althing) {
             long revision = althing.configAdmin()
-                    .endCanary(name(), canary, isPromoted, reason)
+                    .endCanary(name(), canary.get(), isPromoted.get(), reason.get())
                     .await();
-            if (isPromoted) {
+            if (isPromoted.get()) {
                 reportChange("released the canary " + canary + " for all clients", revision);
             } else {
-                commonOptions.print("ended the canary " + canary, "namespace", name().path(), "canary", canary);
+                commonOptions.print(
+                        "ended the canary " + canary,
+                        Json.of("namespace", name()).with("canary", canary.get()));
             }
         }
     }

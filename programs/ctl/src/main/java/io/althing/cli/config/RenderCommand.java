@@ -1,22 +1,18 @@
 package io.althing.cli.config;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.config.ConfigFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
-import org.jspecify.annotations.Nullable;
 
 /// The command `config render`. It writes a namespace as environment variables or as a file, for a
 /// program that cannot read its configuration from the cluster.
@@ -32,40 +28,16 @@ final class RenderCommand extends NamespaceCommand {
         FILE
     }
 
-    private Target target = Target.ENV;
-    private String prefix = "";
-    private @Nullable Path to;
-
-    RenderCommand(Terminal terminal) {
-        super(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        arguments.name(
-                "render",
-                "Write the items of a namespace as environment variables: `db.max-size` becomes"
-                        + " `DB_MAX_SIZE`. For programs that read them, or a file, at their start.");
-        arguments.option(
-                "--as",
-                "env|shell|json|file",
-                "env by default; file: unchanged",
-                Target.class,
-                value -> target = value);
-        arguments.option("--prefix", "TEXT", "of the names of variables", value -> prefix = value);
-        arguments.option(
-                "--to",
-                "FILE",
-                "replace this file, readable only for you, instead of standard output",
-                Path.class,
-                value -> to = value);
-    }
+    private final Argument<Target> target =
+            option("--as", "env|shell|json|file", "env by default; file: unchanged", Target.ENV);
+    private final Argument<String> prefix = option("--prefix", "TEXT", "of the names of variables");
+    private final Argument<Path> to =
+            option("--to", "FILE", "replace this file, readable only for you, instead of standard output", Path.class);
 
     @Override
     protected void execute(Althing althing) throws IOException {
         String rendered = render(althing.configs().read(name()).await());
-        Path file = to;
+        Path file = to.orNull();
         if (file == null) {
             commonOptions.terminal().out().print(rendered);
             return;
@@ -79,7 +51,7 @@ final class RenderCommand extends NamespaceCommand {
     }
 
     private String render(ConfigFile file) {
-        if (target == Target.FILE) {
+        if (target.get() == Target.FILE) {
             return file.text();
         }
         if (!file.hasItems()) {
@@ -92,15 +64,14 @@ final class RenderCommand extends NamespaceCommand {
         } catch (IllegalArgumentException e) {
             throw CommandFailure.failed(name() + ": " + e.getMessage());
         }
-        if (target == Target.JSON) {
-            List<Object> members = new ArrayList<>();
-            items.forEach((key, value) -> members.addAll(List.of(key, value)));
-            return Json.object(members.toArray()) + "\n";
+        if (target.get() == Target.JSON) {
+            return Json.from(items) + "\n";
         }
         StringBuilder lines = new StringBuilder();
         Map<String, String> keys = new HashMap<>();
         items.forEach((key, value) -> {
-            String variable = (prefix + key).replaceAll("[^A-Za-z0-9]+", "_").toUpperCase(Locale.ROOT);
+            String variable =
+                    (prefix.get() + key).replaceAll("[^A-Za-z0-9]+", "_").toUpperCase(Locale.ROOT);
             String other = keys.put(variable, key);
             if (other != null) {
                 throw CommandFailure.failed("the items " + other + " and " + key + " are both the variable " + variable
@@ -112,7 +83,7 @@ final class RenderCommand extends NamespaceCommand {
     }
 
     private String line(String key, String variable, String value) {
-        if (target == Target.SHELL) {
+        if (target.get() == Target.SHELL) {
             return "export " + variable + "='" + value.replace("'", "'\\''") + "'";
         }
         if (value.contains("\n")) {

@@ -1,10 +1,8 @@
 package io.althing.cli.config;
 
-import io.althing.cli.command.Arguments;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.InstantFormat;
-import io.althing.cli.terminal.Terminal;
-import io.althing.cli.terminal.TextTable;
+import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.config.ConfigAdmin.Canary;
 import io.althing.client.config.ConfigAdmin.CanaryRule;
@@ -17,21 +15,11 @@ import java.util.List;
 /// The command `config show`. It shows a namespace's current release, canaries and draft, and which
 /// release each client has.
 final class ShowNamespaceCommand extends NamespaceCommand {
-    ShowNamespaceCommand(Terminal terminal) {
-        super(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        arguments.name("show", "Show the current release, canaries and draft, and which client has which release.");
-    }
-
     @Override
     protected void execute(Althing althing) {
         Description description = althing.configAdmin().describe(name()).await();
         if (commonOptions.isStructured()) {
-            commonOptions.print(NamespaceFormat.json(name(), description));
+            commonOptions.print(Json.of("namespace", name()).withAll(Json.from(description)));
             return;
         }
         for (Release each : description.releases()) {
@@ -60,16 +48,12 @@ final class ShowNamespaceCommand extends NamespaceCommand {
         }
         if (!description.clients().isEmpty()) {
             commonOptions.print("");
-            try (TextTable textTable = commonOptions.table("CLIENT", "ADDRESS", "RELEASE", "STATUS", "MESSAGE")) {
-                description
-                        .clients()
-                        .forEach(each -> textTable.row(
-                                EscapedText.cell(each.client()),
-                                EscapedText.cell(each.ip()),
-                                String.valueOf(each.release()),
-                                ReleaseCommands.word(each.status()),
-                                EscapedText.cell(each.message())));
-            }
+            listing(description.clients())
+                    .fields("client")
+                    .column("ADDRESS", each -> each.ip())
+                    .fields("release", "status")
+                    .text("MESSAGE", each -> each.message())
+                    .print();
         }
     }
 

@@ -1,15 +1,13 @@
 package io.althing.cli.consul;
 
-import com.google.gson.JsonObject;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.ConfirmOption;
+import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
-import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.admin.ConsulKey;
 import io.althing.client.admin.ConsulKeys;
@@ -17,8 +15,6 @@ import io.althing.client.error.AccessDeniedException;
 import io.althing.client.kv.Bytes;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.util.Iterator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -28,23 +24,19 @@ public final class ConsulKeyCommands {
 
     private ConsulKeyCommands() {}
 
-    public static CommandLine of(Terminal terminal) {
-        return CommandGroup.of(new Get(terminal), new ListKeys(terminal), new Put(terminal), new Delete(terminal));
-    }
-
-    private static JsonObject json(ConsulKey key) {
-        JsonObject out = Json.object("key", key.key(), "folder", key.isFolder());
-        if (!key.isFolder()) {
-            out.addProperty("sizeBytes", key.sizeBytes());
-            out.addProperty("flags", new BigInteger(Long.toUnsignedString(key.flags())));
-            out.addProperty("lockIndex", key.lockIndex());
-            out.addProperty("createIndex", key.createIndex());
-            out.addProperty("modifyIndex", key.modifyIndex());
-        }
-        key.session()
-                .ifPresent(each ->
-                        out.add("session", Json.object("id", each.id(), "name", each.name(), "node", each.node())));
-        return out;
+    public static CommandLine of() {
+        return CommandGroup.of(
+                Subcommand.of(
+                        "get", Get::new, "Show the value of a key; with -o json also its flags, indexes and session."),
+                Subcommand.of(
+                        "list",
+                        ListKeys::new,
+                        "Show the keys and folders with a prefix, and which session holds each lock."),
+                Subcommand.of(
+                        "put",
+                        Put::new,
+                        "Write the value and the flags of a key. A session that holds its lock keeps it."),
+                Subcommand.of("delete", Delete::new, "Delete a key, or all keys with a prefix."));
     }
 
     private static long index(@Nullable Long given) {
@@ -55,32 +47,18 @@ public final class ConsulKeyCommands {
     }
 
     private static final class Get extends ClusterCommand {
-        private String key = "";
-        private boolean isRaw;
-
-        Get(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("get", "Show the value of a key; with -o json also its flags, indexes and session.");
-            arguments.parameter(KEY, value -> key = value);
-            arguments.flag("--raw", "write only the unchanged bytes of the value", value -> isRaw = value);
-        }
+        private final Argument<String> key = parameter(KEY);
+        private final Argument<Boolean> isRaw = flag("--raw", "write only the unchanged bytes of the value");
 
         @Override
         protected void execute(Althing althing) {
-            if (isRaw && commonOptions.isStructured()) {
+            if (isRaw.get() && commonOptions.isStructured()) {
                 throw CommandFailure.misused("--raw writes only the value: omit -o");
             }
-            ConsulKey found = althing.consulKeys().get(key).await();
+            ConsulKey found = althing.consulKeys().get(key.get()).await();
             if (commonOptions.isStructured()) {
-                JsonObject out = json(found);
-                Json.add(out, "value", found.value());
-                commonOptions.print(out);
-            } else if (isRaw) {
+                commonOptions.print(Json.from(found).with("value", found.value()));
+            } else if (isRaw.get()) {
                 commonOptions.terminal().out().writeBytes(found.value().toArray());
             } else {
                 commonOptions.print(EscapedText.lines(found.value()));
@@ -89,57 +67,21 @@ public final class ConsulKeyCommands {
     }
 
     private static final class ListKeys extends ClusterCommand {
-        private String prefix = "";
-        private boolean isRecursive;
-
-        ListKeys(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("list", "Show the keys and folders with a prefix, and which session holds each lock.");
-            arguments
-                    .parameter("PREFIX", "all keys by default", value -> prefix = value)
-                    .arity("0..1");
-            arguments.flag("-r,--recursive", "the keys in folders, too", value -> isRecursive = value);
-        }
+        private final Argument<String> prefix = optionalParameter("PREFIX", "all keys by default", "");
+        private final Argument<Boolean> isRecursive = flag("-r,--recursive", "the keys in folders, too");
 
         @Override
         protected void execute(Althing althing) {
-            try (Stream<ConsulKey> keys = althing.consulKeys().list(prefix, isRecursive ? "" : "/")) {
-                if (commonOptions.isStructured()) {
-                    keys.forEach(each -> commonOptions.print(json(each)));
-                    return;
-                }
-                Iterator<ConsulKey> each = keys.iterator();
-                if (!each.hasNext()) {
-                    commonOptions.printNote(
-                            prefix.isEmpty()
+            listing(althing.consulKeys().list(prefix.get(), isRecursive.get() ? "" : "/"))
+                    .fields("key")
+                    .column("BYTES", key -> key.isFolder() ? "" : key.sizeBytes())
+                    .column("FLAGS", key -> key.isFolder() ? "" : Long.toUnsignedString(key.flags()))
+                    .column("INDEX", key -> key.isFolder() ? "" : key.modifyIndex())
+                    .column("SESSION", key -> key.session().map(each -> each.id() + " " + each.name()))
+                    .printOr(
+                            prefix.get().isEmpty()
                                     ? "there are no keys; `consul put KEY VALUE` writes one"
-                                    : "no key begins with '" + EscapedText.cell(prefix) + "'");
-                    return;
-                }
-                try (TextTable table = commonOptions.table("KEY", "BYTES", "FLAGS", "INDEX", "SESSION")) {
-                    each.forEachRemaining(key -> table.row(cells(key)));
-                }
-            }
-        }
-
-        private static String[] cells(ConsulKey key) {
-            if (key.isFolder()) {
-                return new String[] {EscapedText.cell(key.key()), "-", "-", "-", "-"};
-            }
-            return new String[] {
-                EscapedText.cell(key.key()),
-                String.valueOf(key.sizeBytes()),
-                Long.toUnsignedString(key.flags()),
-                String.valueOf(key.modifyIndex()),
-                key.session()
-                        .map(each -> each.id() + (each.name().isEmpty() ? "" : " " + EscapedText.cell(each.name())))
-                        .orElse("-")
-            };
+                                    : "no key begins with '" + EscapedText.cell(prefix.get()) + "'");
         }
     }
 
@@ -148,43 +90,21 @@ public final class ConsulKeyCommands {
         /// limit, so that usually the member reports a value that is too large.
         private static final int INPUT_BYTES_MAX = 1 << 20;
 
-        private String key = "";
-        private String value = "";
-        private BigInteger flags = BigInteger.ZERO;
-        private @Nullable Long ifIndex;
-
-        Put(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("put", "Write the value and the flags of a key. A session that holds its lock keeps it.");
-            arguments.parameter(KEY, given -> key = given);
-            arguments.parameter("VALUE", "the value, or - for standard input", given -> value = given);
-            arguments.option(
-                    "--flags",
-                    "N",
-                    "a number for applications; 0 by default",
-                    BigInteger.class,
-                    given -> flags = given);
-            arguments.option(
-                    "--if-index",
-                    "INDEX",
-                    "only if the key has this index; 0 if it must not exist",
-                    Long.class,
-                    given -> ifIndex = given);
-        }
+        private final Argument<String> key = parameter(KEY);
+        private final Argument<String> value = parameter("VALUE", "the value, or - for standard input");
+        private final Argument<BigInteger> flags =
+                option("--flags", "N", "a number for applications; 0 by default", BigInteger.ZERO);
+        private final Argument<Long> ifIndex =
+                option("--if-index", "INDEX", "only if the key has this index; 0 if it must not exist", Long.class);
 
         @Override
         protected void execute(Althing althing) throws IOException {
-            if (flags.signum() < 0 || flags.bitLength() > Long.SIZE) {
+            if (flags.get().signum() < 0 || flags.get().bitLength() > Long.SIZE) {
                 throw CommandFailure.misused("--flags must be from 0 to " + Long.toUnsignedString(-1));
             }
-            Bytes bytes = value.equals("-") ? input() : commonOptions.bytes(value);
+            Bytes bytes = value.get().equals("-") ? input() : commonOptions.bytes(value.get());
             long index = althing.consulKeys()
-                    .put(key, bytes, flags.longValue(), index(ifIndex))
+                    .put(key.get(), bytes, flags.get().longValue(), index(ifIndex.orNull()))
                     .await();
             commonOptions.print("written at index " + index, "modifyIndex", index);
         }
@@ -199,43 +119,29 @@ public final class ConsulKeyCommands {
     }
 
     private static final class Delete extends ClusterCommand {
-        private final ConfirmOption confirmOption = new ConfirmOption();
-        private String key = "";
-        private boolean isPrefix;
-        private @Nullable Long ifIndex;
-
-        Delete(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("delete", "Delete a key, or all keys with a prefix.");
-            arguments.parameter(KEY, "the key, or with --prefix the prefix", value -> key = value);
-            arguments.flag("--prefix", "all keys that begin with KEY; all if it is empty", value -> isPrefix = value);
-            arguments.option(
-                    "--if-index", "INDEX", "only if the key has this index", Long.class, value -> ifIndex = value);
-            confirmOption.declare(arguments);
-        }
+        private final Argument<String> key = parameter(KEY, "the key, or with --prefix the prefix");
+        private final Argument<Boolean> isPrefix = flag("--prefix", "all keys that begin with KEY; all if it is empty");
+        private final Argument<Long> ifIndex =
+                option("--if-index", "INDEX", "only if the key has this index", Long.class);
+        private final ConfirmOption confirmOption = include(new ConfirmOption());
 
         @Override
         protected void execute(Althing althing) {
             ConsulKeys keys = althing.consulKeys();
-            String name = "'" + EscapedText.cell(key) + "'";
-            if (!isPrefix) {
+            String name = "'" + EscapedText.cell(key.get()) + "'";
+            if (!isPrefix.get()) {
                 requireKey(keys);
                 commonOptions.print(
                         "deleted " + name,
                         "revision",
-                        keys.delete(key, index(ifIndex)).await());
+                        keys.delete(key.get(), index(ifIndex.orNull())).await());
                 return;
             }
-            if (ifIndex != null) {
+            if (ifIndex.isPresent()) {
                 throw CommandFailure.misused("--if-index is for one key: omit it, or --prefix");
             }
             if (!confirmOption.isConfirmed()) {
-                long count = keys.list(key, "").count();
+                long count = keys.list(key.get(), "").count();
                 if (count == 0) {
                     throw CommandFailure.failed("no key begins with " + name + "; nothing was deleted");
                 }
@@ -245,14 +151,14 @@ public final class ConsulKeyCommands {
             commonOptions.print(
                     "deleted all keys with the prefix " + name,
                     "revision",
-                    keys.deletePrefix(key).await());
+                    keys.deletePrefix(key.get()).await());
         }
 
         /// Fails if the key does not exist. The deletion itself would succeed for a missing key,
         /// and so hide a mistyped name.
         private void requireKey(ConsulKeys keys) {
             try {
-                keys.get(key).await();
+                keys.get(key.get()).await();
             } catch (AccessDeniedException _) {
                 // A user may be allowed to write a key without being allowed to read it.
             }

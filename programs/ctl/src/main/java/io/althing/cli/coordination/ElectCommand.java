@@ -1,13 +1,11 @@
 package io.althing.cli.coordination;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.command.LeaseId;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.coordination.Election;
 import io.althing.client.coordination.Leadership;
@@ -19,73 +17,58 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// The command `elect`. It campaigns in an election and leads it, or with `--listen` shows its
 /// leaders.
-public final class ElectCommand implements Callable<Integer>, HasArguments {
-    private final CommonOptions commonOptions;
-    private List<String> words = List.of();
-    private boolean isFollowing;
-    private long count = Long.MAX_VALUE;
-    private final SessionTtlOption ttl = new SessionTtlOption();
-
-    public ElectCommand(Terminal terminal) {
-        this.commonOptions = new CommonOptions(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        commonOptions.declare(arguments);
-        arguments.parameters(
-                "NAME [VALUE] [-- COMMAND...]",
-                "the election, the value to publish, and the command to run while leading",
-                value -> words = value);
-        arguments.flag("-l,--listen,--observe", "show the leader, and each new one", value -> isFollowing = value);
-        arguments.option("--count", "N", "with --listen, end after N leaders", long.class, value -> count = value);
-        ttl.declare(arguments);
-    }
+public final class ElectCommand extends Command {
+    private final Argument<List<String>> words = parameters(
+            "NAME [VALUE] [-- COMMAND...]", "the election, the value to publish, and the command to run while leading");
+    private final Argument<Boolean> isFollowing = flag("-l,--listen,--observe", "show the leader, and each new one");
+    private final Argument<Long> count = option("--count", "N", "with --listen, end after N leaders", Long.MAX_VALUE);
+    private final SessionTtlOption ttl = include(new SessionTtlOption());
 
     @Override
     public Integer call() throws InterruptedException {
-        if (words.isEmpty() || (isFollowing ? words.size() > 1 : words.size() < 2)) {
+        if (words.get().isEmpty()
+                || (isFollowing.get() ? words.get().size() > 1 : words.get().size() < 2)) {
             throw CommandFailure.misused(
                     "`elect NAME VALUE [-- COMMAND]` leads, and `elect --listen NAME` follows; observers see VALUE");
         }
-        if (count < 1) {
+        if (count.get() < 1) {
             throw CommandFailure.misused("--count must be at least 1");
         }
-        return isFollowing ? follow() : lead();
+        return isFollowing.get() ? follow() : lead();
     }
 
     private int lead() throws InterruptedException {
         SessionOptions session = ttl.session();
-        String name = words.getFirst();
-        List<String> command = words.subList(2, words.size());
+        String name = words.get().getFirst();
+        List<String> command = words.get().subList(2, words.get().size());
         try (Althing althing = commonOptions.connect(options -> options.session(session));
                 GuardedProcess held = new GuardedProcess(commonOptions, althing, "leading " + name);
                 Leadership leadership = althing.locks()
                         .election(name)
-                        .campaign(commonOptions.bytes(words.get(1)))
+                        .campaign(commonOptions.bytes(words.get().get(1)))
                         .await()) {
             if (!command.isEmpty()) {
                 return held.run(leadership.grant(), command, Map.of("ALTHING_ELECTION", name));
             }
             long token = leadership.grant().token();
             commonOptions.print(
-                    "leading " + name + ", token " + token + "; Ctrl-C resigns", "election", name, "token", token);
+                    "leading " + name + ", token " + token + "; Ctrl-C resigns",
+                    Json.of("election", name).with("token", token));
             commonOptions.terminal().out().flush();
             throw held.awaitLoss(leadership.grant());
         }
     }
 
     private int follow() throws InterruptedException {
-        AtomicLong remaining = new AtomicLong(count);
+        AtomicLong remaining = new AtomicLong(count.get());
         BlockingQueue<Optional<AlthingException>> end = new LinkedBlockingQueue<>();
         try (Althing althing = commonOptions.connect()) {
-            Election election = althing.locks().election(words.getFirst());
+            Election election = althing.locks().election(words.get().getFirst());
             // Read the leader once, so that the command fails if no member responds. The observation would retry.
             election.leader().await();
             try (Observation _ = election.observe(
@@ -109,18 +92,14 @@ public final class ElectCommand implements Callable<Integer>, HasArguments {
     }
 
     private void show(Optional<LockState.Holder> leader) {
-        if (commonOptions.isStructured()) {
-            var out = Json.object("election", words.getFirst(), "isLed", leader.isPresent());
-            leader.ifPresent(holder -> {
-                Json.add(out, "value", holder.value());
-                out.addProperty("token", holder.token());
-                out.addProperty("session", LeaseId.show(holder.session()));
-            });
-            commonOptions.print(out);
-        } else {
-            commonOptions.print(leader.map(holder -> EscapedText.escaped(holder.value()) + "  token " + holder.token())
-                    .orElse("no leader"));
-        }
+        var json = Json.of("election", words.get().getFirst()).with("isLed", leader.isPresent());
+        leader.ifPresent(holder -> json.with("value", holder.value())
+                .with("token", holder.token())
+                .with("session", LeaseId.show(holder.session())));
+        commonOptions.print(
+                leader.map(holder -> EscapedText.escaped(holder.value()) + "  token " + holder.token())
+                        .orElse("no leader"),
+                json);
         commonOptions.terminal().out().flush();
     }
 }

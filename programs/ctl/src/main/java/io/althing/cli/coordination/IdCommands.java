@@ -1,12 +1,15 @@
 package io.althing.cli.coordination;
 
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.CommonOptions;
 import io.althing.cli.command.HasArguments;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.command.Subcommand;
+import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.coordination.LeasedWorkerNumber;
 import io.althing.client.id.SnowflakeId;
@@ -16,7 +19,6 @@ import io.althing.client.id.Ulids;
 import io.althing.client.id.UuidV7;
 import java.time.Instant;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 
@@ -26,14 +28,24 @@ public final class IdCommands {
 
     private IdCommands() {}
 
-    public static CommandLine of(Terminal terminal) {
+    public static CommandLine of() {
         return CommandGroup.of(
-                new Snowflake(terminal),
-                new Segment(terminal),
-                new Sequence(terminal),
-                new Uuid(terminal),
-                new Ulid(terminal),
-                new Decode(terminal));
+                Subcommand.of(
+                        "snowflake",
+                        Snowflake::new,
+                        "Ids of 64 bits: time, worker and sequence. The cluster assigns the worker number."),
+                Subcommand.of(
+                        "segment",
+                        Segment::new,
+                        "Reserve a range of numbers, shown as FIRST and LAST. No number is assigned twice."),
+                Subcommand.of(
+                        "sequence", Sequence::new, "The next number of a sequence: strictly increasing, without gaps."),
+                Subcommand.of("uuid", Uuid::new, "UUIDs of version 7, sorted by time; needs no cluster."),
+                Subcommand.of("ulid", Ulid::new, "ULIDs, sorted by time; needs no cluster."),
+                Subcommand.of(
+                        "decode",
+                        Decode::new,
+                        "Show the parts of a Snowflake id or a UUID of version 7; needs no cluster."));
     }
 
     /// The option `--count`, which says how many ids to generate.
@@ -62,33 +74,21 @@ public final class IdCommands {
     }
 
     private static final class Snowflake extends ClusterCommand {
-        private final Count count = new Count();
-        private String pool = "ctl";
-        private boolean isWorkerOnly;
-
-        Snowflake(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "snowflake", "Ids of 64 bits: time, worker and sequence. The cluster assigns the worker number.");
-            count.declare(arguments);
-            arguments.option("--pool", "NAME", "pool of worker numbers; ctl by default", value -> pool = value);
-            arguments.flag(
-                    "--worker", "only show a worker number, and release it at once", value -> isWorkerOnly = value);
-        }
+        private final Count count = include(new Count());
+        private final Argument<String> pool = option("--pool", "NAME", "pool of worker numbers; ctl by default", "ctl");
+        private final Argument<Boolean> isWorkerOnly =
+                flag("--worker", "only show a worker number, and release it at once");
 
         @Override
         protected void execute(Althing althing) {
             count.checked();
             int limit = (int) SnowflakeLayout.defaults().workerMax() + 1;
             try (LeasedWorkerNumber worker =
-                    althing.numbers().workerNumber(pool, limit).await()) {
-                if (isWorkerOnly) {
-                    commonOptions.print(String.valueOf(worker.number()), "pool", pool, "worker", worker.number());
+                    althing.numbers().workerNumber(pool.get(), limit).await()) {
+                if (isWorkerOnly.get()) {
+                    commonOptions.print(
+                            String.valueOf(worker.number()),
+                            Json.of("pool", pool.get()).with("worker", worker.number()));
                 } else {
                     Snowflakes ids = Snowflakes.of(worker);
                     count.show(commonOptions, ids::next);
@@ -98,72 +98,36 @@ public final class IdCommands {
     }
 
     private static final class Segment extends ClusterCommand {
-        private String name = "";
-        private long size = 1000;
-
-        Segment(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "segment", "Reserve a range of numbers, shown as FIRST and LAST. No number is assigned twice.");
-            arguments.parameter("NAME", "name of the sequence", value -> name = value);
-            arguments
-                    .parameter("SIZE", "size of the range; 1000 by default", long.class, value -> size = value)
-                    .arity("0..1");
-        }
+        private final Argument<String> name = parameter("NAME", "name of the sequence");
+        private final Argument<Long> size = optionalParameter("SIZE", "size of the range; 1000 by default", 1000L);
 
         @Override
         protected void execute(Althing althing) {
-            if (size < 1) {
+            if (size.get() < 1) {
                 throw CommandFailure.misused("SIZE must be at least 1, not " + size);
             }
-            long last = althing.numbers().number(name).add(size).await();
-            long first = last - size + 1;
-            commonOptions.print(first + " " + last, "name", name, "first", first, "last", last);
+            long last = althing.numbers().number(name.get()).add(size.get()).await();
+            long first = last - size.get() + 1;
+            commonOptions.print(
+                    first + " " + last,
+                    Json.of("name", name.get()).with("first", first).with("last", last));
         }
     }
 
     private static final class Sequence extends ClusterCommand {
-        private String name = "";
-        private final Count count = new Count();
-
-        Sequence(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("sequence", "The next number of a sequence: strictly increasing, without gaps.");
-            arguments.parameter("NAME", "name of the sequence", value -> name = value);
-            count.declare(arguments);
-        }
+        private final Argument<String> name = parameter("NAME", "name of the sequence");
+        private final Count count = include(new Count());
 
         @Override
         protected void execute(Althing althing) {
             count.show(
-                    commonOptions, () -> althing.numbers().number(name).add(1).await());
+                    commonOptions,
+                    () -> althing.numbers().number(name.get()).add(1).await());
         }
     }
 
-    private static final class Uuid implements Callable<Integer>, HasArguments {
-        private final CommonOptions commonOptions;
-        private final Count count = new Count();
-
-        Uuid(Terminal terminal) {
-            this.commonOptions = new CommonOptions(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            arguments.name("uuid", "UUIDs of version 7, sorted by time; needs no cluster.");
-            commonOptions.declare(arguments);
-            count.declare(arguments);
-        }
+    private static final class Uuid extends Command {
+        private final Count count = include(new Count());
 
         @Override
         public Integer call() {
@@ -172,20 +136,8 @@ public final class IdCommands {
         }
     }
 
-    private static final class Ulid implements Callable<Integer>, HasArguments {
-        private final CommonOptions commonOptions;
-        private final Count count = new Count();
-
-        Ulid(Terminal terminal) {
-            this.commonOptions = new CommonOptions(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            arguments.name("ulid", "ULIDs, sorted by time; needs no cluster.");
-            commonOptions.declare(arguments);
-            count.declare(arguments);
-        }
+    private static final class Ulid extends Command {
+        private final Count count = include(new Count());
 
         @Override
         public Integer call() {
@@ -194,37 +146,20 @@ public final class IdCommands {
         }
     }
 
-    private static final class Decode implements Callable<Integer>, HasArguments {
-        private final CommonOptions commonOptions;
-        private String id = "";
-
-        Decode(Terminal terminal) {
-            this.commonOptions = new CommonOptions(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            arguments.name("decode", "Show the parts of a Snowflake id or a UUID of version 7; needs no cluster.");
-            commonOptions.declare(arguments);
-            arguments.parameter("ID", value -> id = value);
-        }
+    private static final class Decode extends Command {
+        private final Argument<String> id = parameter("ID");
 
         @Override
         public Integer call() {
             try {
-                if (id.contains("-")) {
-                    Instant time = UuidV7.timeOf(UUID.fromString(id));
+                if (id.get().contains("-")) {
+                    Instant time = UuidV7.timeOf(UUID.fromString(id.get()));
                     commonOptions.print("made " + time, "time", time.toString());
                 } else {
-                    SnowflakeId parts = SnowflakeLayout.defaults().decode(Long.parseLong(id));
+                    SnowflakeId parts = SnowflakeLayout.defaults().decode(Long.parseLong(id.get()));
                     commonOptions.print(
                             "made " + parts.time() + " by worker " + parts.worker() + ", number " + parts.sequence(),
-                            "time",
-                            parts.time().toString(),
-                            "worker",
-                            parts.worker(),
-                            "sequence",
-                            parts.sequence());
+                            Json.from(parts));
                 }
             } catch (IllegalArgumentException e) {
                 throw CommandFailure.misused(

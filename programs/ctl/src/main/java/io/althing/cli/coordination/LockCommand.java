@@ -1,11 +1,12 @@
 package io.althing.cli.coordination;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
+import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.LeaseId;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.command.Subcommand;
+import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.coordination.DistributedLock;
 import io.althing.client.coordination.Grant;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 
 /// The command `lock`. It holds a lock while another command runs, or until it is interrupted.
@@ -22,52 +22,48 @@ import picocli.CommandLine;
 /// The lock is released after the other command has exited. If this process receives a signal to
 /// stop, or loses the lock, it terminates the other command. Writes that the command makes after
 /// the lock is lost are harmless only if their target checks the fencing token.
-public final class LockCommand implements Callable<Integer>, HasArguments {
+public final class LockCommand extends Command {
     private static final int FOREVER = -1;
 
-    private final CommonOptions commonOptions;
-    private List<String> words = List.of();
-    private int waitSeconds = FOREVER;
-    private final SessionTtlOption ttl = new SessionTtlOption();
-
-    private LockCommand(Terminal terminal) {
-        this.commonOptions = new CommonOptions(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        commonOptions.declare(arguments);
-        arguments.parameters(
-                "NAME [-- COMMAND...]", "the lock, and the command to run while it is held", value -> words = value);
-        arguments.option(
-                "--wait",
-                "SECONDS",
-                "longest wait for the lock; without limit by default",
-                int.class,
-                value -> waitSeconds = value);
-        ttl.declare(arguments);
-    }
+    private final Argument<List<String>> words =
+            parameters("NAME [-- COMMAND...]", "the lock, and the command to run while it is held");
+    private final Argument<Integer> waitSeconds =
+            option("--wait", "SECONDS", "longest wait for the lock; without limit by default", FOREVER);
+    private final SessionTtlOption ttl = include(new SessionTtlOption());
 
     /// Returns the command `lock` with its subcommands `list`, `show` and `release`.
-    public static CommandLine of(Terminal terminal) {
-        return Arguments.commandLine(new LockCommand(terminal))
-                .addSubcommand(Arguments.commandLine(new LockListCommand(terminal)))
-                .addSubcommand(Arguments.commandLine(new LockShowCommand(terminal)))
-                .addSubcommand(Arguments.commandLine(new LockReleaseCommand(terminal)));
+    public static CommandLine of() {
+        return CommandGroup.below(
+                new LockCommand(),
+                Subcommand.of(
+                        "list",
+                        LockListCommand::new,
+                        "Show locks, semaphores, elections and barriers that are held or waited for, and Redis' locks."),
+                Subcommand.of(
+                        "show",
+                        LockShowCommand::new,
+                        "Show the holders of a lock with their tokens and times, and the waiting clients."),
+                Subcommand.of(
+                        "release",
+                        LockReleaseCommand::new,
+                        "Release a lock of another client by force, and grant it to the next waiter. The holder learns"
+                                + " of it"
+                                + " with its next heartbeat; until then only a check of its fencing token stops its writes. The"
+                                + " audit log records the release."));
     }
 
     @Override
     public Integer call() throws InterruptedException {
-        if (words.isEmpty()) {
+        if (words.get().isEmpty()) {
             throw CommandFailure.misused(
                     "the name of the lock is missing: `lock NAME -- COMMAND`, or `lock show NAME`");
         }
-        if (waitSeconds < FOREVER) {
+        if (waitSeconds.get() < FOREVER) {
             throw CommandFailure.misused("--wait must be 0 seconds or more");
         }
         SessionOptions session = ttl.session();
-        String name = words.getFirst();
-        List<String> command = words.subList(1, words.size());
+        String name = words.get().getFirst();
+        List<String> command = words.get().subList(1, words.get().size());
         try (Althing althing = commonOptions.connect(
                         options -> options.session(session).lazily());
                 GuardedProcess held = new GuardedProcess(commonOptions, althing, "the lock " + name);
@@ -81,11 +77,11 @@ public final class LockCommand implements Callable<Integer>, HasArguments {
         // Try without waiting first. That is faster, because a request that may wait for long must start gRPC's
         // full transport.
         Optional<Grant> taken = lock.tryAcquire().await();
-        if (taken.isEmpty() && waitSeconds == FOREVER) {
+        if (taken.isEmpty() && waitSeconds.get() == FOREVER) {
             return lock.acquire().await();
         }
-        if (taken.isEmpty() && waitSeconds > 0) {
-            taken = lock.tryAcquire(Duration.ofSeconds(waitSeconds)).await();
+        if (taken.isEmpty() && waitSeconds.get() > 0) {
+            taken = lock.tryAcquire(Duration.ofSeconds(waitSeconds.get())).await();
         }
         return taken.orElseThrow(() ->
                 CommandFailure.failed("the lock " + name + " is held by another client and was not released within "
@@ -96,12 +92,9 @@ public final class LockCommand implements Callable<Integer>, HasArguments {
         String name = grant.names().getFirst();
         commonOptions.print(
                 "holding " + name + ", token " + grant.token() + "; Ctrl-C releases it",
-                "lock",
-                name,
-                "token",
-                grant.token(),
-                "session",
-                LeaseId.show(grant.session().id()));
+                Json.of("lock", name)
+                        .with("token", grant.token())
+                        .with("session", LeaseId.show(grant.session().id())));
         commonOptions.terminal().out().flush();
         throw held.awaitLoss(grant);
     }

@@ -4,7 +4,7 @@ import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.LeaseId;
 import io.althing.cli.terminal.EscapedText;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.admin.HeldResource;
@@ -21,16 +21,9 @@ final class LockListCommand extends ClusterCommand {
     private String prefix = "";
     private List<ResourceKind> kinds = List.of();
 
-    LockListCommand(Terminal terminal) {
-        super(terminal);
-    }
-
     @Override
     public void declare(Arguments arguments) {
         super.declare(arguments);
-        arguments.name(
-                "list",
-                "Show locks, semaphores, elections and barriers that are held or waited for, and Redis' locks.");
         arguments
                 .parameter("PREFIX", "prefix of the names; all by default", value -> prefix = value)
                 .arity("0..1");
@@ -50,8 +43,8 @@ final class LockListCommand extends ClusterCommand {
                 kinds.isEmpty() || kinds.contains(ResourceKind.LOCK) ? redisLocks(althing) : List.of();
         try (Stream<HeldResource> all = althing.coordinationAdmin().resources(kinds, prefix)) {
             if (commonOptions.isStructured()) {
-                all.forEach(each -> commonOptions.print(ResourceFormat.json(each)));
-                ofRedis.forEach(each -> commonOptions.print(ResourceFormat.json(each)));
+                all.forEach(each -> commonOptions.print(Json.from(each)));
+                ofRedis.forEach(each -> commonOptions.print(Json.from(each)));
                 return;
             }
             var each = all.iterator();
@@ -103,7 +96,7 @@ final class LockListCommand extends ClusterCommand {
         String permits = resource.permits() > 0 ? " of " + resource.permits() : "";
         return new String[] {
             EscapedText.cell(resource.name()),
-            ResourceKindOption.word(resource.kind()),
+            Json.word(resource.kind()),
             resource.holdersTotal() + permits,
             String.valueOf(resource.waitingTotal()),
             first.map(each -> LeaseId.show(each.session())).orElse("-"),

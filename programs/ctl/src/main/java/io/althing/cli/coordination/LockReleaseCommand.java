@@ -1,12 +1,12 @@
 package io.althing.cli.coordination;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.ConfirmOption;
 import io.althing.cli.command.LeaseId;
 import io.althing.cli.terminal.EscapedText;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.admin.HeldResource;
 import io.althing.client.admin.RedisLock;
@@ -16,66 +16,43 @@ import java.util.stream.Collectors;
 
 /// Releases a lock of another client by force.
 final class LockReleaseCommand extends ClusterCommand {
-    private String name = "";
-    private boolean isForced;
-    private String session = "";
-    private final ResourceKindOption of = new ResourceKindOption();
-    private final ConfirmOption confirmOption = new ConfirmOption();
-
-    LockReleaseCommand(Terminal terminal) {
-        super(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        arguments.name(
-                "release",
-                "Release a lock of another client by force, and grant it to the next waiter. The holder learns"
-                        + " of it"
-                        + " with its next heartbeat; until then only a check of its fencing token stops its writes. The"
-                        + " audit log records the release.");
-        arguments.parameter("NAME", value -> name = value);
-        arguments.flag("--force", "required, because the holder may still be working", value -> isForced = value);
-        arguments.option("--session", "ID", "session of the holder, if there are several", value -> session = value);
-        of.declare(arguments);
-        confirmOption.declare(arguments);
-    }
+    private final Argument<String> name = parameter("NAME");
+    private final Argument<Boolean> isForced = flag("--force", "required, because the holder may still be working");
+    private final Argument<String> session = option("--session", "ID", "session of the holder, if there are several");
+    private final ResourceKindOption of = include(new ResourceKindOption());
+    private final ConfirmOption confirmOption = include(new ConfirmOption());
 
     @Override
     protected void execute(Althing althing) {
-        if (!isForced) {
+        if (!isForced.get()) {
             throw CommandFailure.misused("the holder normally releases its lock itself, and may still be working;"
                     + " to release the lock anyway, use --force");
         }
         HeldResource found =
-                althing.coordinationAdmin().resource(of.kind(), name).await();
+                althing.coordinationAdmin().resource(of.kind(), name.get()).await();
         List<RedisLock> ofRedis = LockListCommand.redisLocksFor(althing, found);
         if (!ofRedis.isEmpty()) {
-            throw CommandFailure.failed("a client of Redis holds " + EscapedText.cell(name)
+            throw CommandFailure.failed("a client of Redis holds " + EscapedText.cell(name.get())
                     + ", so nothing was released; delete the key with `redis-cli -n "
                     + ofRedis.getFirst().database() + " DEL NAME`");
         }
-        HeldResource.Holder holder = holder(found, session.isEmpty() ? 0 : LeaseId.read(session));
+        HeldResource.Holder holder = holder(found, session.get().isEmpty() ? 0 : LeaseId.read(session.get()));
         String from = "session " + LeaseId.show(holder.session())
                 + (holder.label().isEmpty() ? "" : " (" + EscapedText.cell(holder.label()) + ")");
         commonOptions.confirm(
-                "release the " + ResourceKindOption.word(of.kind()) + " " + EscapedText.cell(name) + " of"
+                "release the " + Json.word(of.kind()) + " " + EscapedText.cell(name.get()) + " of"
                         + " " + from + " by force"
                         + ", token " + holder.token() + ", which learns of it only with its next heartbeat",
                 confirmOption.isConfirmed());
         try {
             long revision = althing.coordinationAdmin()
-                    .forceRelease(of.kind(), name, holder)
+                    .forceRelease(of.kind(), name.get(), holder)
                     .await();
             commonOptions.print(
                     "released by force from " + from + " at revision " + revision,
-                    "revision",
-                    revision,
-                    "session",
-                    LeaseId.show(holder.session()),
-                    "token",
-                    holder.token());
+                    Json.of("revision", revision)
+                            .with("session", LeaseId.show(holder.session()))
+                            .with("token", holder.token()));
         } catch (NotHeldException _) {
             throw CommandFailure.failed("the lock is no longer held with token " + holder.token()
                     + ", so nothing was released; `lock show` shows the holder");
@@ -86,11 +63,11 @@ final class LockReleaseCommand extends ClusterCommand {
         List<HeldResource.Holder> meant = found.holders().stream()
                 .filter(each -> wanted == 0 || each.session() == wanted)
                 .toList();
-        String what = "the " + ResourceKindOption.word(of.kind()) + " " + EscapedText.cell(name);
+        String what = "the " + Json.word(of.kind()) + " " + EscapedText.cell(name.get());
         if (meant.isEmpty()) {
             throw CommandFailure.failed(
-                    (session.isEmpty() ? "no client holds " : "session " + session + " does not" + " hold ") + what
-                            + ": nothing was released");
+                    (session.get().isEmpty() ? "no client holds " : "session " + session + " does not" + " hold ")
+                            + what + ": nothing was released");
         }
         if (meant.stream().map(HeldResource.Holder::session).distinct().count() > 1) {
             throw CommandFailure.misused(

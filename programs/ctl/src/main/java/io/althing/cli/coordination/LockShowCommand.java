@@ -1,10 +1,10 @@
 package io.althing.cli.coordination;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.LeaseId;
 import io.althing.cli.terminal.EscapedText;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.admin.HeldResource;
@@ -15,30 +15,18 @@ import java.util.Optional;
 
 /// Shows the holders and waiters of a lock.
 final class LockShowCommand extends ClusterCommand {
-    private String name = "";
-    private final ResourceKindOption of = new ResourceKindOption();
-
-    LockShowCommand(Terminal terminal) {
-        super(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        arguments.name("show", "Show the holders of a lock with their tokens and times, and the waiting clients.");
-        arguments.parameter("NAME", value -> name = value);
-        of.declare(arguments);
-    }
+    private final Argument<String> name = parameter("NAME");
+    private final ResourceKindOption of = include(new ResourceKindOption());
 
     @Override
     protected void execute(Althing althing) {
         HeldResource found =
-                althing.coordinationAdmin().resource(of.kind(), name).await();
+                althing.coordinationAdmin().resource(of.kind(), name.get()).await();
         List<RedisLock> ofRedis = LockListCommand.redisLocksFor(althing, found);
         if (!ofRedis.isEmpty()) {
             show(ofRedis);
         } else if (commonOptions.isStructured()) {
-            commonOptions.print(ResourceFormat.json(found));
+            commonOptions.print(Json.from(found));
         } else if (found.holdersTotal() == 0 && found.waitingTotal() == 0) {
             commonOptions.print(name + " is not held");
         } else {
@@ -48,7 +36,7 @@ final class LockShowCommand extends ClusterCommand {
 
     private void show(List<RedisLock> locks) {
         if (commonOptions.isStructured()) {
-            locks.forEach(each -> commonOptions.print(ResourceFormat.json(each)));
+            locks.forEach(each -> commonOptions.print(Json.from(each)));
             return;
         }
         try (TextTable textTable = commonOptions.table("REDIS DATABASE", "HOLDER", "TOKEN", "FOR", "EXPIRES")) {

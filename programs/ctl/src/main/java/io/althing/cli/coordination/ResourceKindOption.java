@@ -5,7 +5,6 @@ import io.althing.cli.command.HasArguments;
 import io.althing.client.admin.ResourceKind;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 
 /// The option `--kind`, which says whether a name refers to a lock, a semaphore, an election or a
 /// barrier.
@@ -36,9 +35,5 @@ final class ResourceKindOption implements HasArguments {
 
     ResourceKind kind() {
         return kind;
-    }
-
-    static String word(ResourceKind kind) {
-        return kind.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -1,27 +1,23 @@
 package io.althing.cli.coordination;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.ConfirmOption;
 import io.althing.cli.command.LeaseId;
+import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
-import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.admin.OpenSession;
 import io.althing.client.error.AlthingException;
 import io.althing.client.lease.LeaseState;
 import io.althing.client.rpc.Answer;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
@@ -30,15 +26,25 @@ import picocli.CommandLine;
 public final class SessionCommands {
     private SessionCommands() {}
 
-    public static CommandLine of(Terminal terminal) {
-        return CommandGroup.of(new ListSessions(terminal), new EndSession(terminal));
+    public static CommandLine of() {
+        return CommandGroup.of(
+                Subcommand.of(
+                        "list",
+                        ListSessions::new,
+                        "Show all sessions: their remaining time, what they hold and what they wait for."),
+                Subcommand.of(
+                        "end",
+                        EndSession::new,
+                        "End a session now: everything that it holds is released and granted to the next waiters. Its"
+                                + " client"
+                                + " learns of it with its next heartbeat."));
     }
 
     /// Returns a text such as `lock deploy, election boss and 3 more`.
     private static String words(List<OpenSession.Claim> claims, int most) {
         String some = claims.stream()
                 .limit(most)
-                .map(each -> ResourceKindOption.word(each.kind()) + " " + EscapedText.cell(each.name()))
+                .map(each -> Json.word(each.kind()) + " " + each.name())
                 .collect(Collectors.joining(", "));
         return claims.size() > most ? some + " and " + (claims.size() - most) + " more" : some;
     }
@@ -49,51 +55,32 @@ public final class SessionCommands {
 
         private static final int CLAIMS_SHOWN = 3;
 
-        ListSessions(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("list", "Show all sessions: their remaining time, what they hold and what they wait for.");
-        }
-
         @Override
         protected void execute(Althing althing) {
-            try (Stream<OpenSession> all = althing.coordinationAdmin().sessions()) {
-                Iterator<OpenSession> each = all.iterator();
-                if (!each.hasNext()) {
-                    commonOptions.printNote("there are no sessions");
-                    return;
-                }
-                if (commonOptions.isStructured()) {
-                    inParts(althing, each, (session, left) -> commonOptions.print(json(session, left)));
-                    return;
-                }
-                try (TextTable textTable = commonOptions.table(
-                        "SESSION", "USER", "OPEN FOR", "LEFT", "TTL", "LABEL", "HOLDS", "WAITS FOR")) {
-                    inParts(althing, each, (session, left) -> textTable.row(cells(session, left)));
-                }
+            var parts = althing.coordinationAdmin().sessions().gather(Gatherers.windowFixed(AT_ONCE));
+            listing(parts.flatMap(part -> rows(althing, part).stream()))
+                    .json(row -> Json.from(row.session()).with("remainingSeconds", row.remainingSeconds()))
+                    .fields("session", "user")
+                    .column("OPEN FOR", row -> ResourceFormat.age(row.session().since()))
+                    .column("LEFT", row -> row.remainingSeconds().map(seconds -> seconds + " s"))
+                    .column("TTL", row -> row.session().ttl().toSeconds() + " s")
+                    .fields("label")
+                    .column("HOLDS", row -> words(row.session().holds(), CLAIMS_SHOWN))
+                    .text("WAITS FOR", row -> words(row.session().waitsFor(), CLAIMS_SHOWN))
+                    .printOr("there are no sessions");
+        }
+
+        private record Row(OpenSession session, Answer<Optional<LeaseState>> lease) {
+            Optional<Long> remainingSeconds() {
+                return known(lease).map(state -> state.remaining().toSeconds());
             }
         }
 
-        private interface SessionOutput {
-            void write(OpenSession session, Optional<LeaseState> left);
-        }
-
-        private static void inParts(Althing althing, Iterator<OpenSession> all, SessionOutput output) {
-            while (all.hasNext()) {
-                List<OpenSession> some = new ArrayList<>();
-                List<Answer<Optional<LeaseState>>> left = new ArrayList<>();
-                while (all.hasNext() && some.size() < AT_ONCE) {
-                    some.add(all.next());
-                    left.add(althing.leases().find(some.getLast().id()));
-                }
-                for (int i = 0; i < some.size(); i++) {
-                    output.write(some.get(i), known(left.get(i)));
-                }
-            }
+        /// Requests the leases of all these sessions concurrently.
+        private static List<Row> rows(Althing althing, List<OpenSession> sessions) {
+            return sessions.stream()
+                    .map(each -> new Row(each, althing.leases().find(each.id())))
+                    .toList();
         }
 
         /// Waits for the state of a session's lease. Returns empty if the request fails: the
@@ -105,73 +92,17 @@ public final class SessionCommands {
                 return Optional.empty();
             }
         }
-
-        private static String[] cells(OpenSession session, Optional<LeaseState> left) {
-            return new String[] {
-                LeaseId.show(session.id()),
-                session.user().isEmpty() ? "-" : EscapedText.cell(session.user()),
-                ResourceFormat.age(session.since()),
-                left.map(state -> state.remaining().toSeconds() + " s").orElse("-"),
-                session.ttl().toSeconds() + " s",
-                session.label().isEmpty() ? "-" : EscapedText.cell(session.label()),
-                session.holds().isEmpty() ? "-" : words(session.holds(), CLAIMS_SHOWN),
-                words(session.waitsFor(), CLAIMS_SHOWN)
-            };
-        }
-
-        private static JsonObject json(OpenSession session, Optional<LeaseState> left) {
-            JsonObject out = Json.object(
-                    "session", LeaseId.show(session.id()), "user", session.user(), "label", session.label());
-            ResourceFormat.addSince(out, session.since());
-            left.ifPresent(state ->
-                    out.addProperty("remainingSeconds", state.remaining().toSeconds()));
-            out.addProperty("ttlSeconds", session.ttl().toSeconds());
-            out.addProperty("lockDelaySeconds", session.lockDelay().toSeconds());
-            out.add("holds", json(session.holds(), "token"));
-            out.add("waitsFor", json(session.waitsFor(), "place"));
-            return out;
-        }
-
-        private static JsonArray json(List<OpenSession.Claim> claims, String number) {
-            JsonArray out = new JsonArray();
-            claims.forEach(each -> out.add(Json.object(
-                    "kind",
-                    ResourceKindOption.word(each.kind()),
-                    "name",
-                    each.name(),
-                    "owner",
-                    each.owner(),
-                    number,
-                    each.token())));
-            return out;
-        }
     }
 
     private static final class EndSession extends ClusterCommand {
         private static final int CLAIMS_NAMED = 10;
 
-        private String id = "";
-        private final ConfirmOption confirmOption = new ConfirmOption();
-
-        EndSession(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "end",
-                    "End a session now: everything that it holds is released and granted to the next waiters. Its"
-                            + " client"
-                            + " learns of it with its next heartbeat.");
-            arguments.parameter("ID", value -> id = value);
-            confirmOption.declare(arguments);
-        }
+        private final Argument<String> id = parameter("ID");
+        private final ConfirmOption confirmOption = include(new ConfirmOption());
 
         @Override
         protected void execute(Althing althing) {
-            long wanted = LeaseId.read(id);
+            long wanted = LeaseId.read(id.get());
             OpenSession session;
             // Check that the id belongs to a session. The request would also revoke an ordinary lease and delete
             // its keys.
@@ -184,7 +115,8 @@ public final class SessionCommands {
             }
             String name = LeaseId.show(wanted)
                     + (session.label().isEmpty() ? "" : " (" + EscapedText.cell(session.label()) + ")");
-            String holds = session.holds().isEmpty() ? "nothing" : words(session.holds(), CLAIMS_NAMED);
+            String holds =
+                    session.holds().isEmpty() ? "nothing" : EscapedText.line(words(session.holds(), CLAIMS_NAMED));
             commonOptions.confirm(
                     "end the session " + name + ", which holds " + holds
                             + " and whose client learns of it only with its next heartbeat",

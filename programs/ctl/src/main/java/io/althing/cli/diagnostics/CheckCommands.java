@@ -5,9 +5,9 @@ import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
+import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.ProgressLine;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.admin.ClusterMember;
 import io.althing.client.kv.Delete;
@@ -21,8 +21,14 @@ import picocli.CommandLine;
 public final class CheckCommands {
     private CheckCommands() {}
 
-    public static CommandLine of(Terminal terminal) {
-        return CommandGroup.of(new Perf(terminal));
+    public static CommandLine of() {
+        return CommandGroup.of(Subcommand.of(
+                "perf",
+                Perf::new,
+                "Write at the rate of a load for a minute, and check whether the cluster keeps up.",
+                "It needs at least 9 of 10 writes, none slower than 500 ms,",
+                "and a standard deviation of at most 100 ms.",
+                "Exit code: 0 if it passes, 1 if not."));
     }
 
     /// The predefined loads, each with its writes per second and its number of concurrent clients.
@@ -55,19 +61,9 @@ public final class CheckCommands {
         private boolean isDefragmented;
         private boolean isPassed;
 
-        Perf(Terminal terminal) {
-            super(terminal);
-        }
-
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
-            arguments.name(
-                    "perf",
-                    "Write at the rate of a load for a minute, and check whether the cluster keeps up.",
-                    "It needs at least 9 of 10 writes, none slower than 500 ms,",
-                    "and a standard deviation of at most 100 ms.",
-                    "Exit code: 0 if it passes, 1 if not.");
             arguments.option(
                     "--load",
                     "s|m|l|xl",
@@ -144,23 +140,14 @@ public final class CheckCommands {
             boolean isWhole = outcome.failures().isEmpty();
             isPassed = isEnough && isQuick && isEven && isWhole;
             if (commonOptions.isStructured()) {
-                commonOptions.print(Json.object(
-                        "passed",
-                        isPassed,
-                        "writesPerSecond",
-                        outcome.perSecond(),
-                        "wantedPerSecond",
-                        load.perSecond,
-                        "slowestSeconds",
-                        outcome.slowestSeconds(),
-                        "deviationSeconds",
-                        outcome.deviationSeconds(),
-                        "p50Seconds",
-                        outcome.percentileSeconds(0.5),
-                        "p99Seconds",
-                        outcome.percentileSeconds(0.99),
-                        "failures",
-                        outcome.failures()));
+                commonOptions.print(Json.of("passed", isPassed)
+                        .with("writesPerSecond", outcome.perSecond())
+                        .with("wantedPerSecond", load.perSecond)
+                        .with("slowestSeconds", outcome.slowestSeconds())
+                        .with("deviationSeconds", outcome.deviationSeconds())
+                        .with("p50Seconds", outcome.percentileSeconds(0.5))
+                        .with("p99Seconds", outcome.percentileSeconds(0.99))
+                        .with("failures", outcome.failures()));
                 return;
             }
             line(isEnough, "Throughput is %.0f writes/s, the target is %d", outcome.perSecond(), load.perSecond);

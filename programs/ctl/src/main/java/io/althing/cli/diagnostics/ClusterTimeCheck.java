@@ -21,9 +21,8 @@ final class ClusterTimeCheck {
 
     /// Compares the times that the members have reported to this program.
     static Finding clocks(List<MemberReport> members) {
-        List<MemberReport> withClock = members.stream()
-                .filter(memberReport -> memberReport.overview().isPresent())
-                .toList();
+        List<MemberReport> withClock =
+                members.stream().filter(MemberReport::hasClock).toList();
         if (withClock.size() < 2) {
             return members.size() < 2
                     ? Finding.ok("clocks", "cluster", "there is only one member")
@@ -59,7 +58,7 @@ final class ClusterTimeCheck {
     private static Finding okIfAllMeasured(List<MemberReport> members, String text) {
         List<MemberReport> unmeasured = members.stream()
                 .filter(each -> each.status().isPresent())
-                .filter(each -> each.overview().isEmpty() || each.clockErrorMillis() / 2 >= CLOCK_FAILED_MILLIS)
+                .filter(each -> !each.hasClock() || each.clockErrorMillis() / 2 >= CLOCK_FAILED_MILLIS)
                 .toList();
         if (!unmeasured.isEmpty()) {
             return Finding.unknown(

@@ -1,11 +1,9 @@
 package io.althing.cli.diagnostics;
 
-import io.althing.cli.command.Arguments;
-import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.Command;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
@@ -15,40 +13,22 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 
 /// The command `doctor`. It checks every member, and shows the problems and what to do about them.
-public final class DoctorCommand implements Callable<Integer>, HasArguments {
+public final class DoctorCommand extends Command {
     private static final int WARNINGS = 3;
 
-    private final CommonOptions commonOptions;
-    private boolean isAll;
-
-    public DoctorCommand(Terminal terminal) {
-        this.commonOptions = new CommonOptions(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        commonOptions.declare(arguments);
-        arguments.flag("-a,--all", "also show checks without problems", value -> isAll = value);
-    }
+    private final Argument<Boolean> isAll = flag("-a,--all", "also show checks without problems");
 
     @Override
     public Integer call() {
         List<Finding> findings = diagnose().findings();
         if (commonOptions.isStructured()) {
-            findings.forEach(each -> commonOptions.print(Json.object(
-                    "grade",
-                    name(each),
-                    "check",
-                    each.check(),
-                    "subject",
-                    each.subject(),
-                    "finding",
-                    each.text(),
-                    "advice",
-                    each.advice())));
+            findings.forEach(each -> commonOptions.print(Json.of("grade", name(each))
+                    .with("check", each.check())
+                    .with("subject", each.subject())
+                    .with("finding", each.text())
+                    .with("advice", each.advice())));
         } else {
             show(findings);
         }
@@ -91,7 +71,7 @@ public final class DoctorCommand implements Callable<Integer>, HasArguments {
 
     private void show(List<Finding> findings) {
         List<Finding> shown = findings.stream()
-                .filter(each -> isAll || each.grade() != Finding.Grade.OK)
+                .filter(each -> isAll.get() || each.grade() != Finding.Grade.OK)
                 .sorted((one, other) -> other.grade().compareTo(one.grade()))
                 .toList();
         if (!shown.isEmpty()) {
@@ -109,7 +89,7 @@ public final class DoctorCommand implements Callable<Integer>, HasArguments {
         long well = findings.stream()
                 .filter(each -> each.grade() == Finding.Grade.OK)
                 .count();
-        commonOptions.print(
-                well + " of " + findings.size() + " checks found no problem" + (isAll ? "" : "; --all shows them"));
+        commonOptions.print(well + " of " + findings.size() + " checks found no problem"
+                + (isAll.get() ? "" : "; --all shows them"));
     }
 }

@@ -1,12 +1,11 @@
 package io.althing.cli.diagnostics;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.cli.command.CommonOptions;
 import io.althing.cli.command.PemSslContext;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
+import io.althing.cli.terminal.JsonInput;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -20,7 +19,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /// Reads a member's metrics and its view of the cluster over HTTP on the client port.
@@ -64,8 +62,8 @@ final class MemberHttpClient implements AutoCloseable {
     /// describes.
     ///
     /// @throws IOException if it cannot be read, for example from a member without the console
-    JsonObject console(String endpoint, String path) throws IOException {
-        return post(endpoint, path, new JsonObject(), token(endpoint));
+    JsonNode console(String endpoint, String path) throws IOException {
+        return post(endpoint, path, new Json(), token(endpoint));
     }
 
     /// Returns a token for an endpoint, and logs in at the first call. Returns an empty string if
@@ -76,12 +74,11 @@ final class MemberHttpClient implements AutoCloseable {
         }
         String known = tokens.get(endpoint);
         if (known == null) {
-            JsonObject login = Json.object("name", commonOptions.userName(), "password", commonOptions.password());
+            Json login = Json.of("name", commonOptions.userName()).with("password", commonOptions.password());
             try {
-                known = Optional.ofNullable(post(endpoint, "/v3/auth/authenticate", login, "")
-                                .get("token"))
-                        .map(each -> each.getAsString())
-                        .orElse("");
+                known = post(endpoint, "/v3/auth/authenticate", login, "")
+                        .path("token")
+                        .asText();
             } catch (IOException e) {
                 known = "";
             }
@@ -90,11 +87,10 @@ final class MemberHttpClient implements AutoCloseable {
         return known;
     }
 
-    private JsonObject post(String endpoint, String path, JsonObject body, String token) throws IOException {
+    private JsonNode post(String endpoint, String path, Json body, String token) throws IOException {
         try {
-            return JsonParser.parseString(send(endpoint, path, body.toString(), token))
-                    .getAsJsonObject();
-        } catch (JsonParseException | IllegalStateException e) {
+            return JsonInput.parse(send(endpoint, path, body.toString(), token));
+        } catch (IllegalArgumentException e) {
             throw new IOException("the response of " + endpoint + path + " is invalid", e);
         }
     }

@@ -1,6 +1,6 @@
 package io.althing.cli.diagnostics;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommonOptions;
 import io.althing.client.Althing;
@@ -16,8 +16,7 @@ import java.util.Optional;
 /// @param name the member's name, or its id if it has never started
 /// @param endpoint the address at which the member was contacted
 /// @param failure the reason why the member did not respond; empty if it did
-/// @param overview the member's view of the cluster, as the console gets it; empty if it is not
-///     available
+/// @param hasClock whether the member's clock could be compared with the local clock
 /// @param clockOffsetMillis how far the member's clock is ahead of the local clock
 /// @param clockErrorMillis the uncertainty of the offset: the true offset is within half of this
 ///     value in either direction
@@ -27,7 +26,7 @@ public record MemberReport(
         Optional<MemberStatus> status,
         String failure,
         MetricsSample metrics,
-        Optional<JsonObject> overview,
+        boolean hasClock,
         double clockOffsetMillis,
         double clockErrorMillis) {
 
@@ -57,7 +56,7 @@ public record MemberReport(
             // A member that has withdrawn because of its disk, or that is blocked, still reports that in its metrics.
             MetricsSample remaining = memberHttpClient.publicMetrics(endpoint);
             return new MemberReport(
-                    name, endpoint, Optional.empty(), CommandFailure.explain(e), remaining, Optional.empty(), 0, 0);
+                    name, endpoint, Optional.empty(), CommandFailure.explain(e), remaining, false, 0, 0);
         }
         if (status.id() != member.id()) {
             return unreachable(
@@ -73,24 +72,17 @@ public record MemberReport(
             metricsSample = MetricsSample.NONE;
         }
         if (ApplyCheck.isBlocked(metricsSample)) {
-            return new MemberReport(name, endpoint, Optional.of(status), "", metricsSample, Optional.empty(), 0, 0);
+            return new MemberReport(name, endpoint, Optional.of(status), "", metricsSample, false, 0, 0);
         }
         long began = System.currentTimeMillis();
         try {
-            JsonObject overview = memberHttpClient.console(endpoint, "/ui/cluster");
+            JsonNode overview = memberHttpClient.console(endpoint, "/ui/cluster");
             long ended = System.currentTimeMillis();
-            double offset = overview.get("now").getAsLong() - (began + ended) / 2.0;
+            double offset = overview.get("now").asLong() - (began + ended) / 2.0;
             return new MemberReport(
-                    name,
-                    endpoint,
-                    Optional.of(status),
-                    "",
-                    metricsSample,
-                    Optional.of(overview),
-                    offset,
-                    ended - began + 1.0);
+                    name, endpoint, Optional.of(status), "", metricsSample, true, offset, ended - began + 1.0);
         } catch (IOException e) {
-            return new MemberReport(name, endpoint, Optional.of(status), "", metricsSample, Optional.empty(), 0, 0);
+            return new MemberReport(name, endpoint, Optional.of(status), "", metricsSample, false, 0, 0);
         }
     }
 
@@ -110,6 +102,6 @@ public record MemberReport(
     }
 
     public static MemberReport unreachable(String name, String endpoint, String why) {
-        return new MemberReport(name, endpoint, Optional.empty(), why, MetricsSample.NONE, Optional.empty(), 0, 0);
+        return new MemberReport(name, endpoint, Optional.empty(), why, MetricsSample.NONE, false, 0, 0);
     }
 }

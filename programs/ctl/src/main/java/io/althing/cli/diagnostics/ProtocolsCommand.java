@@ -1,47 +1,29 @@
 package io.althing.cli.diagnostics;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import io.althing.cli.command.Arguments;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
-import io.althing.cli.terminal.EscapedText;
-import io.althing.cli.terminal.InstantFormat;
-import io.althing.cli.terminal.Terminal;
-import io.althing.cli.terminal.TextTable;
+import io.althing.cli.terminal.Json;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The command `protocols`. It shows the traffic of each protocol, or its clients, summed over all
 /// members, like the first page of the console.
-public final class ProtocolsCommand implements Callable<Integer>, HasArguments {
-    private final CommonOptions commonOptions;
-    private boolean showsClients;
-
-    public ProtocolsCommand(Terminal terminal) {
-        this.commonOptions = new CommonOptions(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        commonOptions.declare(arguments);
-        arguments.flag("--clients", "show who is connected; needs the role root", value -> showsClients = value);
-    }
+public final class ProtocolsCommand extends Command {
+    private final Argument<Boolean> showsClients = flag("--clients", "show who is connected; needs the role root");
 
     @Override
     public Integer call() {
-        JsonObject traffic = fetch("/ui/protocols");
-        if (showsClients) {
+        JsonNode traffic = fetch("/ui/protocols");
+        if (showsClients.get()) {
             showClients(fetch("/ui/clients"));
-        } else if (commonOptions.isStructured()) {
-            objects(traffic, "protocols").forEach(commonOptions::print);
         } else {
             showProtocols(traffic);
         }
@@ -52,7 +34,7 @@ public final class ProtocolsCommand implements Callable<Integer>, HasArguments {
 
     /// Requests a console path from the first member that responds. One member is enough, because
     /// it collects the counts of all members.
-    private JsonObject fetch(String path) {
+    private JsonNode fetch(String path) {
         List<String> failures = new ArrayList<>();
         try (var client = new MemberHttpClient(commonOptions)) {
             for (String endpoint : commonOptions.addresses()) {
@@ -67,67 +49,54 @@ public final class ProtocolsCommand implements Callable<Integer>, HasArguments {
                 + " --enable-grpc-gateway and, while authentication is on, --user; --clients needs the role root");
     }
 
-    private void showProtocols(JsonObject traffic) {
-        try (TextTable table =
-                commonOptions.table("PROTOCOL", "CONNECTIONS", "REQUESTS/S", "REQUESTS", "ERRORS", "ADDRESSES")) {
-            objects(traffic, "protocols").forEach(each -> {
-                String name = each.get("name").getAsString();
-                if (each.getAsJsonArray("members").isEmpty()) {
-                    table.row(name, "-", "-", "-", "-", "off; start members with --protocols " + name);
-                    return;
-                }
-                table.row(
-                        name,
-                        each.get("connections").getAsString(),
-                        String.format(
-                                Locale.ROOT,
-                                "%.1f",
-                                each.get("requestsPerSecond").getAsDouble()),
-                        each.get("requests").getAsString(),
-                        each.get("errors").getAsString(),
-                        objects(each, "members")
-                                .flatMap(member -> texts(member, "addresses"))
-                                .map(EscapedText::cell)
-                                .collect(Collectors.joining(",")));
-            });
+    private void showProtocols(JsonNode traffic) {
+        listing(objects(traffic, "protocols"))
+                .json(Json::from)
+                .column("PROTOCOL", each -> each.get("name").asText())
+                .column("CONNECTIONS", each -> count(each, "connections", "%.0f"))
+                .column("REQUESTS/S", each -> count(each, "requestsPerSecond", "%.1f"))
+                .column("REQUESTS", each -> count(each, "requests", "%.0f"))
+                .column("ERRORS", each -> count(each, "errors", "%.0f"))
+                .text(
+                        "ADDRESSES",
+                        each -> each.get("members").isEmpty()
+                                ? "off; start members with --protocols "
+                                        + each.get("name").asText()
+                                : objects(each, "members")
+                                        .flatMap(member -> texts(member, "addresses"))
+                                        .toList())
+                .print();
+    }
+
+    private void showClients(JsonNode response) {
+        List<JsonNode> clients = new ArrayList<>();
+        for (JsonNode member : response.get("members")) {
+            member.get("clients").forEach(each -> clients.add(((ObjectNode) each).set("member", member.get("member"))));
         }
+        clients.sort(Comparator.comparing(each -> each.get("protocol").asText()));
+        listing(clients)
+                .json(Json::from)
+                .fields("protocol", "address")
+                .column("USER", each -> texts(each, "users").toList())
+                .fields("connections")
+                .column(
+                        "SINCE",
+                        each -> Instant.ofEpochMilli(each.get("sinceMillis").asLong()))
+                .fields("member")
+                .print();
     }
 
-    private void showClients(JsonObject response) {
-        List<JsonObject> clients = new ArrayList<>();
-        objects(response, "members")
-                .forEach(member -> objects(member, "clients").forEach(client -> {
-                    client.add("member", member.get("member"));
-                    clients.add(client);
-                }));
-        clients.sort((one, other) -> one.get("protocol")
-                .getAsString()
-                .compareTo(other.get("protocol").getAsString()));
-        if (commonOptions.isStructured()) {
-            clients.forEach(commonOptions::print);
-            return;
-        }
-        try (TextTable table = commonOptions.table("PROTOCOL", "ADDRESS", "USER", "CONNECTIONS", "SINCE", "MEMBER")) {
-            clients.forEach(each -> table.row(
-                    each.get("protocol").getAsString(),
-                    cell(each.get("address").getAsString()),
-                    cell(texts(each, "users").collect(Collectors.joining(","))),
-                    each.get("connections").getAsString(),
-                    InstantFormat.of(
-                            Instant.ofEpochMilli(each.get("sinceMillis").getAsLong())),
-                    cell(each.get("member").getAsString())));
-        }
+    private static String count(JsonNode protocol, String field, String format) {
+        return protocol.get("members").isEmpty()
+                ? ""
+                : String.format(Locale.ROOT, format, protocol.get(field).asDouble());
     }
 
-    private static String cell(String text) {
-        return text.isEmpty() ? "-" : EscapedText.cell(text);
+    private static Stream<JsonNode> objects(JsonNode parent, String field) {
+        return parent.get(field).valueStream();
     }
 
-    private static Stream<JsonObject> objects(JsonObject parent, String field) {
-        return parent.getAsJsonArray(field).asList().stream().map(JsonElement::getAsJsonObject);
-    }
-
-    private static Stream<String> texts(JsonObject parent, String field) {
-        return parent.getAsJsonArray(field).asList().stream().map(JsonElement::getAsString);
+    private static Stream<String> texts(JsonNode parent, String field) {
+        return objects(parent, field).map(JsonNode::asText);
     }
 }

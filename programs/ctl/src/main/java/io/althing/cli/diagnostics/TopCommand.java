@@ -1,15 +1,11 @@
 package io.althing.cli.diagnostics;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.terminal.ByteSize;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.admin.ClusterMember;
 import io.althing.client.admin.MemberStatus;
@@ -19,33 +15,31 @@ import java.nio.charset.StandardCharsets;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /// The command `top`. It shows the current state of the cluster, and refreshes the screen
 /// periodically.
-public final class TopCommand implements Callable<Integer>, HasArguments {
+public final class TopCommand extends Command {
     private static final int HOT_SHOWN = 10;
     private static final String FROM_THE_TOP = "\u001b[H\u001b[J";
     private static final String OTHER_SCREEN = "\u001b[?1049h";
     private static final String THIS_SCREEN = "\u001b[?1049l";
 
-    private final CommonOptions commonOptions;
-    private boolean isOnce;
-    private int intervalSeconds = 1;
-    private boolean isHotShown;
-    private boolean isPrefixShown;
+    private final Argument<Boolean> isOnce = flag("--once", "measure once and exit, for scripts");
+    private final Argument<Integer> intervalSeconds =
+            option("--interval", "SECONDS", "time between two updates; 1 by default", 1);
+    private final Argument<Boolean> isHotShown =
+            flag("--hot", "also show the keys with the most requests; needs the role root");
+    private final Argument<Boolean> isPrefixShown = flag(
+            "--hot-prefixes", "also count writes by the first part of their keys; as expensive as a watch of all keys");
     private final Map<String, MetricsSample> before = new HashMap<>();
     private long beforeNanos;
-
-    public TopCommand(Terminal terminal) {
-        this.commonOptions = new CommonOptions(terminal);
-    }
 
     /// One member's report, with the growth of its metrics (`since`) during the `seconds` since the
     /// previous update.
@@ -68,39 +62,22 @@ public final class TopCommand implements Callable<Integer>, HasArguments {
     }
 
     @Override
-    public void declare(Arguments arguments) {
-        commonOptions.declare(arguments);
-        arguments.flag("--once", "measure once and exit, for scripts", value -> isOnce = value);
-        arguments.option(
-                "--interval",
-                "SECONDS",
-                "time between two updates; 1 by default",
-                int.class,
-                value -> intervalSeconds = value);
-        arguments.flag(
-                "--hot", "also show the keys with the most requests; needs the role root", value -> isHotShown = value);
-        arguments.flag(
-                "--hot-prefixes",
-                "also count writes by the first part of their keys; as expensive as a watch of all keys",
-                value -> isPrefixShown = value);
-    }
-
-    @Override
     public Integer call() throws InterruptedException {
-        if (intervalSeconds < 1) {
+        if (intervalSeconds.get() < 1) {
             throw CommandFailure.misused("--interval must be at least 1 second, not " + intervalSeconds);
         }
-        boolean isScreen = !isOnce && !commonOptions.isStructured();
+        boolean isScreen = !isOnce.get() && !commonOptions.isStructured();
         try (MemberHttpClient memberHttpClient = new MemberHttpClient(commonOptions);
-                HotPrefixes prefixes = isPrefixShown ? HotPrefixes.watch(commonOptions) : HotPrefixes.NONE;
+                HotPrefixes prefixes = isPrefixShown.get() ? HotPrefixes.watch(commonOptions) : HotPrefixes.NONE;
                 Screen _ = new Screen(isScreen)) {
             sample(memberHttpClient);
             CountDownLatch never = new CountDownLatch(1);
-            while (!never.await(intervalSeconds, TimeUnit.SECONDS)) {
-                List<ActivityReport.HotKeyRate> hot =
-                        isHotShown ? ActivityReport.hottest(ActivityReport.all(commonOptions), HOT_SHOWN) : List.of();
+            while (!never.await(intervalSeconds.get(), TimeUnit.SECONDS)) {
+                List<ActivityReport.HotKeyRate> hot = isHotShown.get()
+                        ? ActivityReport.hottest(ActivityReport.all(commonOptions), HOT_SHOWN)
+                        : List.of();
                 show(sample(memberHttpClient), hot, prefixes.take(HOT_SHOWN), isScreen);
-                if (isOnce || commonOptions.terminal().out().checkError()) {
+                if (isOnce.get() || commonOptions.terminal().out().checkError()) {
                     return 0;
                 }
             }
@@ -138,7 +115,7 @@ public final class TopCommand implements Callable<Integer>, HasArguments {
         out.println(head(rows));
         out.println();
         table(out, rows);
-        if (isHotShown) {
+        if (isHotShown.get()) {
             out.println();
             out.println(
                     hot.isEmpty() ? "no key has many requests" : "requests per second, by key, of the last minute:");
@@ -149,11 +126,11 @@ public final class TopCommand implements Callable<Integer>, HasArguments {
                     each.writesPercent(),
                     EscapedText.cell(each.key())));
         }
-        if (isPrefixShown) {
+        if (isPrefixShown.get()) {
             out.println();
             out.println(prefixes.isEmpty() ? "no writes" : "writes per second, by the first part of keys:");
             prefixes.forEach((prefix, count) ->
-                    out.printf(Locale.ROOT, "%10.1f  %s%n", (double) count / intervalSeconds, prefix));
+                    out.printf(Locale.ROOT, "%10.1f  %s%n", (double) count / intervalSeconds.get(), prefix));
         }
         out.flush();
         commonOptions.terminal().out().print((isScreen ? FROM_THE_TOP : "") + page.toString(StandardCharsets.UTF_8));
@@ -247,44 +224,41 @@ public final class TopCommand implements Callable<Integer>, HasArguments {
         return status.isLeader() ? "leader" : status.isLearner() ? "learner" : "follower";
     }
 
-    private static JsonObject json(List<Row> rows, List<ActivityReport.HotKeyRate> hot, Map<String, Long> prefixes) {
-        JsonArray members = new JsonArray();
+    private static Json json(List<Row> rows, List<ActivityReport.HotKeyRate> hot, Map<String, Long> prefixes) {
+        List<Json> members = new ArrayList<>();
         for (Row row : rows) {
             MemberReport memberReport = row.memberReport();
-            JsonObject out = Json.object("name", memberReport.name(), "endpoint", memberReport.endpoint());
+            Json out = Json.of("name", memberReport.name()).with("endpoint", memberReport.endpoint());
             memberReport
                     .status()
                     .ifPresentOrElse(
                             status -> {
-                                out.addProperty("role", role(status));
-                                out.addProperty("term", status.raftTerm());
-                                out.addProperty("revision", status.revision());
-                                out.addProperty("appliedIndex", status.raftAppliedIndex());
-                                out.addProperty("dbSizeInUse", status.dbBytesInUse());
-                                out.addProperty("writesPerSecond", writes(row));
-                                out.addProperty("readsPerSecond", row.perSecond("etcd_mvcc_range_total"));
-                                out.add("queues", queues(row));
+                                out.with("role", role(status));
+                                out.with("term", status.raftTerm());
+                                out.with("revision", status.revision());
+                                out.with("appliedIndex", status.raftAppliedIndex());
+                                out.with("dbSizeInUse", status.dbBytesInUse());
+                                out.with("writesPerSecond", writes(row));
+                                out.with("readsPerSecond", row.perSecond("etcd_mvcc_range_total"));
+                                out.with("queues", queues(row));
                             },
-                            () -> out.addProperty("error", memberReport.failure()));
+                            () -> out.with("error", memberReport.failure()));
             members.add(out);
         }
-        JsonArray keys = new JsonArray();
-        for (ActivityReport.HotKeyRate each : hot) {
-            JsonObject key = new JsonObject();
-            Json.add(key, "key", each.key());
-            key.addProperty("perSecond", each.perSecond());
-            key.addProperty("writesPercent", each.writesPercent());
-            keys.add(key);
-        }
-        JsonObject hotPrefixes = new JsonObject();
-        prefixes.forEach(hotPrefixes::addProperty);
-        return Json.object("members", members, "hotKeys", keys, "hotPrefixes", hotPrefixes);
+        var keys = hot.stream()
+                .map(each -> Json.of("key", each.key())
+                        .with("perSecond", each.perSecond())
+                        .with("writesPercent", each.writesPercent()))
+                .toList();
+        Json hotPrefixes = new Json();
+        prefixes.forEach(hotPrefixes::with);
+        return Json.of("members", members).with("hotKeys", keys).with("hotPrefixes", hotPrefixes);
     }
 
-    private static JsonObject queues(Row row) {
-        JsonObject out = new JsonObject();
+    private static Json queues(Row row) {
+        Json out = new Json();
         for (String name : List.of("writes", "batches", "reads", "core", "journal", "apply")) {
-            out.addProperty(name, row.queue(name));
+            out.with(name, row.queue(name));
         }
         return out;
     }

@@ -1,15 +1,8 @@
 package io.althing.cli.diagnostics;
 
-import com.google.gson.JsonObject;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.terminal.ByteSize;
-import io.althing.cli.terminal.EscapedText;
-import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
-import io.althing.cli.terminal.TextTable;
 import io.althing.client.limits.LimitKind;
 import io.althing.client.limits.Limits;
 import io.althing.client.limits.UserUsage;
@@ -20,27 +13,11 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 
 /// The command `limit usage`. It shows each user's resource usage, summed over all members, and the
 /// limits that have delayed or rejected the user's requests.
-public final class UsageCommand implements Callable<Integer>, HasArguments {
+public final class UsageCommand extends Command {
     private static final Use UNUSED = new Use(0, 0, 0, 0);
-
-    private final CommonOptions commonOptions;
-
-    public UsageCommand(Terminal terminal) {
-        this.commonOptions = new CommonOptions(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        commonOptions.declare(arguments);
-        arguments.name(
-                "usage",
-                "Show what each user has used at all members in the last 10 to 20 seconds, and which limits slow it.");
-    }
 
     @Override
     public Integer call() {
@@ -81,23 +58,16 @@ public final class UsageCommand implements Callable<Integer>, HasArguments {
     }
 
     private void show(List<UserUsage> users) {
-        if (commonOptions.isStructured()) {
-            users.forEach(user -> commonOptions.print(json(user)));
-        } else if (users.isEmpty()) {
+        if (users.isEmpty() && !commonOptions.isStructured()) {
             commonOptions.print("no user uses the cluster; clients have users only while authentication is on");
-        } else {
-            try (TextTable table = commonOptions.table(
-                    "USER", "REQUESTS/S", "BYTES/S", "STORED", "CONNECTIONS", "WATCHES", "SLOWED BY")) {
-                for (UserUsage user : users) {
-                    List<String> cells = new ArrayList<>(List.of(EscapedText.cell(user.user())));
-                    Stream.of(LimitKind.values())
-                            .forEach(kind ->
-                                    cells.add(format(kind, use(user, kind).used())));
-                    cells.add(slowedBy(user).isEmpty() ? "-" : String.join("; ", slowedBy(user)));
-                    table.row(cells.toArray(String[]::new));
-                }
-            }
+            return;
         }
+        var listing = listing(users).fields("user");
+        for (LimitKind kind : LimitKind.values()) {
+            listing.column(title(kind), user -> format(kind, use(user, kind).used()));
+        }
+        listing.text("SLOWED BY", user -> slowedBy(user).isEmpty() ? "-" : String.join("; ", slowedBy(user)))
+                .print();
     }
 
     private static List<String> slowedBy(UserUsage user) {
@@ -111,21 +81,9 @@ public final class UsageCommand implements Callable<Integer>, HasArguments {
         return parts;
     }
 
-    private static JsonObject json(UserUsage user) {
-        JsonObject out = Json.object("user", user.user());
-        user.limits()
-                .forEach((kind, use) -> out.add(
-                        kind.label(),
-                        Json.object(
-                                "used",
-                                use.used(),
-                                "max",
-                                use.max(),
-                                "delayed",
-                                use.delayed(),
-                                "refused",
-                                use.refused())));
-        return out;
+    /// Returns the title of the column for a limit.
+    public static String title(LimitKind kind) {
+        return kind.name().replace("_PER_SECOND", "/S").replace("_BYTES", "");
     }
 
     /// Formats the value of a limit for display, with a unit if it is a size.

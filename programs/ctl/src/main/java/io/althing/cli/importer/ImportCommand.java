@@ -1,14 +1,13 @@
 package io.althing.cli.importer;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.command.PermanenceOption;
 import io.althing.cli.terminal.ByteSize;
 import io.althing.cli.terminal.EscapedText;
+import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.ProgressLine;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.UnknownOutcomeException;
@@ -21,47 +20,30 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 
 /// The command `import`, which imports keys from a file. The whole file is validated before the
 /// first key is written, so an invalid file changes nothing. A pipe cannot be read twice, so its
 /// keys are written as they are read.
-public final class ImportCommand implements Callable<Integer>, HasArguments {
+public final class ImportCommand extends Command {
     private static final String PIPE = "-";
 
-    private final CommonOptions commonOptions;
-    private final PermanenceOption permanence = new PermanenceOption();
     private long leftOut;
-    private String file = PIPE;
-    private boolean isGuarded;
-    private boolean isDry;
-
-    public ImportCommand(Terminal terminal) {
-        this.commonOptions = new CommonOptions(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        commonOptions.declare(arguments);
-        permanence.declare(arguments);
-        arguments.parameter("FILE", "the file, or - for standard input", value -> file = value);
-        arguments.flag("--if-absent", "do not replace existing keys", value -> isGuarded = value);
-        arguments.flag(
-                "--dry-run",
-                "write nothing: check the file, and show how many of its keys exist",
-                value -> isDry = value);
-    }
+    private final PermanenceOption permanence = include(new PermanenceOption());
+    private final Argument<String> file = parameter("FILE", "the file, or - for standard input");
+    private final Argument<Boolean> isGuarded = flag("--if-absent", "do not replace existing keys");
+    private final Argument<Boolean> isDry =
+            flag("--dry-run", "write nothing: check the file, and show how many of its keys exist");
 
     @Override
     public Integer call() {
         long total = isPipe() ? 0 : check();
-        ImportWriter.Mode mode = isDry
+        ImportWriter.Mode mode = isDry.get()
                 ? ImportWriter.Mode.LOOK
-                : isGuarded ? ImportWriter.Mode.WRITE_IF_ABSENT : ImportWriter.Mode.WRITE;
+                : isGuarded.get() ? ImportWriter.Mode.WRITE_IF_ABSENT : ImportWriter.Mode.WRITE;
         ImportSummary importSummary;
         try (Althing althing = commonOptions.connect();
                 ProgressLine progressLine =
-                        new ProgressLine(commonOptions.terminal(), isDry ? "looking" : "importing")) {
+                        new ProgressLine(commonOptions.terminal(), isDry.get() ? "looking" : "importing")) {
             String of = total > 0 ? " of " + total + " keys" : " keys";
             ImportWriter importWriter =
                     new ImportWriter(althing.kv(), mode, so -> progressLine.at(so.all(), total, so.all() + of));
@@ -77,7 +59,8 @@ public final class ImportCommand implements Callable<Integer>, HasArguments {
     }
 
     private boolean isPipe() {
-        return file.equals(PIPE) || Files.exists(Path.of(file)) && !Files.isRegularFile(Path.of(file));
+        return file.get().equals(PIPE)
+                || Files.exists(Path.of(file.get())) && !Files.isRegularFile(Path.of(file.get()));
     }
 
     /// Validates the whole file, and returns the number of keys in it.
@@ -118,8 +101,8 @@ public final class ImportCommand implements Callable<Integer>, HasArguments {
             throw broken(importWriter, e);
         }
         if (importWriter.tally().all() == 0 && leftOut == 0) {
-            throw CommandFailure.failed(
-                    "no keys found in " + (file.equals(PIPE) ? "standard input" : file) + ": nothing was written");
+            throw CommandFailure.failed("no keys found in " + (file.get().equals(PIPE) ? "standard input" : file.get())
+                    + ": nothing was written");
         }
     }
 
@@ -153,7 +136,7 @@ public final class ImportCommand implements Callable<Integer>, HasArguments {
     }
 
     private boolean isUntouched(ImportSummary importSummary) {
-        return isDry || importSummary.keys() == 0;
+        return isDry.get() || importSummary.keys() == 0;
     }
 
     /// Describes what happened to the keys before the failure.
@@ -175,33 +158,29 @@ public final class ImportCommand implements Callable<Integer>, HasArguments {
 
     private Reader open() throws IOException {
         // Rejects invalid UTF-8 instead of replacing it.
-        return file.equals(PIPE)
+        return file.get().equals(PIPE)
                 ? new InputStreamReader(commonOptions.terminal().in(), StandardCharsets.UTF_8.newDecoder())
-                : Files.newBufferedReader(Path.of(file));
+                : Files.newBufferedReader(Path.of(file.get()));
     }
 
     private void printSummary(ImportSummary importSummary) {
-        if (isDry) {
-            String existing =
-                    isGuarded ? " exist already and would not be changed" : " exist already and would be replaced";
-            long keys = isGuarded ? importSummary.keys() : importSummary.all();
+        if (isDry.get()) {
+            String existing = isGuarded.get()
+                    ? " exist already and would not be changed"
+                    : " exist already and would be replaced";
+            long keys = isGuarded.get() ? importSummary.keys() : importSummary.all();
             commonOptions.print(
                     "would write " + keys + " keys; " + importSummary.existing() + existing,
-                    "wouldWrite",
-                    keys,
-                    "there",
-                    importSummary.existing());
+                    Json.of("wouldWrite", keys).with("there", importSummary.existing()));
             return;
         }
-        String existing = isGuarded ? "; " + importSummary.existing() + " existed already and were not changed" : "";
+        String existing =
+                isGuarded.get() ? "; " + importSummary.existing() + " existed already and were not changed" : "";
         commonOptions.print(
                 "wrote " + importSummary.keys() + " keys, " + ByteSize.of(importSummary.bytes()) + existing,
-                "written",
-                importSummary.keys(),
-                "bytes",
-                importSummary.bytes(),
-                "leftAlone",
-                importSummary.existing());
+                Json.of("written", importSummary.keys())
+                        .with("bytes", importSummary.bytes())
+                        .with("leftAlone", importSummary.existing()));
         if (importSummary.leases() > 0) {
             commonOptions.printNote(importSummary.leases()
                     + " of them had a lease in the source; here they have none and stay until they"

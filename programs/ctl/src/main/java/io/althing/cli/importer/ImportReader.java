@@ -1,11 +1,12 @@
 package io.althing.cli.importer;
 
-import com.google.gson.Strictness;
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
-import com.google.gson.stream.MalformedJsonException;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import io.althing.client.kv.Bytes;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.ByteBuffer;
@@ -23,14 +24,22 @@ import org.jspecify.annotations.Nullable;
 public final class ImportReader implements AutoCloseable {
     private static final String LIST = "kvs";
 
+    /// Each object has its own parser, which must leave the input open. The cluster limits values.
+    private static final JsonFactory PARSERS = JsonFactory.builder()
+            .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .build())
+            .build();
+
     private final SingleLineReader singleLineReader;
-    private JsonReader json;
+    private JsonParser json;
     private boolean isInList;
     private boolean hasMore;
 
-    public ImportReader(Reader in) {
+    public ImportReader(Reader in) throws IOException {
         this.singleLineReader = new SingleLineReader(in);
-        this.json = new JsonReader(singleLineReader);
+        this.json = PARSERS.createParser(singleLineReader);
     }
 
     /// Returns the next key, or null at the end.
@@ -43,13 +52,9 @@ public final class ImportReader implements AutoCloseable {
                 }
             }
             return null;
-        } catch (MalformedJsonException | IllegalStateException e) {
-            String reason = reason(e);
-            throw reason.startsWith(" (Unterminated") && !singleLineReader.hasMore()
-                    ? cutOff()
-                    : bad("invalid JSON object" + reason);
-        } catch (EOFException _) {
-            throw cutOff();
+        } catch (JsonProcessingException e) {
+            // The parser's message can quote the input, which may be secret.
+            throw e.getOriginalMessage().startsWith("Unexpected end-of-input") ? cutOff() : bad("invalid JSON object");
         } catch (CharacterCodingException _) {
             throw bad("invalid UTF-8 in this or one of the next lines");
         }
@@ -65,29 +70,26 @@ public final class ImportReader implements AutoCloseable {
         return bad("the input is incomplete: it ends in the middle of an object");
     }
 
-    /// Returns the parser's error message without its line number. The parser counts lines within
-    /// one object, whereas our messages count lines in the whole input.
-    private static String reason(Exception failure) {
-        String all = String.valueOf(failure.getMessage());
-        String first = all.split(" at line ", 2)[0];
-        return first.startsWith("Use JsonReader") ? "" : " (" + first + ")";
-    }
-
     private ImportFormatException bad(String what) {
         return new ImportFormatException(singleLineReader.line(), what);
     }
 
+    private void requireObject() throws ImportFormatException {
+        if (!json.hasToken(JsonToken.START_OBJECT)) {
+            throw bad("invalid JSON object");
+        }
+    }
+
     private @Nullable ImportEntry begin() throws IOException, ImportFormatException {
-        json = new JsonReader(singleLineReader);
-        json.setStrictness(Strictness.STRICT);
+        json = PARSERS.createParser(singleLineReader);
+        json.nextToken();
         hasMore = false;
-        json.beginObject();
+        requireObject();
         Map<String, String> fields = new HashMap<>();
         boolean isAnswer = false;
-        while (json.hasNext()) {
-            String name = json.nextName();
-            if (name.equals(LIST) && json.peek() == JsonToken.BEGIN_ARRAY) {
-                json.beginArray();
+        while (json.nextValue() != JsonToken.END_OBJECT) {
+            String name = json.currentName();
+            if (name.equals(LIST) && json.hasToken(JsonToken.START_ARRAY)) {
                 isInList = true;
                 return null;
             }
@@ -99,16 +101,15 @@ public final class ImportReader implements AutoCloseable {
     }
 
     private void field(String name, Map<String, String> fields) throws IOException {
-        JsonToken kind = json.peek();
-        if (kind == JsonToken.STRING || kind == JsonToken.NUMBER && name.equals("lease")) {
-            fields.put(name, json.nextString());
+        JsonToken kind = json.currentToken();
+        if (kind == JsonToken.VALUE_STRING || kind.isNumeric() && name.equals("lease")) {
+            fields.put(name, json.getText());
         } else {
-            json.skipValue();
+            json.skipChildren();
         }
     }
 
     private void end() throws IOException, ImportFormatException {
-        json.endObject();
         singleLineReader.hold(true);
         boolean isAlone = isAtEnd();
         singleLineReader.hold(false);
@@ -119,8 +120,8 @@ public final class ImportReader implements AutoCloseable {
 
     private boolean isAtEnd() throws IOException {
         try {
-            return json.peek() == JsonToken.END_DOCUMENT;
-        } catch (MalformedJsonException _) {
+            return json.nextToken() == null;
+        } catch (JsonProcessingException _) {
             return false;
         }
     }
@@ -168,13 +169,12 @@ public final class ImportReader implements AutoCloseable {
     /// Reads the next entry of a range response's `kvs` list, or returns null at the end of the
     /// list. A missing value counts as empty, because etcd omits empty values.
     private @Nullable ImportEntry nextOfList() throws IOException, ImportFormatException {
-        if (!json.hasNext()) {
-            json.endArray();
-            while (json.hasNext()) {
-                if (json.nextName().equals("more")) {
-                    hasMore = json.nextBoolean();
+        if (json.nextToken() == JsonToken.END_ARRAY) {
+            while (json.nextValue() != JsonToken.END_OBJECT) {
+                if (json.currentName().equals("more")) {
+                    hasMore = json.getBooleanValue();
                 } else {
-                    json.skipValue();
+                    json.skipChildren();
                 }
             }
             isInList = false;
@@ -182,11 +182,10 @@ public final class ImportReader implements AutoCloseable {
             return null;
         }
         Map<String, String> fields = new HashMap<>();
-        json.beginObject();
-        while (json.hasNext()) {
-            field(json.nextName(), fields);
+        requireObject();
+        while (json.nextValue() != JsonToken.END_OBJECT) {
+            field(json.currentName(), fields);
         }
-        json.endObject();
         String key = fields.get("key");
         if (key == null || key.isEmpty()) {
             throw bad("an entry of \"" + LIST + "\" has no key in base64");

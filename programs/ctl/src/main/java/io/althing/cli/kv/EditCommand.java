@@ -1,13 +1,10 @@
 package io.althing.cli.kv;
 
-import com.google.gson.JsonObject;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.CommonOptions;
 import io.althing.cli.command.Editor;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.terminal.EscapedText;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.kv.Bytes;
 import io.althing.client.kv.Condition;
@@ -20,28 +17,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 
 /// The command `edit`, which opens a value in the user's editor. The new value is written only if
 /// no other client has changed the key meanwhile. If the write fails, the edited text is kept in a
 /// temporary file.
-public final class EditCommand implements Callable<Integer>, HasArguments {
-    private final CommonOptions commonOptions;
-    private String key = "";
-
-    public EditCommand(Terminal terminal) {
-        this.commonOptions = new CommonOptions(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        commonOptions.declare(arguments);
-        arguments.parameter("KEY", value -> key = value);
-    }
+public final class EditCommand extends Command {
+    private final Argument<String> key = parameter("KEY");
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Bytes name = commonOptions.key(key);
+        Bytes name = commonOptions.key(key.get());
         try (Althing althing = commonOptions.connect()) {
             Optional<KeyValue> found = althing.kv().get(name).await();
             Bytes before = found.map(KeyValue::value).orElse(Bytes.EMPTY);
@@ -95,12 +80,6 @@ public final class EditCommand implements Callable<Integer>, HasArguments {
                     + "' meanwhile, so nothing was written; your text is in " + file
                     + "; run `edit` again to see the new value");
         }
-        if (commonOptions.isStructured()) {
-            JsonObject out = new JsonObject();
-            out.addProperty("revision", outcome.revision());
-            commonOptions.print(out);
-        } else {
-            commonOptions.print("written at revision " + outcome.revision());
-        }
+        commonOptions.print("written at revision " + outcome.revision(), "revision", outcome.revision());
     }
 }

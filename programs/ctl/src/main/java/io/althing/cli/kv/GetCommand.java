@@ -1,12 +1,10 @@
 package io.althing.cli.kv;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
@@ -16,65 +14,49 @@ import io.althing.client.kv.KeyValue;
 import io.althing.client.kv.Keys;
 import io.althing.client.kv.Kv;
 import java.util.Iterator;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 /// Reads one key, or all keys with a prefix, page by page.
-public final class GetCommand implements Callable<Integer>, HasArguments {
+public final class GetCommand extends Command {
     private static final int PAGE = 500;
 
-    private final CommonOptions commonOptions;
-    private String key = "";
-    private boolean isPrefix;
-    private long revision;
-    private long limit;
-    private boolean isKeysOnly;
-    private boolean isRaw;
-    private boolean isStale;
-
-    public GetCommand(Terminal terminal) {
-        this.commonOptions = new CommonOptions(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        commonOptions.declare(arguments);
-        arguments.parameter("KEY", "the key, or with --prefix the prefix", value -> key = value);
-        arguments.flag("--prefix", "all keys that begin with KEY; all keys if it is empty", value -> isPrefix = value);
-        arguments.option("--rev", "N", "read at this revision", long.class, value -> revision = value);
-        arguments.option("--limit", "N", "the most keys to show", long.class, value -> limit = value);
-        arguments.flag("--keys-only", "without values", value -> isKeysOnly = value);
-        arguments.flag("--raw", "write only the unchanged bytes of the value", value -> isRaw = value);
-        arguments.flag("--stale", "accept data that may be old, as a standby has it", value -> isStale = value);
-    }
+    private final Argument<String> key = parameter("KEY", "the key, or with --prefix the prefix");
+    private final Argument<Boolean> isPrefix =
+            flag("--prefix", "all keys that begin with KEY; all keys if it is empty");
+    private final Argument<Long> revision = option("--rev", "N", "read at this revision", 0L);
+    private final Argument<Long> limit = option("--limit", "N", "the most keys to show", 0L);
+    private final Argument<Boolean> isKeysOnly = flag("--keys-only", "without values");
+    private final Argument<Boolean> isRaw = flag("--raw", "write only the unchanged bytes of the value");
+    private final Argument<Boolean> isStale = flag("--stale", "accept data that may be old, as a standby has it");
 
     @Override
     public Integer call() {
-        if (revision < 0 || limit < 0) {
+        if (revision.get() < 0 || limit.get() < 0) {
             throw CommandFailure.misused("--rev and --limit must be at least 1");
         }
-        if (isRaw && (isPrefix || isKeysOnly || commonOptions.isStructured())) {
+        if (isRaw.get() && (isPrefix.get() || isKeysOnly.get() || commonOptions.isStructured())) {
             throw CommandFailure.misused("--raw is for the value of one key; omit --prefix, --keys-only and -o");
         }
-        Keys keys = isPrefix ? Keys.prefix(commonOptions.bytes(key)) : Keys.one(commonOptions.key(key));
-        Get get = (isStale ? Get.of(keys).allowStale() : Get.of(keys)).atRevision(revision);
+        Keys keys =
+                isPrefix.get() ? Keys.prefix(commonOptions.bytes(key.get())) : Keys.one(commonOptions.key(key.get()));
+        Get get = (isStale.get() ? Get.of(keys).allowStale() : Get.of(keys)).atRevision(revision.get());
         try (Althing althing = commonOptions.connect(AlthingOptions::lazily);
-                Stream<KeyValue> found = found(althing.kv(), isKeysOnly ? get.keysOnly() : get)) {
+                Stream<KeyValue> found = found(althing.kv(), isKeysOnly.get() ? get.keysOnly() : get)) {
             show(found.iterator());
         }
         return 0;
     }
 
     private Stream<KeyValue> found(Kv kv, Get get) {
-        int page = limit > 0 ? (int) Math.min(limit, PAGE) : PAGE;
+        int page = limit.get() > 0 ? (int) Math.min(limit.get(), PAGE) : PAGE;
         Stream<KeyValue> all = kv.pages(get, page);
-        return limit > 0 ? all.limit(limit) : all;
+        return limit.get() > 0 ? all.limit(limit.get()) : all;
     }
 
     private String missing() {
-        Bytes bytes = commonOptions.bytes(key);
-        String what = isPrefix ? "no key begins with " : "there is no key ";
-        String when = revision > 0 ? " at revision " + revision : "";
+        Bytes bytes = commonOptions.bytes(key.get());
+        String what = isPrefix.get() ? "no key begins with " : "there is no key ";
+        String when = revision.get() > 0 ? " at revision " + revision : "";
         return what + "'" + EscapedText.escaped(bytes) + "'" + when + "; `althing ctl ls` shows what there is";
     }
 
@@ -83,13 +65,13 @@ public final class GetCommand implements Callable<Integer>, HasArguments {
             throw CommandFailure.failed(missing());
         }
         if (commonOptions.isStructured()) {
-            found.forEachRemaining(each -> commonOptions.print(Json.of(each, !isKeysOnly)));
-        } else if (isRaw) {
+            found.forEachRemaining(each -> commonOptions.print(Json.of(each, !isKeysOnly.get())));
+        } else if (isRaw.get()) {
             byte[] value = found.next().value().toArray();
             commonOptions.terminal().out().write(value, 0, value.length);
-        } else if (isKeysOnly) {
+        } else if (isKeysOnly.get()) {
             found.forEachRemaining(each -> commonOptions.print(EscapedText.escaped(each.key())));
-        } else if (isPrefix) {
+        } else if (isPrefix.get()) {
             try (TextTable textTable = new TextTable(commonOptions.terminal().out(), "KEY", "REVISION", "VALUE")) {
                 found.forEachRemaining(each -> textTable.row(
                         EscapedText.escaped(each.key()),

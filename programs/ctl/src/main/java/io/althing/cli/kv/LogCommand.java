@@ -1,14 +1,12 @@
 package io.althing.cli.kv;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.command.LeaseId;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.LineDiff;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.kv.Bytes;
 import io.althing.client.kv.KeyValue;
@@ -16,38 +14,21 @@ import io.althing.client.watch.WatchEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 
 /// Shows the history of a key.
-public final class LogCommand implements Callable<Integer>, HasArguments {
-    private final CommonOptions commonOptions;
-    private String key = "";
-    private long limit = 1000;
-
-    public LogCommand(Terminal terminal) {
-        this.commonOptions = new CommonOptions(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        commonOptions.declare(arguments);
-        arguments.parameter("KEY", value -> key = value);
-        arguments.option(
-                "--limit",
-                "N",
-                "number of revisions, the newest first; 1000 by default",
-                long.class,
-                value -> limit = value);
-    }
+public final class LogCommand extends Command {
+    private final Argument<String> key = parameter("KEY");
+    private final Argument<Long> limit =
+            option("--limit", "N", "number of revisions, the newest first; 1000 by default", 1000L);
 
     @Override
     public Integer call() {
-        if (limit < 1) {
+        if (limit.get() < 1) {
             throw CommandFailure.misused("--limit must be at least 1, not " + limit);
         }
-        Bytes name = commonOptions.key(key);
+        Bytes name = commonOptions.key(key.get());
         try (Althing althing = commonOptions.connect()) {
-            KeyHistory keyHistory = KeyHistory.of(althing, name, limit);
+            KeyHistory keyHistory = KeyHistory.of(althing, name, limit.get());
             if (keyHistory.isEmpty()) {
                 throw CommandFailure.failed("there is no key '" + EscapedText.escaped(name)
                         + "', and the cluster has no history of it;"

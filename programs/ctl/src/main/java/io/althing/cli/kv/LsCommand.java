@@ -1,46 +1,30 @@
 package io.althing.cli.kv;
 
-import com.google.gson.JsonObject;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.kv.Bytes;
 import io.althing.client.kv.Get;
 import io.althing.client.kv.Keys;
 import io.althing.client.kv.Result;
-import java.util.concurrent.Callable;
 
 /// The command `ls`. It shows the keys and folders directly below a prefix.
-public final class LsCommand implements Callable<Integer>, HasArguments {
-    private final CommonOptions commonOptions;
-    private String prefix = "";
-    private long revision;
-
-    public LsCommand(Terminal terminal) {
-        this.commonOptions = new CommonOptions(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        commonOptions.declare(arguments);
-        arguments
-                .parameter("PREFIX", "such as orders/; all keys by default", value -> prefix = value)
-                .arity("0..1");
-        arguments.option("--rev", "N", "read at this revision", long.class, value -> revision = value);
-    }
+public final class LsCommand extends Command {
+    private final Argument<String> prefix = optionalParameter("PREFIX", "such as orders/; all keys by default", "");
+    private final Argument<Long> revision = option("--rev", "N", "read at this revision", 0L);
 
     @Override
     public Integer call() {
-        Bytes from = commonOptions.bytes(prefix);
+        Bytes from = commonOptions.bytes(prefix.get());
         try (Althing althing = commonOptions.connect()) {
             FolderListing folderListing = new FolderListing(
-                    althing.kv(), total(commonOptions, althing, from, revision).revision());
+                    althing.kv(),
+                    total(commonOptions, althing, from, revision.get()).revision());
             if (commonOptions.isStructured()) {
                 folderListing.children(from, child -> commonOptions.print(json(child)));
                 return 0;
@@ -75,12 +59,9 @@ public final class LsCommand implements Callable<Integer>, HasArguments {
         return revision == 0 ? total : new Result.Found(revision, total.entries(), total.count(), total.isMore());
     }
 
-    static JsonObject json(FolderListing.Child child) {
-        JsonObject out = new JsonObject();
-        Json.add(out, child.isFolder() ? "prefix" : "key", child.name());
-        if (child.isFolder()) {
-            out.addProperty("keys", child.keys());
-        }
-        return out;
+    static Json json(FolderListing.Child child) {
+        return child.isFolder()
+                ? Json.of("prefix", child.name()).with("keys", child.keys())
+                : Json.of("key", child.name());
     }
 }

@@ -1,56 +1,39 @@
 package io.althing.cli.kv;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.terminal.EscapedText;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.kv.Bytes;
 import io.althing.client.kv.Result;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
 /// Shows all levels of keys as a tree.
-public final class TreeCommand implements Callable<Integer>, HasArguments {
-    private final CommonOptions commonOptions;
-    private String prefix = "";
-    private int depth = Integer.MAX_VALUE;
-    private long revision;
-
-    public TreeCommand(Terminal terminal) {
-        this.commonOptions = new CommonOptions(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        commonOptions.declare(arguments);
-        arguments
-                .parameter("PREFIX", "such as orders/; all keys by default", value -> prefix = value)
-                .arity("0..1");
-        arguments.option("--depth", "N", "number of levels, all by default", int.class, value -> depth = value);
-        arguments.option("--rev", "N", "read at this revision", long.class, value -> revision = value);
-    }
+public final class TreeCommand extends Command {
+    private final Argument<String> prefix = optionalParameter("PREFIX", "such as orders/; all keys by default", "");
+    private final Argument<Integer> depth =
+            option("--depth", "N", "number of levels, all by default", Integer.MAX_VALUE);
+    private final Argument<Long> revision = option("--rev", "N", "read at this revision", 0L);
 
     @Override
     public Integer call() {
-        if (depth < 1) {
+        if (depth.get() < 1) {
             throw CommandFailure.misused("--depth must be at least 1, not " + depth);
         }
-        Bytes from = commonOptions.bytes(prefix);
+        Bytes from = commonOptions.bytes(prefix.get());
         try (Althing althing = commonOptions.connect()) {
-            Result.Found total = LsCommand.total(commonOptions, althing, from, revision);
+            Result.Found total = LsCommand.total(commonOptions, althing, from, revision.get());
             FolderListing folderListing = new FolderListing(althing.kv(), total.revision());
             if (commonOptions.isStructured()) {
-                list(folderListing, from, depth);
+                list(folderListing, from, depth.get());
             } else {
                 commonOptions.print(
                         (from.isEmpty() ? "all keys" : EscapedText.escaped(from)) + " (" + total.count() + ")");
-                draw(folderListing, from, "", depth);
+                draw(folderListing, from, "", depth.get());
             }
         }
         return 0;

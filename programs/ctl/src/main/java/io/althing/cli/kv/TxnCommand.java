@@ -1,14 +1,10 @@
 package io.althing.cli.kv;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.kv.KeyValue;
 import io.althing.client.kv.Result;
@@ -20,27 +16,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.Callable;
 
 /// Runs a transaction in etcdctl's format, and prints the result as etcdctl does.
-public final class TxnCommand implements Callable<Integer>, HasArguments {
-    private final CommonOptions commonOptions;
-    private String file = "-";
-    private boolean isInteractive;
-
-    public TxnCommand(Terminal terminal) {
-        this.commonOptions = new CommonOptions(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        commonOptions.declare(arguments);
-        arguments
-                .parameter("FILE", "the transaction; standard input by default, or for -", value -> file = value)
-                .arity("0..1");
-        arguments.flag("-i,--interactive", "print a prompt before each part", value -> isInteractive = value);
-    }
+public final class TxnCommand extends Command {
+    private final Argument<String> file =
+            optionalParameter("FILE", "the transaction; standard input by default, or for -", "-");
+    private final Argument<Boolean> isInteractive = flag("-i,--interactive", "print a prompt before each part");
 
     @Override
     public Integer call() throws IOException {
@@ -62,7 +43,7 @@ public final class TxnCommand implements Callable<Integer>, HasArguments {
 
     private Transaction read() throws IOException {
         try (BufferedReader in = open()) {
-            return TransactionParser.read(in, isInteractive ? commonOptions::print : title -> {});
+            return TransactionParser.read(in, isInteractive.get() ? commonOptions::print : title -> {});
         } catch (IllegalArgumentException e) {
             throw CommandFailure.misused(e.getMessage() + "; nothing was done");
         } catch (NoSuchFileException e) {
@@ -71,10 +52,10 @@ public final class TxnCommand implements Callable<Integer>, HasArguments {
     }
 
     private BufferedReader open() throws IOException {
-        return file.equals("-")
+        return file.get().equals("-")
                 ? new BufferedReader(
                         new InputStreamReader(commonOptions.terminal().in(), StandardCharsets.UTF_8))
-                : Files.newBufferedReader(Path.of(file));
+                : Files.newBufferedReader(Path.of(file.get()));
     }
 
     private void show(Result result) {
@@ -102,30 +83,19 @@ public final class TxnCommand implements Callable<Integer>, HasArguments {
         commonOptions.print(EscapedText.lines(entry.value()));
     }
 
-    private static JsonObject json(Result.Committed done) {
-        JsonArray results = new JsonArray();
-        done.results().forEach(each -> results.add(json(each)));
-        return Json.object("succeeded", done.isHeld(), "revision", done.revision(), "results", results);
-    }
-
-    private static JsonObject json(Result result) {
+    private static Json json(Result result) {
         return switch (result) {
             case Result.Written written ->
-                entries(
-                        Json.object("put", true),
-                        "previous",
-                        written.previous().stream().toList());
-            case Result.Deleted deleted ->
-                entries(Json.object("deleted", deleted.count()), "previous", deleted.previous());
-            case Result.Found found -> entries(Json.object("count", found.count()), "entries", found.entries());
-            case Result.Committed committed -> json(committed);
+                Json.of("put", true)
+                        .with("previous", written.previous().stream().toList());
+            case Result.Deleted deleted -> Json.of("deleted", deleted.count()).with("previous", deleted.previous());
+            case Result.Found found -> Json.of("count", found.count()).with("entries", found.entries());
+            case Result.Committed done ->
+                Json.of("succeeded", done.isHeld())
+                        .with("revision", done.revision())
+                        .with(
+                                "results",
+                                done.results().stream().map(TxnCommand::json).toList());
         };
-    }
-
-    private static JsonObject entries(JsonObject out, String name, List<KeyValue> entries) {
-        JsonArray all = new JsonArray();
-        entries.forEach(each -> all.add(Json.of(each, true)));
-        out.add(name, all);
-        return out;
     }
 }

@@ -1,57 +1,40 @@
 package io.althing.cli.kv;
 
-import com.google.gson.JsonObject;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.kv.Keys;
 import io.althing.client.watch.Watch;
 import io.althing.client.watch.WatchEvent;
 import io.althing.client.watch.WatchReader;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 
 /// Shows changes of keys live.
-public final class WatchCommand implements Callable<Integer>, HasArguments {
-    private final CommonOptions commonOptions;
-    private String key = "";
-    private boolean isPrefix;
-    private long revision;
-    private long count = Long.MAX_VALUE;
-
-    public WatchCommand(Terminal terminal) {
-        this.commonOptions = new CommonOptions(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        commonOptions.declare(arguments);
-        arguments.parameter("KEY", "the key, or with --prefix the prefix", value -> key = value);
-        arguments.flag("--prefix", "all keys that begin with KEY; all keys if it is empty", value -> isPrefix = value);
-        arguments.option(
-                "--rev", "N", "begin with the changes of this revision", long.class, value -> revision = value);
-        arguments.option("--count", "N", "end after N events", long.class, value -> count = value);
-    }
+public final class WatchCommand extends Command {
+    private final Argument<String> key = parameter("KEY", "the key, or with --prefix the prefix");
+    private final Argument<Boolean> isPrefix =
+            flag("--prefix", "all keys that begin with KEY; all keys if it is empty");
+    private final Argument<Long> revision = option("--rev", "N", "begin with the changes of this revision", 0L);
+    private final Argument<Long> count = option("--count", "N", "end after N events", Long.MAX_VALUE);
 
     @Override
     public Integer call() {
-        if (revision < 0 || count < 1) {
+        if (revision.get() < 0 || count.get() < 1) {
             throw CommandFailure.misused("--rev and --count must be at least 1");
         }
-        Keys keys = isPrefix ? Keys.prefix(commonOptions.bytes(key)) : Keys.one(commonOptions.key(key));
+        Keys keys =
+                isPrefix.get() ? Keys.prefix(commonOptions.bytes(key.get())) : Keys.one(commonOptions.key(key.get()));
         try (Althing althing = commonOptions.connect();
-                WatchReader reader = althing.watches().read(Watch.of(keys).since(revision))) {
+                WatchReader reader = althing.watches().read(Watch.of(keys).since(revision.get()))) {
             commonOptions.printNote("watching from revision " + reader.started() + " on");
             long shown = 0;
             // Also stop when the output pipe is closed.
-            while (shown < count && !commonOptions.terminal().out().checkError()) {
+            while (shown < count.get() && !commonOptions.terminal().out().checkError()) {
                 for (WatchEvent event : reader.next()) {
-                    if (shown++ < count) {
+                    if (shown++ < count.get()) {
                         show(event);
                     }
                 }
@@ -76,16 +59,10 @@ public final class WatchCommand implements Callable<Integer>, HasArguments {
         return event.kind().name().toLowerCase(Locale.ROOT);
     }
 
-    static JsonObject json(WatchEvent event) {
-        JsonObject out = new JsonObject();
-        out.addProperty("event", kind(event));
-        boolean isPut = event.kind() == WatchEvent.Kind.PUT;
-        if (isPut) {
-            Json.of(event.entry(), true).entrySet().forEach(each -> out.add(each.getKey(), each.getValue()));
-        } else {
-            Json.add(out, "key", event.key());
-            out.addProperty("modRevision", event.revision());
-        }
-        return out;
+    static Json json(WatchEvent event) {
+        Json json = Json.of("event", event.kind());
+        return event.kind() == WatchEvent.Kind.PUT
+                ? json.withAll(Json.of(event.entry(), true))
+                : json.with("key", event.key()).with("modRevision", event.revision());
     }
 }

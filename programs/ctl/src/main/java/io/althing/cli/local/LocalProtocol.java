@@ -1,6 +1,7 @@
 package io.althing.cli.local;
 
-import com.google.gson.Gson;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.cli.terminal.JsonInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -81,15 +82,27 @@ public record LocalProtocol(String label, List<Port> ports, List<String> flags) 
     }
 
     private static List<LocalProtocol> load() {
-        var gson = new Gson();
         try (InputStream file = Objects.requireNonNull(LocalProtocol.class.getResourceAsStream("protocols.txt"))) {
             return new String(file.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> !line.startsWith("#"))
-                    .map(line -> gson.fromJson(line, LocalProtocol.class))
+                    .map(line -> parse(JsonInput.parse(line)))
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static LocalProtocol parse(JsonNode line) {
+        var ports = line.get("ports")
+                .valueStream()
+                .map(port -> new Port(
+                        port.get("number").asInt(),
+                        port.get("hint").asText(),
+                        port.get("scheme").asText(),
+                        port.get("separator").asText(),
+                        port.get("addressesFlag").asText()));
+        var flags = line.get("flags").valueStream().map(JsonNode::asText);
+        return new LocalProtocol(line.get("label").asText(), ports.toList(), flags.toList());
     }
 }

@@ -1,14 +1,13 @@
 package io.althing.cli.login;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommonOptions;
 import io.althing.cli.command.PemSslContext;
 import io.althing.cli.command.SavedLogin;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
+import io.althing.cli.terminal.JsonInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -61,32 +60,28 @@ final class BrowserSignIn implements AutoCloseable {
     SavedLogin run(int port, boolean opensBrowser) throws IOException, InterruptedException {
         try (var listener = new ServerSocket(port, 0, InetAddress.ofLiteral("127.0.0.1"))) {
             String redirect = "http://127.0.0.1:" + listener.getLocalPort() + "/callback";
-            JsonObject challenge = post("/sso/begin", Json.object("redirect_uri", redirect));
-            String url = URI.create(challenge.get("url").getAsString()).toASCIIString();
+            JsonNode challenge = post("/sso/begin", Json.of("redirect_uri", redirect));
+            String url = URI.create(challenge.get("url").asText()).toASCIIString();
             commonOptions.printNote("sign in with a browser on this machine, at " + url);
             if (opensBrowser && url.matches("https?://.*")) {
                 openBrowser(url);
             }
             Map<String, String> answer =
-                    awaitRedirect(listener, challenge.get("state").getAsString());
+                    awaitRedirect(listener, challenge.get("state").asText());
             if (!answer.containsKey("code")) {
                 throw CommandFailure.failed("the provider has refused the sign-in: "
                         + EscapedText.cell(answer.getOrDefault("error_description", answer.getOrDefault("error", ""))));
             }
-            JsonObject session = post(
+            JsonNode session = post(
                     "/sso/finish",
-                    Json.object(
-                            "code",
-                            answer.get("code"),
-                            "verifier",
-                            challenge.get("verifier").getAsString(),
-                            "redirect_uri",
-                            redirect));
+                    Json.of("code", answer.get("code"))
+                            .with("verifier", challenge.get("verifier").asText())
+                            .with("redirect_uri", redirect));
             return new SavedLogin(
                     commonOptions.addresses(),
-                    session.get("user").getAsString(),
-                    session.get("token").getAsString(),
-                    Instant.ofEpochMilli(session.get("expires_millis").getAsLong()));
+                    session.get("user").asText(),
+                    session.get("token").asText(),
+                    Instant.ofEpochMilli(session.get("expires_millis").asLong()));
         }
     }
 
@@ -149,7 +144,7 @@ final class BrowserSignIn implements AutoCloseable {
     }
 
     /// Sends a request to the first member that responds.
-    private JsonObject post(String path, JsonObject body) throws InterruptedException {
+    private JsonNode post(String path, Json body) throws InterruptedException {
         var failures = new ArrayList<String>();
         for (String address : commonOptions.addresses()) {
             URI url = URI.create((address.contains("://") ? "" : "http://") + address.replaceFirst("/$", "") + path);
@@ -166,14 +161,14 @@ final class BrowserSignIn implements AutoCloseable {
                         .header("Content-Type", "application/json")
                         .POST(HttpRequest.BodyPublishers.ofString(body.toString()));
                 HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-                JsonObject answer = JsonParser.parseString(response.body()).getAsJsonObject();
+                JsonNode answer = JsonInput.parse(response.body());
                 if (response.statusCode() == 200) {
                     return answer;
                 }
                 throw CommandFailure.failed(
-                        (answer.has("message") ? answer.get("message").getAsString() : answer)
+                        (answer.has("message") ? answer.get("message").asText() : answer)
                                 + "; `ctl login --user NAME` logs in with a password");
-            } catch (IOException | JsonParseException | IllegalStateException e) {
+            } catch (IOException | IllegalArgumentException e) {
                 failures.add(address + " (" + e.getClass().getSimpleName() + ")");
             }
         }

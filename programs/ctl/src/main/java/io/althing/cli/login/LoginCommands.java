@@ -1,13 +1,12 @@
 package io.althing.cli.login;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.command.SavedLogin;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.InstantFormat;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.AuthenticationException;
@@ -18,7 +17,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 
 /// The commands `login` and `logout`, which save and end a session for all other commands.
 public final class LoginCommands {
@@ -26,50 +24,29 @@ public final class LoginCommands {
 
     private LoginCommands() {}
 
-    public static List<Subcommand> all(Terminal terminal) {
+    public static List<Subcommand> all() {
         return List.of(
                 Subcommand.of(
                         "login",
-                        () -> new SignIn(terminal),
+                        () -> new SignIn(),
                         "Sign in once for the next commands: in a browser, or with --user and a password."),
                 Subcommand.of(
-                        "logout",
-                        () -> new SignOut(terminal),
-                        "End the session of `login`, and delete it from this machine."));
+                        "logout", () -> new SignOut(), "End the session of `login`, and delete it from this machine."));
     }
 
-    private static final class SignIn implements Callable<Integer>, HasArguments {
-        private final CommonOptions commonOptions;
-        private boolean isWithoutBrowser;
-        private boolean isTokenWanted;
-        private int port;
-
-        SignIn(Terminal terminal) {
-            this.commonOptions = new CommonOptions(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            commonOptions.declare(arguments);
-            arguments.flag(
-                    "--no-browser", "only print the address at which to sign in", value -> isWithoutBrowser = value);
-            arguments.option(
-                    "--port",
-                    "PORT",
-                    "port on 127.0.0.1 to which the provider sends the browser; any by default",
-                    Integer.class,
-                    value -> port = value);
-            arguments.flag(
-                    "--print-token",
-                    "print the token of the session, for other programs; signs in only if there is none",
-                    value -> isTokenWanted = value);
-        }
+    private static final class SignIn extends Command {
+        private final Argument<Boolean> isWithoutBrowser =
+                flag("--no-browser", "only print the address at which to sign in");
+        private final Argument<Integer> port = option(
+                "--port", "PORT", "port on 127.0.0.1 to which the provider sends the browser; any by default", 0);
+        private final Argument<Boolean> isTokenWanted = flag(
+                "--print-token", "print the token of the session, for other programs; signs in only if there is none");
 
         @Override
         public Integer call() throws IOException, InterruptedException {
             commonOptions.ignoreSavedLogin();
             Map<String, String> environment = commonOptions.terminal().environment();
-            SavedLogin login = isTokenWanted ? SavedLogin.find(environment, commonOptions.addresses()) : null;
+            SavedLogin login = isTokenWanted.get() ? SavedLogin.find(environment, commonOptions.addresses()) : null;
             if (login == null
                     || login.expires().isBefore(Instant.now())
                     || !(commonOptions.user().isEmpty()
@@ -77,22 +54,21 @@ public final class LoginCommands {
                 login = commonOptions.user().isEmpty() ? inBrowser() : withPassword();
                 login.save(environment);
             }
-            if (isTokenWanted) {
-                commonOptions.print(login.secret(), "user", login.user(), "token", login.secret());
+            if (isTokenWanted.get()) {
+                commonOptions.print(
+                        login.secret(), Json.of("user", login.user()).with("token", login.secret()));
             } else {
                 commonOptions.print(
                         "Logged in as " + login.user() + " until " + InstantFormat.of(login.expires()),
-                        "user",
-                        login.user(),
-                        "expires",
-                        login.expires().toString());
+                        Json.of("user", login.user())
+                                .with("expires", login.expires().toString()));
             }
             return 0;
         }
 
         private SavedLogin inBrowser() throws IOException, InterruptedException {
             try (var signIn = new BrowserSignIn(commonOptions)) {
-                return signIn.run(port, !isWithoutBrowser);
+                return signIn.run(port.get(), !isWithoutBrowser.get());
             }
         }
 
@@ -109,18 +85,7 @@ public final class LoginCommands {
         }
     }
 
-    private static final class SignOut implements Callable<Integer>, HasArguments {
-        private final CommonOptions commonOptions;
-
-        SignOut(Terminal terminal) {
-            this.commonOptions = new CommonOptions(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            commonOptions.declare(arguments);
-        }
-
+    private static final class SignOut extends Command {
         @Override
         public Integer call() throws IOException {
             Map<String, String> environment = commonOptions.terminal().environment();

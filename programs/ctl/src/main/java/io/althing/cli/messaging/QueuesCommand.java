@@ -1,37 +1,25 @@
 package io.althing.cli.messaging;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.terminal.EscapedText;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 
 /// The command `topic queues`.
 final class QueuesCommand extends ClusterCommand {
-    private String name = "";
-    private int queues;
-
-    QueuesCommand(Terminal terminal) {
-        super(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        arguments.name("queues", "Add queues to a topic. Queues cannot be removed.");
-        arguments.parameter("NAME", value -> name = value);
-        arguments.parameter("COUNT", "the new number of queues; at most 64", int.class, value -> queues = value);
-    }
+    private final Argument<String> name = parameter("NAME");
+    private final Argument<Integer> queues = parameter("COUNT", "the new number of queues; at most 64", int.class);
 
     @Override
     protected void execute(Althing althing) {
-        if (queues < 1) {
+        if (queues.get() < 1) {
             throw CommandFailure.misused("COUNT must be at least 1, not " + queues);
         }
         var admin = althing.messagingAdmin();
-        long revision =
-                admin.save(admin.topic(name).await().settings().queues(queues)).await();
-        commonOptions.print("topic " + EscapedText.cell(name) + " has " + queues + " queues", "revision", revision);
+        long revision = admin.save(admin.topic(name.get()).await().settings().queues(queues.get()))
+                .await();
+        commonOptions.print(
+                "topic " + EscapedText.cell(name.get()) + " has " + queues + " queues", "revision", revision);
     }
 }

@@ -1,14 +1,13 @@
 package io.althing.cli.object;
 
-import com.google.gson.JsonObject;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandGroup;
+import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.InstantFormat;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.LineDiff;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.admin.ObjectHistory;
 import io.althing.client.kv.Bytes;
@@ -23,86 +22,54 @@ import picocli.CommandLine;
 public final class ObjectCommands {
     private ObjectCommands() {}
 
-    public static CommandLine of(Terminal terminal) {
-        return CommandGroup.of(new History(terminal), new Restore(terminal));
+    public static CommandLine of() {
+        return CommandGroup.of(
+                Subcommand.of(
+                        "history",
+                        History::new,
+                        "Show who changed an object and how, the newest change first. The object may be deleted."),
+                Subcommand.of(
+                        "restore",
+                        Restore::new,
+                        "Write an object again as it was at a revision, except for its status. The object may be deleted."));
     }
 
     private abstract static class AboutObject extends ClusterCommand {
-        String resource = "";
-        String name = "";
-        private String namespace = "default";
-
-        AboutObject(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.parameter("KIND", "as for kubectl, such as deployment or cm", value -> resource = value);
-            arguments.parameter("NAME", value -> name = value);
-            arguments.option(
-                    "-n,--namespace",
-                    "NAME",
-                    "the namespace of the object (default: default)",
-                    value -> namespace = value);
-        }
+        final Argument<String> resource = parameter("KIND", "as for kubectl, such as deployment or cm");
+        final Argument<String> name = parameter("NAME");
+        private final Argument<String> namespace =
+                option("-n,--namespace", "NAME", "the namespace of the object (default: default)", "default");
 
         ObjectHistory object(Althing althing) {
-            return althing.objectHistory(resource, namespace, name);
+            return althing.objectHistory(resource.get(), namespace.get(), name.get());
         }
     }
 
     private static final class History extends AboutObject {
-        private int limit = 10;
-
-        History(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "history",
-                    "Show who changed an object and how, the newest change first. The object may be deleted.");
-            arguments.option(
-                    "--limit", "N", "the most changes to show (default: 10)", Integer.class, value -> limit = value);
-        }
+        private final Argument<Integer> limit = option("--limit", "N", "the most changes to show (default: 10)", 10);
 
         @Override
         protected void execute(Althing althing) {
             List<ObjectHistory.Change> changes = new ArrayList<>();
             // Fetch one change more than is shown, as the base for the diff of the oldest shown change.
-            while (changes.size() <= limit) {
+            while (changes.size() <= limit.get()) {
                 var page = object(althing)
                         .changes(
                                 changes.isEmpty() ? 0 : changes.getLast().revision(),
-                                Math.min(999, limit - changes.size()) + 1)
+                                Math.min(999, limit.get() - changes.size()) + 1)
                         .await();
                 if (!changes.addAll(page)) {
                     break;
                 }
             }
-            for (int i = 0; i < Math.min(limit, changes.size()); i++) {
+            for (int i = 0; i < Math.min(limit.get(), changes.size()); i++) {
                 print(changes.get(i), i + 1 < changes.size() ? changes.get(i + 1) : null);
             }
         }
 
         private void print(ObjectHistory.Change change, ObjectHistory.@Nullable Change earlier) {
             if (commonOptions.isStructured()) {
-                JsonObject json = Json.object(
-                        "revision",
-                        change.revision(),
-                        "type",
-                        change.type(),
-                        "time",
-                        change.time(),
-                        "user",
-                        change.user(),
-                        "yaml",
-                        change.yaml());
-                commonOptions.print(json);
+                commonOptions.print(Json.from(change));
                 return;
             }
             commonOptions.print("revision " + change.revision() + ": "
@@ -117,31 +84,17 @@ public final class ObjectCommands {
     }
 
     private static final class Restore extends AboutObject {
-        private long revision;
-
-        Restore(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "restore",
-                    "Write an object again as it was at a revision, except for its status. The object may be deleted.");
-            arguments.parameter("REVISION", "one that `object history` shows", Long.class, value -> revision = value);
-        }
+        private final Argument<Long> revision = parameter("REVISION", "one that `object history` shows", Long.class);
 
         @Override
         protected void execute(Althing althing) {
-            ObjectHistory.Restored restored = object(althing).restore(revision).await();
-            if (commonOptions.isStructured()) {
-                commonOptions.print(Json.object("revision", restored.revision(), "created", restored.isCreated()));
-            } else {
-                commonOptions.print(
-                        resource + " " + name + (restored.isCreated() ? " is created again" : " is restored")
-                                + " as it was at revision " + revision + "; its revision is " + restored.revision());
-            }
+            ObjectHistory.Restored restored =
+                    object(althing).restore(revision.get()).await();
+
+            commonOptions.print(
+                    resource + " " + name + (restored.isCreated() ? " is created again" : " is restored")
+                            + " as it was at revision " + revision + "; its revision is " + restored.revision(),
+                    Json.from(restored));
         }
     }
 }

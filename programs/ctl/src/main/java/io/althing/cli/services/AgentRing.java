@@ -1,14 +1,11 @@
 package io.althing.cli.services;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommonOptions;
-import io.althing.cli.terminal.EscapedText;
-import io.althing.cli.terminal.TextTable;
+import io.althing.cli.command.Listing;
+import io.althing.cli.terminal.Json;
+import io.althing.cli.terminal.JsonInput;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -26,31 +23,19 @@ final class AgentRing {
     ///
     /// @param address the address of the agent's HTTP API
     static void show(String address, CommonOptions commonOptions) {
-        JsonArray all = read(address, commonOptions);
-        if (commonOptions.isStructured()) {
-            all.forEach(each -> commonOptions.print(each.getAsJsonObject()));
-            return;
-        }
-        try (TextTable textTable = commonOptions.table("NODE", "ADDRESS", "STATE", "INCARNATION")) {
-            for (JsonElement each : all) {
-                JsonObject agent = each.getAsJsonObject();
-                textTable.row(
-                        text(agent, "Name"),
-                        text(agent, "Addr") + ":" + text(agent, "Port"),
-                        text(agent, "State"),
-                        text(agent, "Incarnation"));
-            }
-        }
+        new Listing<>(commonOptions, read(address, commonOptions).elements())
+                .json(Json::from)
+                .column("NODE", agent -> agent.path("Name"))
+                .column(
+                        "ADDRESS",
+                        agent -> agent.path("Addr").asText() + ":"
+                                + agent.path("Port").asText())
+                .column("STATE", agent -> agent.path("State"))
+                .column("INCARNATION", agent -> agent.path("Incarnation"))
+                .print();
     }
 
-    /// Returns a field of an agent's entry, or `-` if it is missing. Fields can be missing if the
-    /// address belongs to a cluster member, which serves the same path but does not gossip.
-    private static String text(JsonObject agent, String name) {
-        JsonElement value = agent.get(name);
-        return value == null ? "-" : EscapedText.cell(value.getAsString());
-    }
-
-    private static JsonArray read(String address, CommonOptions commonOptions) {
+    private static JsonNode read(String address, CommonOptions commonOptions) {
         String base = address.contains("://") ? address : "http://" + address;
         try (HttpClient client = HttpClient.newHttpClient()) {
             HttpRequest request = HttpRequest.newBuilder(URI.create(base + "/v1/agent/members"))
@@ -60,13 +45,17 @@ final class AgentRing {
             if (response.statusCode() != OK) {
                 throw CommandFailure.failed(address + " answers " + response.statusCode() + ": " + response.body());
             }
-            return JsonParser.parseString(response.body()).getAsJsonArray();
+            JsonNode agents = JsonInput.parse(response.body());
+            if (!agents.isArray()) {
+                throw new IllegalArgumentException("not a list");
+            }
+            return agents;
         } catch (IOException e) {
             throw CommandFailure.failed("the agent at " + address + " does not respond: " + e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw CommandFailure.failed("interrupted");
-        } catch (JsonParseException | IllegalStateException e) {
+        } catch (IllegalArgumentException e) {
             throw CommandFailure.failed("there is no agent at " + address + ": its response is no list of agents");
         }
     }

@@ -1,10 +1,8 @@
 package io.althing.cli.services;
 
-import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.discovery.ServiceAdmin.Datacenter;
@@ -20,21 +18,12 @@ public final class DatacentersCommand extends ClusterCommand {
     /// its copy is confirmed more often than this.
     private static final Duration CONFIRMED = Duration.ofSeconds(30);
 
-    public DatacentersCommand(Terminal terminal) {
-        super(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-    }
-
     @Override
     protected void execute(Althing althing) {
         Datacenters all = althing.serviceAdmin().datacenters().await();
         if (commonOptions.isStructured()) {
-            commonOptions.print(Json.object("datacenter", all.local(), "state", "local"));
-            all.others().forEach(this::printStructured);
+            commonOptions.print(Json.of("datacenter", all.local()).with("state", "local"));
+            all.others().forEach(each -> commonOptions.print(Json.from(each).with("state", state(each))));
             return;
         }
         try (TextTable textTable =
@@ -57,24 +46,6 @@ public final class DatacentersCommand extends ClusterCommand {
             failing.forEach(each ->
                     commonOptions.print(EscapedText.cell(each.name()) + ": " + EscapedText.line(each.problem())));
         }
-    }
-
-    private void printStructured(Datacenter each) {
-        commonOptions.print(Json.object(
-                "datacenter",
-                each.name(),
-                "state",
-                state(each),
-                "ageMillis",
-                each.age().toMillis(),
-                "roundTripMicros",
-                each.roundTrip().toNanos() / 1_000,
-                "services",
-                each.services(),
-                "instances",
-                each.instances(),
-                "problem",
-                each.problem()));
     }
 
     private static String state(Datacenter datacenter) {

@@ -1,11 +1,11 @@
 package io.althing.cli.services;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.ConfirmOption;
 import io.althing.cli.terminal.EscapedText;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.discovery.ServiceAdmin.Drained;
 import io.althing.client.discovery.ServiceInstance;
@@ -23,38 +23,27 @@ final class InstanceCommands {
     private InstanceCommands() {}
 
     private abstract static class InstanceCommand extends ClusterCommand {
-        private String service = "";
-        private String id = "";
-        private String node = "";
-
-        InstanceCommand(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.parameter(ServiceCommands.SERVICE, value -> service = value);
-            arguments.parameter("INSTANCE", "its id, as `show` prints it", value -> id = value);
-            arguments.option("--node", "NODE", "if several nodes have an instance with this id", value -> node = value);
-        }
+        private final Argument<String> service = parameter(ServiceCommands.SERVICE);
+        private final Argument<String> id = parameter("INSTANCE", "its id, as `show` prints it");
+        private final Argument<String> node =
+                option("--node", "NODE", "if several nodes have an instance with this id");
 
         abstract void execute(Althing althing, ServiceInstance instance);
 
         @Override
         protected void execute(Althing althing) {
             List<ServiceInstance> all =
-                    althing.serviceAdmin().report(service).await().instances();
+                    althing.serviceAdmin().report(service.get()).await().instances();
             List<ServiceInstance> found = all.stream()
-                    .filter(each -> each.id().equals(id)
-                            && (node.isEmpty() || each.node().equals(node)))
+                    .filter(each -> each.id().equals(id.get())
+                            && (node.get().isEmpty() || each.node().equals(node.get())))
                     .toList();
             if (found.isEmpty()) {
-                throw CommandFailure.failed("the service " + EscapedText.cell(service) + " has no instance "
-                        + EscapedText.cell(id) + (all.isEmpty() ? "" : "; `services show` lists its instances"));
+                throw CommandFailure.failed("the service " + EscapedText.cell(service.get()) + " has no instance "
+                        + EscapedText.cell(id.get()) + (all.isEmpty() ? "" : "; `services show` lists its instances"));
             }
             if (found.size() > 1) {
-                throw CommandFailure.misused("several nodes have an instance " + EscapedText.cell(id)
+                throw CommandFailure.misused("several nodes have an instance " + EscapedText.cell(id.get())
                         + ": add --node with one of "
                         + found.stream().map(ServiceInstance::node).collect(Collectors.joining(", ")));
             }
@@ -65,74 +54,38 @@ final class InstanceCommands {
         void report(String human, ServiceInstance instance, String name, Object value) {
             commonOptions.print(
                     human,
-                    "service",
-                    instance.service(),
-                    "instance",
-                    instance.id(),
-                    "node",
-                    instance.node(),
-                    name,
-                    value);
+                    Json.of("service", instance.service())
+                            .with("instance", instance.id())
+                            .with("node", instance.node())
+                            .with(name, value));
         }
     }
 
     @SuppressWarnings("ExposedPrivateType") // Only picocli uses the supertype.
     static final class SetState extends InstanceCommand {
-        private ServiceInstance.State state = ServiceInstance.State.UP;
-
-        SetState(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "set-state",
-                    "Set the state of an instance. Clients call it only while it is up. Draining and down stay"
-                            + " when its program registers again.");
-            arguments.parameter("up|starting|draining|down", "", ServiceInstance.State.class, value -> state = value);
-        }
+        private final Argument<ServiceInstance.State> state =
+                parameter("up|starting|draining|down", "", ServiceInstance.State.class);
 
         @Override
         void execute(Althing althing, ServiceInstance instance) {
-            althing.serviceAdmin().setState(instance, state).await();
-            String word = InstanceFormat.word(state);
+            althing.serviceAdmin().setState(instance, state.get()).await();
+            String word = Json.word(state.get());
             report(EscapedText.cell(instance.id()) + " is " + word, instance, "state", word);
         }
     }
 
     @SuppressWarnings("ExposedPrivateType") // Only picocli uses the supertype.
     static final class Drain extends InstanceCommand {
-        private int waitSeconds = 30;
-
-        Drain(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "drain",
-                    "Take an instance out of use, and wait until all subscribers know it. Then it can stop"
-                            + " without a failed call, if another instance is available."
-                            + " `set-state SERVICE INSTANCE up` reverts this.");
-            arguments.option(
-                    "--wait",
-                    "SECONDS",
-                    "maximum waiting time; 30 by default",
-                    int.class,
-                    value -> waitSeconds = value);
-        }
+        private final Argument<Integer> waitSeconds =
+                option("--wait", "SECONDS", "maximum waiting time; 30 by default", 30);
 
         @Override
         void execute(Althing althing, ServiceInstance instance) {
-            if (waitSeconds < 0) {
+            if (waitSeconds.get() < 0) {
                 throw CommandFailure.misused("--wait must be at least 0, not " + waitSeconds);
             }
             Drained drained = althing.serviceAdmin()
-                    .drain(instance, Duration.ofSeconds(waitSeconds))
+                    .drain(instance, Duration.ofSeconds(waitSeconds.get()))
                     .await();
             if (!drained.isConfirmed()) {
                 String members =
@@ -144,32 +97,19 @@ final class InstanceCommands {
                     EscapedText.cell(instance.id()) + " is draining, and all subscribers know it",
                     instance,
                     "state",
-                    InstanceFormat.word(ServiceInstance.State.DRAINING));
+                    Json.word(ServiceInstance.State.DRAINING));
         }
     }
 
     @SuppressWarnings("ExposedPrivateType") // Only picocli uses the supertype.
     static final class Deregister extends InstanceCommand {
-        private final ConfirmOption confirmOption = new ConfirmOption();
-
-        Deregister(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "deregister",
-                    "Remove an instance at once. A program that is still connected registers itself again.");
-            confirmOption.declare(arguments);
-        }
+        private final ConfirmOption confirmOption = include(new ConfirmOption());
 
         @Override
         void execute(Althing althing, ServiceInstance instance) {
             String name = EscapedText.cell(instance.id()) + " of " + EscapedText.cell(instance.service());
             commonOptions.confirm(
-                    "remove the instance " + name + ", which is " + InstanceFormat.word(instance.state()),
+                    "remove the instance " + name + ", which is " + Json.word(instance.state()),
                     confirmOption.isConfirmed());
             althing.serviceAdmin().deregister(instance).await();
             report("removed " + name, instance, "removed", true);
@@ -178,38 +118,21 @@ final class InstanceCommands {
 
     @SuppressWarnings("ExposedPrivateType") // Only picocli uses the supertype.
     static final class Adjust extends InstanceCommand {
-        private OptionalInt weight = OptionalInt.empty();
-        private String labels = "";
-        private boolean isReset;
-
-        Adjust(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "adjust",
-                    "Change the weight and the labels of an instance. The change stays when its program registers"
-                            + " again.");
-            arguments.option("--weight", "N", "0 to 65535", int.class, value -> weight = OptionalInt.of(value));
-            arguments.option(
-                    "--labels",
-                    "LIST",
-                    "separated by commas: NAME=VALUE sets a label, and NAME- removes it",
-                    value -> labels = value);
-            arguments.flag("--reset", "undo all such changes", value -> isReset = value);
-        }
+        private final Argument<Integer> weight = option("--weight", "N", "0 to 65535", Integer.class);
+        private final Argument<String> labels =
+                option("--labels", "LIST", "separated by commas: NAME=VALUE sets a label, and NAME- removes it");
+        private final Argument<Boolean> isReset = flag("--reset", "undo all such changes");
 
         @Override
         void execute(Althing althing, ServiceInstance instance) {
-            if (isReset == (weight.isPresent() || !labels.isEmpty())) {
+            if (isReset.get() == (weight.isPresent() || !labels.get().isEmpty())) {
                 throw CommandFailure.misused("pass --weight or --labels, or else only --reset");
             }
             Map<String, String> set = new TreeMap<>();
             List<String> removed = new ArrayList<>();
-            for (String label : labels.isEmpty() ? List.<String>of() : List.of(labels.split(","))) {
+            for (String label : labels.get().isEmpty()
+                    ? List.<String>of()
+                    : List.of(labels.get().split(","))) {
                 int equals = label.indexOf('=');
                 if (equals > 0) {
                     set.put(label.substring(0, equals), label.substring(equals + 1));
@@ -219,13 +142,14 @@ final class InstanceCommands {
                     throw CommandFailure.misused("--labels needs NAME=VALUE or NAME-, not " + EscapedText.cell(label));
                 }
             }
+            var newWeight = weight.isPresent() ? OptionalInt.of(weight.get()) : OptionalInt.empty();
             var admin = althing.serviceAdmin();
-            (isReset ? admin.reset(instance) : admin.adjust(instance, weight, set, removed)).await();
+            (isReset.get() ? admin.reset(instance) : admin.adjust(instance, newWeight, set, removed)).await();
             report(
-                    EscapedText.cell(instance.id()) + (isReset ? " is reset" : " is adjusted"),
+                    EscapedText.cell(instance.id()) + (isReset.get() ? " is reset" : " is adjusted"),
                     instance,
                     "adjusted",
-                    !isReset);
+                    !isReset.get());
         }
     }
 }

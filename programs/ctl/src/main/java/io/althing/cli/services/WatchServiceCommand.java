@@ -1,12 +1,10 @@
 package io.althing.cli.services;
 
-import com.google.gson.JsonObject;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.discovery.ServiceInstance;
 import io.althing.client.discovery.ServiceView;
@@ -22,37 +20,22 @@ import java.util.concurrent.TimeUnit;
 final class WatchServiceCommand extends ClusterCommand {
     private static final long PIPE_CHECK_SECONDS = 1;
 
-    private String service = "";
-    private long count = Long.MAX_VALUE;
+    private final Argument<String> service = parameter(ServiceCommands.SERVICE);
+    private final Argument<Long> count = option("--count", "N", "end after N changes", Long.MAX_VALUE);
     private final Map<String, ServiceInstance> known = new TreeMap<>();
     private long shown;
 
-    WatchServiceCommand(Terminal terminal) {
-        super(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        arguments.name(
-                "watch",
-                "Show the instances of a service and their changes, until Ctrl-C. Changes in quick succession"
-                        + " are combined.");
-        arguments.parameter(ServiceCommands.SERVICE, value -> service = value);
-        arguments.option("--count", "N", "end after N changes", long.class, value -> count = value);
-    }
-
     @Override
     protected void execute(Althing althing) throws InterruptedException {
-        if (count < 1) {
+        if (count.get() < 1) {
             throw CommandFailure.misused("--count must be at least 1");
         }
         BlockingQueue<List<ServiceInstance>> lists = new LinkedBlockingQueue<>();
-        try (ServiceView view = althing.services().subscribe(service)) {
+        try (ServiceView view = althing.services().subscribe(service.get())) {
             view.started().await();
             view.onChange(_ -> lists.add(view.all()));
             // Also stop when the output pipe is closed.
-            while (shown < count && !commonOptions.terminal().out().checkError()) {
+            while (shown < count.get() && !commonOptions.terminal().out().checkError()) {
                 List<ServiceInstance> next = lists.poll(PIPE_CHECK_SECONDS, TimeUnit.SECONDS);
                 if (next != null) {
                     showChanges(next);
@@ -80,25 +63,21 @@ final class WatchServiceCommand extends ClusterCommand {
     }
 
     private void show(String event, ServiceInstance instance) {
-        if (shown++ >= count) {
+        if (shown++ >= count.get()) {
             return;
         }
         if (commonOptions.isStructured()) {
-            JsonObject json = Json.object("event", event);
-            InstanceFormat.json(instance).entrySet().forEach(each -> json.add(each.getKey(), each.getValue()));
-            commonOptions.print(json);
+            commonOptions.print(Json.of("event", event).withAll(Json.from(instance)));
             return;
         }
-        String health = instance.health() == ServiceInstance.Health.PASSING
-                ? ""
-                : ", " + InstanceFormat.word(instance.health());
+        String health = instance.health() == ServiceInstance.Health.PASSING ? "" : ", " + Json.word(instance.health());
         commonOptions.print(String.format(
                 Locale.ROOT,
                 "%-7s  %s  %s  %s%s",
                 event,
                 EscapedText.cell(instance.id()),
                 EscapedText.cell(instance.address()),
-                InstanceFormat.word(instance.state()),
+                Json.word(instance.state()),
                 health));
     }
 }

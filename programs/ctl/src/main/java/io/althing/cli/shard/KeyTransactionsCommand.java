@@ -1,12 +1,8 @@
 package io.althing.cli.shard;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.terminal.DurationText;
-import io.althing.cli.terminal.EscapedText;
-import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
-import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.keys.KeyContention;
 import java.time.Duration;
@@ -15,77 +11,37 @@ import java.time.Instant;
 /// The command `key-transactions`. It shows which transactions wait for which other transactions,
 /// and the keys with the most conflicts.
 public final class KeyTransactionsCommand extends ClusterCommand {
-    private String cluster = "";
-
-    public KeyTransactionsCommand(Terminal terminal) {
-        super(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        arguments.option("--cluster", "NAME", "another cluster of the map of sharded keys", value -> cluster = value);
-    }
+    private final Argument<String> cluster = option("--cluster", "NAME", "another cluster of the map of sharded keys");
 
     @Override
     protected void execute(Althing althing) {
-        KeyContention list = althing.shards().admin().contention(cluster);
+        KeyContention list = althing.shards().admin().contention(cluster.get());
         if (commonOptions.isStructured()) {
-            list.transactions()
-                    .forEach(open -> commonOptions.print(Json.object(
-                            "transaction",
-                            open.id(),
-                            "label",
-                            open.label(),
-                            "user",
-                            open.user(),
-                            "since",
-                            open.since(),
-                            "locks",
-                            open.lockCount(),
-                            "waits_for_key",
-                            open.waitsForKey(),
-                            "waits_for",
-                            open.waitsFor(),
-                            "primary_cluster",
-                            open.primaryCluster())));
-            list.conflicts()
-                    .forEach(key -> commonOptions.print(Json.object(
-                            "key",
-                            key.key(),
-                            "sharded",
-                            key.isSharded(),
-                            "conflicts",
-                            key.conflicts(),
-                            "last",
-                            key.last())));
+            listing(list.transactions()).print();
+            listing(list.conflicts()).print();
             return;
         }
         if (list.transactions().isEmpty()) {
             commonOptions.print(
                     "No transaction holds or awaits a lock. Optimistic ones have none before their commit.");
         } else {
-            try (TextTable table = commonOptions.table("TRANSACTION", "LABEL", "USER", "AGE", "LOCKS", "STATE")) {
-                list.transactions()
-                        .forEach(open -> table.row(
-                                open.id(),
-                                EscapedText.cell(open.label()),
-                                EscapedText.cell(open.user()),
-                                age(list, open.since()),
-                                EscapedText.cell(String.join(", ", open.lockedKeys()))
-                                        + (open.lockCount() > open.lockedKeys().size() ? ", ..." : ""),
-                                EscapedText.cell(state(open))));
-            }
+            listing(list.transactions())
+                    .fields("transaction", "label", "user")
+                    .column("AGE", open -> age(list, open.since()))
+                    .column(
+                            "LOCKS",
+                            open -> String.join(", ", open.lockedKeys())
+                                    + (open.lockCount() > open.lockedKeys().size() ? ", ..." : ""))
+                    .column("STATE", KeyTransactionsCommand::state)
+                    .print();
         }
         if (!list.conflicts().isEmpty()) {
             commonOptions.print("");
-            try (TextTable table = commonOptions.table("KEY", "CONFLICTS", "LAST")) {
-                list.conflicts()
-                        .forEach(key -> table.row(
-                                EscapedText.cell(key.key()) + (key.isSharded() ? " (sharded)" : ""),
-                                Long.toString(key.conflicts()),
-                                age(list, key.last()) + " ago"));
-            }
+            listing(list.conflicts())
+                    .column("KEY", key -> key.key() + (key.isSharded() ? " (sharded)" : ""))
+                    .fields("conflicts")
+                    .column("LAST", key -> age(list, key.last()) + " ago")
+                    .print();
         }
     }
 

@@ -1,11 +1,11 @@
 package io.althing.cli.shard;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandGroup;
+import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.error.AlthingException;
@@ -17,7 +17,6 @@ import io.althing.client.kv.KeyValue;
 import io.althing.client.kv.Keys;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /// The `shards` commands. They manage the map that assigns key ranges to clusters, and read and
@@ -25,15 +24,25 @@ import picocli.CommandLine;
 public final class ShardCommands {
     private ShardCommands() {}
 
-    public static CommandLine of(Terminal terminal) {
+    public static CommandLine of() {
         return CommandGroup.of(
-                new ShowMap(terminal),
-                new Add(terminal),
-                new Move(terminal),
-                new Read(terminal),
-                new Write(terminal),
-                new Remove(terminal),
-                new CleanUp(terminal));
+                Subcommand.of("list", ShowMap::new, "Show the clusters, and the ranges of keys that each of them has."),
+                Subcommand.of(
+                        "add",
+                        Add::new,
+                        "Add a cluster to the map, or change its endpoints. The first call creates the map."),
+                Subcommand.of(
+                        "move",
+                        Move::new,
+                        "Assign a range of keys to a cluster, and move its keys there while transactions run.",
+                        "If this is interrupted, run it again: up to 1,000 keys are unavailable until then."),
+                Subcommand.of("get", Read::new, "Read sharded keys at one snapshot."),
+                Subcommand.of("put", Write::new, "Write sharded keys in one transaction."),
+                Subcommand.of("del", Remove::new, "Delete a sharded key."),
+                Subcommand.of(
+                        "clean-up",
+                        CleanUp::new,
+                        "Finish the commits that dead clients have left, and free their memory."));
     }
 
     private static String cell(Bytes key, String whenEmpty) {
@@ -41,16 +50,6 @@ public final class ShardCommands {
     }
 
     private static final class ShowMap extends ClusterCommand {
-        ShowMap(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("list", "Show the clusters, and the ranges of keys that each of them has.");
-        }
-
         @Override
         protected void execute(Althing althing) {
             ShardAdmin admin = althing.shards().admin();
@@ -64,7 +63,7 @@ public final class ShardCommands {
             } else if (commonOptions.isStructured()) {
                 map.endpoints()
                         .forEach((cluster, endpoints) -> commonOptions.print(
-                                Json.object("cluster", cluster, "endpoints", String.join(",", endpoints))));
+                                Json.of("cluster", cluster).with("endpoints", String.join(",", endpoints))));
                 map.ranges().forEach(range -> print("cluster", range));
                 map.moving().ifPresent(range -> print("moving_to", range));
             } else {
@@ -73,10 +72,8 @@ public final class ShardCommands {
         }
 
         private void print(String name, ShardLayout.Assignment range) {
-            var json = Json.object(name, range.cluster());
-            Json.add(json, "from", range.from());
-            Json.add(json, "to", range.to());
-            commonOptions.print(json);
+            commonOptions.print(
+                    Json.of(name, range.cluster()).with("from", range.from()).with("to", range.to()));
         }
 
         private void printTables(ShardAdmin admin, ShardLayout map) {
@@ -111,157 +108,102 @@ public final class ShardCommands {
     }
 
     private static final class Add extends ClusterCommand {
-        private String name = "";
-        private String endpoints = "";
-
-        Add(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("add", "Add a cluster to the map, or change its endpoints. The first call creates the map.");
-            arguments.parameter("NAME", value -> name = value);
-            arguments.parameter(
-                    "ENDPOINTS",
-                    "of its members as all clients reach them, with commas between",
-                    value -> endpoints = value);
-        }
+        private final Argument<String> name = parameter("NAME");
+        private final Argument<String> endpoints =
+                parameter("ENDPOINTS", "of its members as all clients reach them, with commas between");
 
         @Override
         protected void execute(Althing althing) {
-            althing.shards().admin().addCluster(name, List.of(endpoints.split(",", -1)));
+            althing.shards()
+                    .admin()
+                    .addCluster(name.get(), List.of(endpoints.get().split(",", -1)));
             commonOptions.print(
                     "The map has the cluster " + name + ". 'ctl shards move " + name + "' gives it keys.",
                     "cluster",
-                    name);
+                    name.get());
         }
     }
 
     private static final class Move extends ClusterCommand {
-        private String cluster = "";
-        private @Nullable String from;
-        private @Nullable String to;
-        private boolean isAll;
-
-        Move(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name(
-                    "move",
-                    "Assign a range of keys to a cluster, and move its keys there while transactions run.",
-                    "If this is interrupted, run it again: up to 1,000 keys are unavailable until then.");
-            arguments.parameter("CLUSTER", value -> cluster = value);
-            arguments.option("--from", "KEY", "the first key (default: the start)", value -> from = value);
-            arguments.option("--to", "KEY", "the first key that stays (default: no end)", value -> to = value);
-            arguments.flag("--all", "move all keys", value -> isAll = value);
-        }
+        private final Argument<String> cluster = parameter("CLUSTER");
+        private final Argument<String> from =
+                option("--from", "KEY", "the first key (default: the start)", String.class);
+        private final Argument<String> to =
+                option("--to", "KEY", "the first key that stays (default: no end)", String.class);
+        private final Argument<Boolean> isAll = flag("--all", "move all keys");
 
         @Override
         protected void execute(Althing althing) {
-            if (isAll != (from == null && to == null)) {
+            if (isAll.get() != (!from.isPresent() && !to.isPresent())) {
                 throw new IllegalArgumentException("name the range with --from and --to, or give --all");
             }
             var keys = new AtomicLong();
             althing.shards()
                     .admin()
                     .move(
-                            from == null ? Bytes.EMPTY : commonOptions.bytes(from),
-                            to == null ? Bytes.EMPTY : commonOptions.bytes(to),
-                            cluster,
+                            !from.isPresent() ? Bytes.EMPTY : commonOptions.bytes(from.get()),
+                            !to.isPresent() ? Bytes.EMPTY : commonOptions.bytes(to.get()),
+                            cluster.get(),
                             slice -> commonOptions.printNote(keys.addAndGet(slice.keyCount()) + " keys moved, up to "
                                     + cell(slice.range().to(), "the end")));
-            commonOptions.print("The cluster " + cluster + " has the range.", "cluster", cluster, "keys", keys.get());
+            commonOptions.print(
+                    "The cluster " + cluster + " has the range.",
+                    Json.of("cluster", cluster.get()).with("keys", keys.get()));
         }
     }
 
     private static final class Read extends ClusterCommand {
-        private String key = "";
-        private boolean isPrefix;
-
-        Read(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("get", "Read sharded keys at one snapshot.");
-            arguments.parameter("KEY", value -> key = value);
-            arguments.flag("--prefix", "all keys that begin with KEY", value -> isPrefix = value);
-        }
+        private final Argument<String> key = parameter("KEY");
+        private final Argument<Boolean> isPrefix = flag("--prefix", "all keys that begin with KEY");
 
         @Override
         protected void execute(Althing althing) {
-            Keys keys = isPrefix ? Keys.prefix(commonOptions.bytes(key)) : Keys.one(commonOptions.key(key));
+            Keys keys = isPrefix.get()
+                    ? Keys.prefix(commonOptions.bytes(key.get()))
+                    : Keys.one(commonOptions.key(key.get()));
             List<KeyValue> found = althing.shards().transact(tx -> tx.scan(keys));
-            if (found.isEmpty() && !isPrefix) {
+            if (found.isEmpty() && !isPrefix.get()) {
                 throw new NotFoundException("there is no sharded key " + key, null);
             }
             for (KeyValue each : found) {
                 if (commonOptions.isStructured()) {
                     commonOptions.print(Json.of(each, true));
                 } else {
-                    commonOptions.print(
-                            (isPrefix ? EscapedText.cell(each.key()) + " = " : "") + EscapedText.lines(each.value()));
+                    commonOptions.print((isPrefix.get() ? EscapedText.cell(each.key()) + " = " : "")
+                            + EscapedText.lines(each.value()));
                 }
             }
         }
     }
 
     private static final class Write extends ClusterCommand {
-        private List<String> pairs = List.of();
-
-        Write(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("put", "Write sharded keys in one transaction.");
-            arguments.parameters("KEY VALUE", "one or more pairs", value -> pairs = value);
-        }
+        private final Argument<List<String>> pairs = parameters("KEY VALUE", "one or more pairs");
 
         @Override
         protected void execute(Althing althing) {
-            if (pairs.isEmpty() || pairs.size() % 2 != 0) {
+            if (pairs.get().isEmpty() || pairs.get().size() % 2 != 0) {
                 throw new IllegalArgumentException("give a value after each key");
             }
             int count = althing.shards().transact(tx -> {
-                for (int i = 0; i < pairs.size(); i += 2) {
-                    tx.put(commonOptions.key(pairs.get(i)), commonOptions.bytes(pairs.get(i + 1)));
+                for (int i = 0; i < pairs.get().size(); i += 2) {
+                    tx.put(
+                            commonOptions.key(pairs.get().get(i)),
+                            commonOptions.bytes(pairs.get().get(i + 1)));
                 }
-                return pairs.size() / 2;
+                return pairs.get().size() / 2;
             });
             commonOptions.print("Committed " + count + " key(s).", "keys", count);
         }
     }
 
     private static final class Remove extends ClusterCommand {
-        private String key = "";
-
-        Remove(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("del", "Delete a sharded key.");
-            arguments.parameter("KEY", value -> key = value);
-        }
+        private final Argument<String> key = parameter("KEY");
 
         @Override
         protected void execute(Althing althing) {
             int count = althing.shards().transact(tx -> {
-                boolean exists = tx.get(commonOptions.key(key)).isPresent();
-                tx.delete(commonOptions.key(key));
+                boolean exists = tx.get(commonOptions.key(key.get())).isPresent();
+                tx.delete(commonOptions.key(key.get()));
                 return exists ? 1 : 0;
             });
             commonOptions.print("Deleted " + count + " key(s).", "deleted", count);
@@ -269,16 +211,6 @@ public final class ShardCommands {
     }
 
     private static final class CleanUp extends ClusterCommand {
-        CleanUp(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("clean-up", "Finish the commits that dead clients have left, and free their memory.");
-        }
-
         @Override
         protected void execute(Althing althing) {
             int removed = althing.shards().admin().cleanUp();

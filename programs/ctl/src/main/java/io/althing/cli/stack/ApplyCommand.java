@@ -2,7 +2,7 @@ package io.althing.cli.stack;
 
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.stacks.engine.ApplyResult;
 import io.althing.stacks.engine.Stack;
@@ -24,8 +24,7 @@ final class ApplyCommand extends StackCommand implements ApplyListener {
     private boolean isApproved;
     private @Nullable Path planFile;
 
-    ApplyCommand(Terminal terminal, boolean destroys) {
-        super(terminal);
+    ApplyCommand(boolean destroys) {
         this.destroys = destroys;
     }
 
@@ -65,7 +64,9 @@ final class ApplyCommand extends StackCommand implements ApplyListener {
             }
             interrupt.stops(opened);
             ApplyResult result = opened.apply(plan, this);
-            commonOptions.print("\n" + result.summary(), "succeeded", result.succeeded(), "summary", result.summary());
+            commonOptions.print(
+                    "\n" + result.summary(),
+                    Json.of("succeeded", result.succeeded()).with("summary", result.summary()));
             if (!result.succeeded()) {
                 // Print the problems here instead of throwing: after Ctrl-C, the process exits as soon as this
                 // block ends.
@@ -106,14 +107,10 @@ final class ApplyCommand extends StackCommand implements ApplyListener {
         };
         commonOptions.print(
                 step.address() + ": " + text,
-                "address",
-                step.address().toString(),
-                "action",
-                step.action(),
-                "status",
-                status.name().toLowerCase(Locale.ROOT),
-                "detail",
-                detail);
+                Json.of("address", step.address().toString())
+                        .with("action", step.action())
+                        .with("status", status.name().toLowerCase(Locale.ROOT))
+                        .with("detail", detail));
     }
 
     /// Handles Ctrl-C: stops the apply, and keeps the process alive until the running steps are

@@ -1,10 +1,10 @@
 package io.althing.cli.stack;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.terminal.Json;
+import io.althing.cli.terminal.JsonInput;
 import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
@@ -12,8 +12,8 @@ import io.althing.stacks.StackException;
 import io.althing.stacks.engine.StoredOutputs;
 import io.althing.stacks.plan.OutputChange;
 import io.althing.stacks.plan.Plan;
-import io.althing.stacks.plan.ResourceChange;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -22,10 +22,6 @@ import java.util.TreeMap;
 abstract class StackCommand extends ClusterCommand {
     protected final StackArguments stack = new StackArguments();
     protected int exitCode;
-
-    StackCommand(Terminal terminal) {
-        super(terminal);
-    }
 
     @Override
     public Integer call() throws Exception {
@@ -50,25 +46,18 @@ abstract class StackCommand extends ClusterCommand {
             commonOptions.print(plan.text());
             return;
         }
-        JsonArray changes = new JsonArray();
-        for (ResourceChange change : plan.pending()) {
-            JsonObject json = new JsonObject();
-            json.addProperty("address", change.address().resource().toString());
-            if (change.address().isDeposed()) {
-                json.addProperty("deposed", change.address().deposed());
-            }
-            json.add("actions", array(change.action().words()));
-            json.add("after", HclJson.encode(shown(change.after())));
-            changes.add(json);
-        }
-        JsonObject json = new JsonObject();
-        json.add("changes", changes);
-        json.add(
-                "outputs", array(plan.outputs().stream().map(OutputChange::name).toList()));
-        json.add("drifted", array(plan.drifted()));
-        json.add("unknown_creations", array(plan.unknownCreations()));
-        json.add("imports", array(plan.imports().keySet()));
-        commonOptions.print(json);
+        var changes = plan.pending().stream()
+                .map(change -> Json.of("address", change.address().resource().toString())
+                        .with(
+                                "deposed",
+                                change.address().isDeposed() ? change.address().deposed() : null)
+                        .with("actions", change.action().words())
+                        .with("after", json(shown(change.after()))));
+        commonOptions.print(Json.of("changes", changes.toList())
+                .with("outputs", plan.outputs().stream().map(OutputChange::name).toList())
+                .with("drifted", texts(plan.drifted()))
+                .with("unknown_creations", texts(plan.unknownCreations()))
+                .with("imports", texts(plan.imports().keySet())));
     }
 
     /// Replaces the sensitive and the unknown parts of a value by the texts that a plan shows for
@@ -91,14 +80,16 @@ abstract class StackCommand extends ClusterCommand {
         };
     }
 
-    private static JsonArray array(Collection<?> items) {
-        JsonArray array = new JsonArray();
-        items.forEach(item -> array.add(item.toString()));
-        return array;
+    private static List<String> texts(Collection<?> items) {
+        return items.stream().map(Object::toString).toList();
+    }
+
+    private static JsonNode json(Value value) {
+        return JsonInput.parse(HclJson.encode(value).toString());
     }
 
     /// Prints the outputs of a stack. The values of sensitive outputs are hidden.
-    protected void printOutputs(Map<String, JsonObject> outputs) {
+    protected void printOutputs(Map<String, com.google.gson.JsonObject> outputs) {
         outputs.forEach((name, output) -> {
             Value value = StoredOutputs.decode(output);
             printOutput(name, value, name + " = " + (value.isSensitive() ? value : HclJson.encode(value)));
@@ -106,13 +97,8 @@ abstract class StackCommand extends ClusterCommand {
     }
 
     protected void printOutput(String name, Value value, String human) {
-        JsonObject json = new JsonObject();
-        json.addProperty("name", name);
-        if (value.isSensitive()) {
-            json.addProperty("sensitive", true);
-        } else {
-            json.add("value", HclJson.encode(value));
-        }
-        commonOptions.print(commonOptions.isStructured() ? commonOptions.format(json) : human);
+        Json json = Json.of("name", name);
+        commonOptions.print(
+                human, value.isSensitive() ? json.with("sensitive", true) : json.with("value", json(value)));
     }
 }

@@ -1,10 +1,10 @@
 package io.althing.cli.stack;
 
-import com.google.gson.JsonObject;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.HasArguments;
+import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.format.hcl.Diagnostics;
@@ -39,15 +39,30 @@ public final class StackCommands {
 
     public static CommandLine of(Terminal terminal) {
         return CommandGroup.of(
-                new ShowPlan(terminal),
-                new ApplyCommand(terminal, false),
-                new ApplyCommand(terminal, true),
-                new ShowDrift(terminal),
-                new ImportObject(terminal),
-                new ShowOutput(terminal),
+                Subcommand.of(
+                        "plan",
+                        ShowPlan::new,
+                        "Show what an apply would change. It changes nothing and takes no lock."),
+                new ApplyCommand(false),
+                new ApplyCommand(true),
+                Subcommand.of(
+                        "drift",
+                        ShowDrift::new,
+                        "Show what has changed outside since the last apply, and exit with 1 if anything has."),
+                Subcommand.of(
+                        "import",
+                        ImportObject::new,
+                        "Add an existing object to the state, for a resource of the configuration."),
+                Subcommand.of("output", ShowOutput::new, "Show the outputs in the state. Sensitive ones are hidden."),
                 new ShowGraph(terminal),
-                new Recover(terminal),
-                new InstallProviderCommand(terminal));
+                Subcommand.of(
+                        "recover",
+                        Recover::new,
+                        "Save what an interrupted apply has done in the state, so that OpenTofu can go on."),
+                Subcommand.of(
+                        "install-provider",
+                        InstallProviderCommand::new,
+                        "Install Althing's provider for OpenTofu and Terraform."));
     }
 
     private static final class ShowPlan extends StackCommand {
@@ -55,14 +70,9 @@ public final class StackCommands {
         private boolean hasDetailedExitCode;
         private @Nullable Path file;
 
-        ShowPlan(Terminal terminal) {
-            super(terminal);
-        }
-
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
-            arguments.name("plan", "Show what an apply would change. It changes nothing and takes no lock.");
             stack.declareName(arguments);
             stack.declareProviders(arguments);
             stack.declareTargets(arguments);
@@ -89,15 +99,9 @@ public final class StackCommands {
     }
 
     private static final class ShowDrift extends StackCommand {
-        ShowDrift(Terminal terminal) {
-            super(terminal);
-        }
-
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
-            arguments.name(
-                    "drift", "Show what has changed outside since the last apply, and exit with 1 if anything has.");
             stack.declareName(arguments);
             stack.declareProviders(arguments);
         }
@@ -120,14 +124,9 @@ public final class StackCommands {
         private String address = "";
         private String id = "";
 
-        ImportObject(Terminal terminal) {
-            super(terminal);
-        }
-
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
-            arguments.name("import", "Add an existing object to the state, for a resource of the configuration.");
             arguments.parameter("ADDRESS", "such as random_id.suffix", value -> address = value);
             arguments.parameter("ID", "as the provider documents it for imports", value -> id = value);
             stack.declareName(arguments);
@@ -147,14 +146,9 @@ public final class StackCommands {
     private static final class ShowOutput extends StackCommand {
         private String raw = "";
 
-        ShowOutput(Terminal terminal) {
-            super(terminal);
-        }
-
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
-            arguments.name("output", "Show the outputs in the state. Sensitive ones are hidden.");
             stack.declareName(arguments);
             arguments.option(
                     "--raw",
@@ -170,7 +164,7 @@ public final class StackCommands {
                 printOutputs(state.outputs());
                 return;
             }
-            JsonObject output = state.outputs().get(raw);
+            var output = state.outputs().get(raw);
             if (output == null) {
                 throw CommandFailure.failed("there is no output '" + raw + "'; the state has "
                         + state.outputs().keySet());
@@ -216,15 +210,9 @@ public final class StackCommands {
     }
 
     private static final class Recover extends StackCommand {
-        Recover(Terminal terminal) {
-            super(terminal);
-        }
-
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
-            arguments.name(
-                    "recover", "Save what an interrupted apply has done in the state, so that OpenTofu can go on.");
             stack.declareName(arguments);
             stack.declareLock(arguments);
             stack.declareAssumption(arguments);

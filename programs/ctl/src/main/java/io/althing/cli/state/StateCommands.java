@@ -2,17 +2,15 @@ package io.althing.cli.state;
 
 import static io.althing.cli.state.StateFormat.cell;
 
-import com.google.gson.JsonObject;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandGroup;
+import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.ByteSize;
 import io.althing.cli.terminal.DurationText;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.InstantFormat;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
-import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.kv.Bytes;
 import io.althing.client.stack.StackAdmin;
@@ -25,91 +23,97 @@ import picocli.CommandLine;
 public final class StateCommands {
     private StateCommands() {}
 
-    public static CommandLine of(Terminal terminal) {
+    public static CommandLine of() {
         return CommandGroup.of(
-                new ListStates(terminal),
-                new Show(terminal),
-                new History(terminal),
-                new Diff(terminal),
-                new StateChangeCommands.Pull(terminal),
-                new StateChangeCommands.Push(terminal),
-                new StateChangeCommands.Restore(terminal),
-                new StateChangeCommands.Unlock(terminal),
-                new StateChangeCommands.Policy(terminal),
-                new StateChangeCommands.DiscardJournal(terminal),
-                new StateChangeCommands.Delete(terminal),
-                new StatePlanCommands.Run(terminal),
-                new StatePlanCommands.Drift(terminal),
-                new StatePlanCommands.Plans(terminal),
-                new StatePlanCommands.Review(terminal, true),
-                new StatePlanCommands.Review(terminal, false));
+                Subcommand.of("list", ListStates::new, "List the states, and who holds their locks since when."),
+                Subcommand.of(
+                        "show",
+                        Show::new,
+                        "Show a state's current version, its lock, the clients that wait, and its policy."),
+                Subcommand.of(
+                        "history",
+                        History::new,
+                        "Show the versions of a state, and what has happened to its lock, the newest first."),
+                Subcommand.of("diff", Diff::new, "Show how two versions of a state differ, without sensitive values."),
+                Subcommand.of(
+                        "pull",
+                        StateChangeCommands.Pull::new,
+                        "Print a state as it was written, with its sensitive values."),
+                Subcommand.of(
+                        "push",
+                        StateChangeCommands.Push::new,
+                        "Write a state from a file, under the lock. It needs the same lineage and a higher serial, unless"
+                                + " `state policy --allow-push` came before."),
+                Subcommand.of(
+                        "restore",
+                        StateChangeCommands.Restore::new,
+                        "Write an earlier version again, with the next serial. It changes no resource."),
+                Subcommand.of(
+                        "unlock",
+                        StateChangeCommands.Unlock::new,
+                        "Release the lock of a state by force. Later writes of its holder are refused."
+                                + " The audit log records it."),
+                Subcommand.of(
+                        "policy",
+                        StateChangeCommands.Policy::new,
+                        "Change when the locks of a state expire, and which writes it accepts."),
+                Subcommand.of(
+                        "discard-journal",
+                        StateChangeCommands.DiscardJournal::new,
+                        "Forget what an interrupted apply has done. Prefer `stack recover`, which keeps it."),
+                Subcommand.of(
+                        "delete",
+                        StateChangeCommands.Delete::new,
+                        "Delete a state with its history. It destroys no resource."),
+                Subcommand.of("run", StatePlanCommands.Run::new, "Show the steps of an apply, also while it runs."),
+                Subcommand.of(
+                        "drift",
+                        StatePlanCommands.Drift::new,
+                        "Show what an agent has found at its last check for drift."),
+                Subcommand.of(
+                        "plans",
+                        StatePlanCommands.Plans::new,
+                        "List the plans that were submitted for approval, or show one."),
+                Subcommand.of(
+                        "approve",
+                        () -> new StatePlanCommands.Review(true),
+                        "Approve a plan. The agent applies it unless the state or the drift changes first."),
+                Subcommand.of(
+                        "reject",
+                        () -> new StatePlanCommands.Review(false),
+                        "Reject a plan. The agent leaves this drift as it is."));
     }
 
     private static final class ListStates extends ClusterCommand {
-        private String prefix = "";
-        private boolean isLockedOnly;
-
-        ListStates(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("list", "List the states, and who holds their locks since when.");
-            arguments
-                    .parameter("PREFIX", "of the names", value -> prefix = value)
-                    .arity("0..1");
-            arguments.flag("--locked", "only those that are locked", value -> isLockedOnly = value);
-        }
+        private final Argument<String> prefix = optionalParameter("PREFIX", "of the names", "");
+        private final Argument<Boolean> isLockedOnly = flag("--locked", "only those that are locked");
 
         @Override
         protected void execute(Althing althing) {
-            List<StackSummary> stacks = althing.stackAdmin().list(prefix).await().stream()
-                    .filter(stack -> !isLockedOnly || stack.lock().isPresent())
+            List<StackSummary> stacks = althing.stackAdmin().list(prefix.get()).await().stream()
+                    .filter(stack -> !isLockedOnly.get() || stack.lock().isPresent())
                     .toList();
-            if (commonOptions.isStructured()) {
-                stacks.forEach(stack -> commonOptions.print(StateFormat.json(stack)));
-                return;
-            }
-            try (TextTable table =
-                    commonOptions.table("NAME", "SERIAL", "RESOURCES", "WRITTEN", "LOCKED BY", "WAITING", "NOTE")) {
-                for (StackSummary stack : stacks) {
-                    table.row(
-                            stack.name(),
-                            stack.state().map(state -> "" + state.serial()).orElse("-"),
-                            stack.state().map(state -> "" + state.resources()).orElse("-"),
-                            stack.state()
-                                    .map(state -> InstantFormat.of(state.time()))
-                                    .orElse("-"),
-                            stack.lock().map(StateFormat::describe).orElse("-"),
-                            "" + stack.waiting(),
-                            String.join("; ", StateFormat.remarks(stack)));
-                }
-            }
+            listing(stacks)
+                    .text("NAME", StackSummary::name)
+                    .column("SERIAL", stack -> stack.state().map(StackSummary.Version::serial))
+                    .column("RESOURCES", stack -> stack.state().map(StackSummary.Version::resources))
+                    .column("WRITTEN", stack -> stack.state().map(StackSummary.Version::time))
+                    .escaped(
+                            "LOCKED BY",
+                            stack -> stack.lock().map(StateFormat::describe).orElse("-"))
+                    .fields("waiting")
+                    .text("NOTE", stack -> String.join("; ", StateFormat.remarks(stack)))
+                    .print();
         }
     }
 
     private static final class Show extends StateCommand {
-        Show(Terminal terminal) {
-            super(terminal, "show", "Show a state's current version, its lock, the clients that wait, and its policy.");
-        }
-
         @Override
         protected void execute(Althing althing) {
-            StackDetails details = althing.stack(name).describe();
+            StackDetails details = althing.stack(name.get()).describe();
             StackSummary stack = details.summary();
             if (commonOptions.isStructured()) {
-                JsonObject json = StateFormat.json(stack);
-                json.add(
-                        "waiters",
-                        Json.object(
-                                        "all",
-                                        details.waiters().stream()
-                                                .map(StateFormat::json)
-                                                .toList())
-                                .get("all"));
-                commonOptions.print(json);
+                commonOptions.print(Json.from(stack).with("waiters", details.waiters()));
                 return;
             }
             line("state", stack.state().map(Show::describe).orElse("none yet"));
@@ -157,84 +161,47 @@ public final class StateCommands {
     }
 
     private static final class History extends StateCommand {
-        private int limit = 20;
-
-        History(Terminal terminal) {
-            super(
-                    terminal,
-                    "history",
-                    "Show the versions of a state, and what has happened to its lock, the newest first.");
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.option(
-                    "--limit",
-                    "N",
-                    "the most versions and events to show (default: 20)",
-                    Integer.class,
-                    value -> limit = Math.max(0, value));
-        }
+        private final Argument<Integer> limit =
+                option("--limit", "N", "the most versions and events to show (default: 20)", 20);
 
         @Override
         protected void execute(Althing althing) {
-            StackDetails details = althing.stack(name).describe();
-            var versions = details.versions().stream().limit(limit).toList();
-            var events = details.events().stream().limit(limit).toList();
-            if (commonOptions.isStructured()) {
-                versions.forEach(version -> commonOptions.print(StateFormat.json(version)));
-                events.forEach(event -> commonOptions.print(StateFormat.json(event)));
-                return;
+            StackDetails details = althing.stack(name.get()).describe();
+
+            listing(details.versions().stream().limit(Math.max(0, limit.get())))
+                    .fields("version", "time", "serial", "resources")
+                    .column("SIZE", version -> ByteSize.of(version.sizeBytes()))
+                    .escaped("BY", version -> StateFormat.client(version.who(), version.user()))
+                    .escaped(
+                            "OPERATION",
+                            version -> version.restoredFrom() == 0
+                                    ? StateFormat.operation(version.operation())
+                                    : "restore of version " + version.restoredFrom())
+                    .print();
+            if (!commonOptions.isStructured()) {
+                commonOptions.print("");
             }
-            try (TextTable table =
-                    commonOptions.table("VERSION", "TIME", "SERIAL", "RESOURCES", "SIZE", "BY", "OPERATION")) {
-                versions.forEach(version -> table.row(
-                        "" + version.number(),
-                        InstantFormat.of(version.time()),
-                        "" + version.serial(),
-                        "" + version.resources(),
-                        ByteSize.of(version.sizeBytes()),
-                        StateFormat.client(version.who(), version.user()),
-                        version.restoredFrom() == 0
-                                ? StateFormat.operation(version.operation())
-                                : "restore of version " + version.restoredFrom()));
-            }
-            commonOptions.print("");
-            try (TextTable table = commonOptions.table("TIME", "EVENT", "BY", "LOCK OF", "OPERATION", "DETAIL")) {
-                events.forEach(event -> table.row(
-                        InstantFormat.of(event.time()),
-                        StateFormat.word(event.kind()),
-                        cell(event.user()),
-                        cell(event.who()),
-                        StateFormat.operation(event.operation()),
-                        EscapedText.escaped(Bytes.of(event.detail()))));
-            }
+            listing(details.events().stream().limit(Math.max(0, limit.get())))
+                    .fields("time", "event")
+                    .column("BY", StackDetails.Event::user)
+                    .column("LOCK OF", StackDetails.Event::who)
+                    .escaped("OPERATION", event -> StateFormat.operation(event.operation()))
+                    .text("DETAIL", StackDetails.Event::detail)
+                    .print();
         }
     }
 
     private static final class Diff extends StateCommand {
-        private long from;
-        private long to;
-
-        Diff(Terminal terminal) {
-            super(terminal, "diff", "Show how two versions of a state differ, without sensitive values.");
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.option(
-                    "--from", "VERSION", "default: the version before --to", Long.class, value -> from = value);
-            arguments.option("--to", "VERSION", "default: the current version", Long.class, value -> to = value);
-        }
+        private final Argument<Long> from = option("--from", "VERSION", "default: the version before --to", 0L);
+        private final Argument<Long> to = option("--to", "VERSION", "default: the current version", 0L);
 
         @Override
         protected void execute(Althing althing) {
-            StackAdmin.Differences found =
-                    althing.stackAdmin().compare(name, from, to).await();
+            StackAdmin.Differences found = althing.stackAdmin()
+                    .compare(name.get(), from.get(), to.get())
+                    .await();
             if (commonOptions.isStructured()) {
-                commonOptions.print(Json.object("from", found.from(), "to", found.to(), "text", found.text()));
+                commonOptions.print(Json.from(found));
                 return;
             }
             commonOptions.print(

@@ -3,11 +3,11 @@ package io.althing.cli.state;
 import static io.althing.cli.state.StateFormat.cell;
 import static io.althing.cli.state.StateFormat.word;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.InstantFormat;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.kv.Bytes;
@@ -23,33 +23,21 @@ final class StatePlanCommands {
     private StatePlanCommands() {}
 
     static final class Run extends StateCommand {
-        private long number;
-
-        Run(Terminal terminal) {
-            super(terminal, "run", "Show the steps of an apply, also while it runs.");
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments
-                    .parameter("RUN", "its number (default: the last one)", Long.class, value -> number = value)
-                    .arity("0..1");
-        }
+        private final Argument<Long> number = optionalParameter("RUN", "its number (default: the last one)", 0L);
 
         @Override
         protected void execute(Althing althing) {
-            StackRun run = althing.stack(name).describe().runs().stream()
-                    .filter(each -> number == 0 || each.number() == number)
+            StackRun run = althing.stack(name.get()).describe().runs().stream()
+                    .filter(each -> number.get() == 0 || each.number() == number.get())
                     .findFirst()
                     .orElseThrow(() -> CommandFailure.failed(
                             "the stack " + name + " has no such run; it keeps the last 10 of `stack apply`"));
-            List<StackRun.Progress> steps = althing.stack(name).steps(run.number()).stream()
+            List<StackRun.Progress> steps = althing.stack(name.get()).steps(run.number()).stream()
                     .sorted(Comparator.comparing(StackRun.Progress::address))
                     .toList();
             if (commonOptions.isStructured()) {
-                commonOptions.print(StateFormat.json(run));
-                steps.forEach(step -> commonOptions.print(StateFormat.json(step)));
+                commonOptions.print(Json.from(run));
+                steps.forEach(step -> commonOptions.print(Json.from(step)));
                 return;
             }
             printText("run " + run.number() + " (" + run.operation() + ") by "
@@ -74,15 +62,11 @@ final class StatePlanCommands {
     }
 
     static final class Drift extends StateCommand {
-        Drift(Terminal terminal) {
-            super(terminal, "drift", "Show what an agent has found at its last check for drift.");
-        }
-
         @Override
         protected void execute(Althing althing) {
-            StackDrift drift = althing.stack(name).drift();
+            StackDrift drift = althing.stack(name.get()).drift();
             if (commonOptions.isStructured()) {
-                commonOptions.print(StateFormat.json(drift));
+                commonOptions.print(Json.from(drift));
                 return;
             }
             String check = "checked " + InstantFormat.of(drift.checked()) + " by " + cell(drift.agent());
@@ -104,39 +88,19 @@ final class StatePlanCommands {
     }
 
     static final class Plans extends StateCommand {
-        private long number;
-
-        Plans(Terminal terminal) {
-            super(terminal, "plans", "List the plans that were submitted for approval, or show one.");
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments
-                    .parameter("PLAN", "the number of the plan to show", Long.class, value -> number = value)
-                    .arity("0..1");
-        }
+        private final Argument<Long> number = optionalParameter("PLAN", "the number of the plan to show", 0L);
 
         @Override
         protected void execute(Althing althing) {
-            List<StackPlan> plans = number == 0
-                    ? althing.stack(name).describe().plans()
-                    : List.of(althing.stack(name).plan(number));
-            if (commonOptions.isStructured()) {
-                plans.forEach(plan -> commonOptions.print(StateFormat.json(plan)));
-                return;
-            }
-            try (TextTable table = commonOptions.table("PLAN", "STATUS", "TIME", "BY", "REVIEWER", "SUMMARY")) {
-                plans.forEach(plan -> table.row(
-                        "" + plan.number(),
-                        word(plan.status()),
-                        InstantFormat.of(plan.time()),
-                        cell(plan.user()),
-                        cell(plan.reviewer()),
-                        cell(plan.summary())));
-            }
-            if (number != 0) {
+            List<StackPlan> plans = number.get() == 0
+                    ? althing.stack(name.get()).describe().plans()
+                    : List.of(althing.stack(name.get()).plan(number.get()));
+            listing(plans)
+                    .fields("plan", "status", "time")
+                    .column("BY", StackPlan::user)
+                    .fields("reviewer", "summary")
+                    .print();
+            if (number.get() != 0 && !commonOptions.isStructured()) {
                 printText("\n" + plans.getFirst().text());
             }
         }
@@ -144,29 +108,19 @@ final class StatePlanCommands {
 
     static final class Review extends StateCommand {
         private final boolean approves;
-        private long number;
+        private final Argument<Long> number = parameter("PLAN", "one that `state plans` shows", Long.class);
 
-        Review(Terminal terminal, boolean approves) {
-            super(
-                    terminal,
-                    approves ? "approve" : "reject",
-                    approves
-                            ? "Approve a plan. The agent applies it unless the state or the drift changes first."
-                            : "Reject a plan. The agent leaves this drift as it is.");
+        Review(boolean approves) {
             this.approves = approves;
         }
 
         @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.parameter("PLAN", "one that `state plans` shows", Long.class, value -> number = value);
-        }
-
-        @Override
         protected void execute(Althing althing) {
-            althing.stackAdmin().reviewPlan(name, number, approves).await();
+            althing.stackAdmin().reviewPlan(name.get(), number.get(), approves).await();
             commonOptions.print(
-                    "plan " + number + " of " + name + " is " + (approves ? "approved" : "rejected"), "plan", number);
+                    "plan " + number + " of " + name + " is " + (approves ? "approved" : "rejected"),
+                    "plan",
+                    number.get());
         }
     }
 }

@@ -1,8 +1,10 @@
 package io.althing.cli.tasks;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.command.CommandGroup;
+import io.althing.cli.command.Subcommand;
+import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.tasks.TaskState;
 import java.util.List;
@@ -12,8 +14,10 @@ import picocli.CommandLine;
 public final class ActorCommands {
     private ActorCommands() {}
 
-    public static CommandLine of(Terminal terminal) {
-        return Arguments.commandLine(new ListActors(terminal)).addSubcommand(Arguments.commandLine(new Kill(terminal)));
+    public static CommandLine of() {
+        return CommandGroup.below(
+                new ListActors(),
+                Subcommand.of("kill", Kill::new, "End an actor for good. Its calls fail, and its name is free again."));
     }
 
     private static boolean isDead(TaskState.Actor actor) {
@@ -21,60 +25,37 @@ public final class ActorCommands {
     }
 
     private static final class ListActors extends PoolCommand {
-        private boolean withDead;
-
-        ListActors(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.flag("--all", "also the actors that have died last", value -> withDead = value);
-        }
+        private final Argument<Boolean> withDead = flag("--all", "also the actors that have died last");
 
         @Override
         protected void execute(Althing althing) {
             TaskState state = tasks(althing).state().await();
-            var list = new TaskListing();
-            state.actors().stream()
-                    .filter(actor -> withDead || !isDead(actor))
-                    .forEach(actor -> list.row()
-                            .cell("id", actor.id())
-                            .cell("job", actor.job())
-                            .cell("name", actor.name())
-                            .cell("class", actor.className())
-                            .cell("state", actor.phase())
-                            .cell("node", state.nameOfNode(actor.node()))
-                            .cell("incarnation", actor.incarnation())
-                            .cell("restarts", actor.restarts())
-                            .cell("resources", actor.resources())
-                            .cell("last_end", actor.reason())
-                            .detail("namespace", actor.namespace())
-                            .detail("detached", actor.isDetached()));
-            list.print(commonOptions, "there is no actor");
+            listing(state.actors().stream().filter(actor -> withDead.get() || !isDead(actor)))
+                    .json(actor -> Json.from(actor).with("node", state.nameOfNode(actor.node())))
+                    .fields(
+                            "id",
+                            "job",
+                            "name",
+                            "class",
+                            "state",
+                            "node",
+                            "incarnation",
+                            "restarts",
+                            "resources",
+                            "last_end")
+                    .printOr("there is no actor");
         }
     }
 
     private static final class Kill extends PoolCommand {
-        private String wanted = "";
-
-        Kill(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("kill", "End an actor for good. Its calls fail, and its name is free again.");
-            arguments.parameter("ACTOR", "its id or its name", value -> wanted = value);
-        }
+        private final Argument<String> wanted = parameter("ACTOR", "its id or its name");
 
         @Override
         protected void execute(Althing althing) {
             List<String> ids = tasks(althing).state().await().actors().stream()
-                    .filter(actor -> !isDead(actor) && !wanted.isEmpty())
-                    .filter(actor -> actor.id().equals(wanted) || actor.name().equals(wanted))
+                    .filter(actor -> !isDead(actor) && !wanted.get().isEmpty())
+                    .filter(actor ->
+                            actor.id().equals(wanted.get()) || actor.name().equals(wanted.get()))
                     .map(TaskState.Actor::id)
                     .toList();
             if (ids.size() != 1) {

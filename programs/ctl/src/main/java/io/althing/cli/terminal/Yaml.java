@@ -1,11 +1,6 @@
 package io.althing.cli.terminal;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import java.math.BigDecimal;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,35 +20,21 @@ public final class Yaml {
 
     private Yaml() {}
 
-    public static String of(JsonObject object) {
-        return new Dump(SETTINGS).dumpToString(plain(object)).stripTrailing();
+    public static String of(Json object) {
+        return new Dump(SETTINGS).dumpToString(plain(object.toMap())).stripTrailing();
     }
 
-    private static @Nullable Object plain(JsonElement element) {
-        return switch (element) {
-            case JsonObject object -> {
-                Map<String, @Nullable Object> map = new LinkedHashMap<>();
-                object.entrySet().forEach(each -> map.put(each.getKey(), plain(each.getValue())));
+    /// Converts decimal numbers to the types that YAML prints without a tag.
+    private static @Nullable Object plain(@Nullable Object value) {
+        return switch (value) {
+            case Map<?, ?> object -> {
+                Map<Object, @Nullable Object> map = new LinkedHashMap<>();
+                object.forEach((name, each) -> map.put(name, plain(each)));
                 yield map;
             }
-            case JsonArray array -> {
-                List<@Nullable Object> list = new ArrayList<>();
-                array.forEach(each -> list.add(plain(each)));
-                yield list;
-            }
-            case JsonPrimitive primitive -> plain(primitive);
-            default -> null;
+            case List<?> list -> list.stream().map(Yaml::plain).toList();
+            case BigDecimal number -> number.scale() <= 0 ? number.toBigIntegerExact() : number.doubleValue();
+            case null, default -> value;
         };
-    }
-
-    private static Object plain(JsonPrimitive primitive) {
-        if (primitive.isBoolean()) {
-            return primitive.getAsBoolean();
-        }
-        if (primitive.isString()) {
-            return primitive.getAsString();
-        }
-        BigDecimal number = primitive.getAsBigDecimal();
-        return number.scale() <= 0 ? number.toBigIntegerExact() : number.doubleValue();
     }
 }

@@ -1,11 +1,11 @@
 package io.althing.cli.zookeeper;
 
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.ConfirmOption;
 import io.althing.cli.command.HasArguments;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.admin.Znode;
 import io.althing.client.admin.Znodes;
@@ -31,14 +31,9 @@ final class ZnodeWriteCommands {
         private boolean isContainer;
         private int ttlSeconds;
 
-        Create(Terminal terminal) {
-            super(terminal);
-        }
-
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
-            arguments.name("create", "Create a node. It belongs to no session.");
             arguments.parameter(ZooKeeperCommands.PATH, value -> path = value);
             arguments
                     .parameter("DATA", "no data by default", value -> data = value)
@@ -86,77 +81,40 @@ final class ZnodeWriteCommands {
     }
 
     static final class Set extends ClusterCommand {
-        private String path = "";
-        private String data = "";
-        private final VersionOption versionOption = new VersionOption();
-
-        Set(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("set", "Replace the data of a node.");
-            arguments.parameter(ZooKeeperCommands.PATH, value -> path = value);
-            arguments.parameter("DATA", value -> data = value);
-            versionOption.declare(arguments);
-        }
+        private final Argument<String> path = parameter(ZooKeeperCommands.PATH);
+        private final Argument<String> data = parameter("DATA");
+        private final VersionOption versionOption = include(new VersionOption());
 
         @Override
         protected void execute(Althing althing) {
             Znode.Stat stat = althing.znodes()
-                    .set(path, commonOptions.bytes(data), versionOption.version)
+                    .set(path.get(), commonOptions.bytes(data.get()), versionOption.version)
                     .await();
             commonOptions.print("written as version " + stat.version(), "version", stat.version());
         }
     }
 
     static final class Rm extends ClusterCommand {
-        private String path = "";
-        private final VersionOption versionOption = new VersionOption();
-
-        Rm(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("rm", "Delete a node without children.");
-            arguments.parameter(ZooKeeperCommands.PATH, value -> path = value);
-            versionOption.declare(arguments);
-        }
+        private final Argument<String> path = parameter(ZooKeeperCommands.PATH);
+        private final VersionOption versionOption = include(new VersionOption());
 
         @Override
         protected void execute(Althing althing) {
-            althing.znodes().delete(List.of(path), versionOption.version).await();
+            althing.znodes().delete(List.of(path.get()), versionOption.version).await();
             commonOptions.print("deleted " + path, "deleted", 1);
         }
     }
 
     static final class Rmr extends ClusterCommand {
-        private String path = "";
-        private final ConfirmOption confirmOption = new ConfirmOption();
-
-        Rmr(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("rmr", "Delete a node and everything below it.");
-            arguments.parameter(ZooKeeperCommands.PATH, value -> path = value);
-            confirmOption.declare(arguments);
-        }
+        private final Argument<String> path = parameter(ZooKeeperCommands.PATH);
+        private final ConfirmOption confirmOption = include(new ConfirmOption());
 
         @Override
         protected void execute(Althing althing) {
-            if (path.equals("/")) {
+            if (path.get().equals("/")) {
                 throw CommandFailure.misused("the node / cannot be deleted");
             }
-            Znode top = althing.znodes().get(path).await();
+            Znode top = althing.znodes().get(path.get()).await();
             List<String> found = new ArrayList<>();
             addChildrenFirst(althing, top, found);
             commonOptions.confirm(

@@ -1,21 +1,17 @@
 package io.althing.cli.zookeeper;
 
-import com.google.gson.JsonObject;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
+import io.althing.cli.command.Subcommand;
 import io.althing.cli.migrate.zookeeper.ZooKeeperMigration;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.Terminal;
-import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.admin.Znode;
 import io.althing.client.admin.ZooKeeperSession;
 import io.althing.client.kv.Bytes;
-import java.util.Iterator;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /// Commands for the tree that ZooKeeper's clients see. Those that exist in ZooKeeper's own command
@@ -25,82 +21,49 @@ public final class ZooKeeperCommands {
 
     private ZooKeeperCommands() {}
 
-    public static CommandLine of(Terminal terminal) {
+    public static CommandLine of() {
         return CommandGroup.of(
-                new Ls(terminal),
-                new Get(terminal),
-                new Stat(terminal),
-                new ZnodeWriteCommands.Create(terminal),
-                new ZnodeWriteCommands.Set(terminal),
-                new ZnodeWriteCommands.Rm(terminal),
-                new ZnodeWriteCommands.Rmr(terminal),
-                new Sessions(terminal),
-                ZooKeeperMigration.asImport(terminal),
-                ZooKeeperMigration.asVerify(terminal));
+                Subcommand.of("ls", Ls::new, "Show the children of a node."),
+                Subcommand.of("get", Get::new, "Show the data of a node."),
+                Subcommand.of("stat", Stat::new, "Show the attributes of a node, with ZooKeeper's names."),
+                Subcommand.of("create", ZnodeWriteCommands.Create::new, "Create a node. It belongs to no session."),
+                Subcommand.of("set", ZnodeWriteCommands.Set::new, "Replace the data of a node."),
+                Subcommand.of("rm", ZnodeWriteCommands.Rm::new, "Delete a node without children."),
+                Subcommand.of("rmr", ZnodeWriteCommands.Rmr::new, "Delete a node and everything below it."),
+                Subcommand.of("sessions", Sessions::new, "Show the sessions of ZooKeeper's clients."),
+                ZooKeeperMigration.asImport(),
+                ZooKeeperMigration.asVerify());
     }
 
     private static final class Ls extends ClusterCommand {
-        private String path = "/";
-
-        Ls(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("ls", "Show the children of a node.");
-            arguments.parameter(PATH, "/ by default", value -> path = value).arity("0..1");
-        }
+        private final Argument<String> path = optionalParameter(PATH, "/ by default", "/");
 
         @Override
         protected void execute(Althing althing) {
-            try (Stream<Znode> children = althing.znodes().children(path, true)) {
-                if (commonOptions.isStructured()) {
-                    children.forEach(each -> commonOptions.print(ZnodeFormat.stat(each)));
-                    return;
-                }
-                Iterator<Znode> each = children.iterator();
-                if (!each.hasNext()) {
-                    commonOptions.printNote(path + " has no children");
-                    return;
-                }
-                try (TextTable textTable = commonOptions.table("NAME", "CHILDREN", "BYTES", "VERSION", "MODIFIED")) {
-                    each.forEachRemaining(child -> textTable.row(ZnodeFormat.cells(child)));
-                }
-            }
+            listing(althing.znodes().children(path.get(), true))
+                    .column("NAME", ZnodeFormat::name)
+                    .column("CHILDREN", node -> node.stat().childCount())
+                    .column("BYTES", node -> node.stat().dataLength())
+                    .fields("version")
+                    .column("MODIFIED", node -> node.stat().modified())
+                    .printOr(path + " has no children");
         }
     }
 
     private static final class Get extends ClusterCommand {
-        private String path = "";
-        private boolean isRaw;
-
-        Get(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("get", "Show the data of a node.");
-            arguments.parameter(PATH, value -> path = value);
-            arguments.flag("--raw", "write only the unchanged bytes of the data", value -> isRaw = value);
-        }
+        private final Argument<String> path = parameter(PATH);
+        private final Argument<Boolean> isRaw = flag("--raw", "write only the unchanged bytes of the data");
 
         @Override
         protected void execute(Althing althing) {
-            if (isRaw && commonOptions.isStructured()) {
+            if (isRaw.get() && commonOptions.isStructured()) {
                 throw CommandFailure.misused("--raw writes only the data: omit -o");
             }
-            Znode node = althing.znodes().get(path).await();
+            Znode node = althing.znodes().get(path.get()).await();
             byte[] data = node.data().orElse(Bytes.EMPTY).toArray();
             if (commonOptions.isStructured()) {
-                JsonObject out = ZnodeFormat.stat(node);
-                node.data().ifPresent(bytes -> Json.add(out, "data", bytes));
-                out.add("acl", ZnodeFormat.acl(node));
-                commonOptions.print(out);
-            } else if (isRaw) {
+                commonOptions.print(Json.from(node).with("data", node.data()).with("acl", node.acl()));
+            } else if (isRaw.get()) {
                 commonOptions.terminal().out().write(data, 0, data.length);
             } else if (node.data().isEmpty()) {
                 commonOptions.printNote(path + " has no data");
@@ -111,70 +74,23 @@ public final class ZooKeeperCommands {
     }
 
     private static final class Stat extends ClusterCommand {
-        private String path = "";
-
-        Stat(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("stat", "Show the attributes of a node, with ZooKeeper's names.");
-            arguments.parameter(PATH, value -> path = value);
-        }
+        private final Argument<String> path = parameter(PATH);
 
         @Override
         protected void execute(Althing althing) {
-            Znode node = althing.znodes().get(path).await();
-            if (commonOptions.isStructured()) {
-                commonOptions.print(ZnodeFormat.stat(node));
-            } else {
-                ZnodeFormat.lines(node).forEach(commonOptions::print);
-            }
+            Znode node = althing.znodes().get(path.get()).await();
+            commonOptions.print(String.join("\n", ZnodeFormat.lines(node)), Json.from(node));
         }
     }
 
     private static final class Sessions extends ClusterCommand {
-        Sessions(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("sessions", "Show the sessions of ZooKeeper's clients.");
-        }
-
         @Override
         protected void execute(Althing althing) {
-            try (Stream<ZooKeeperSession> sessions = althing.znodes().sessions()) {
-                if (commonOptions.isStructured()) {
-                    sessions.forEach(each -> commonOptions.print(json(each)));
-                    return;
-                }
-                try (TextTable textTable = commonOptions.table("SESSION", "CLIENT", "TIMEOUT", "EPHEMERAL NODES")) {
-                    sessions.forEach(each -> textTable.row(
-                            ZnodeFormat.hexadecimal(each.id()),
-                            EscapedText.cell(each.client()),
-                            each.timeout().toMillis() + " ms",
-                            String.valueOf(each.ephemeralsTotal())));
-                }
-            }
-        }
-
-        private static JsonObject json(ZooKeeperSession session) {
-            return Json.object(
-                    "session",
-                    ZnodeFormat.hexadecimal(session.id()),
-                    "client",
-                    session.client(),
-                    "timeoutMillis",
-                    session.timeout().toMillis(),
-                    "ephemerals",
-                    session.ephemerals(),
-                    "ephemeralsTotal",
-                    session.ephemeralsTotal());
+            listing(althing.znodes().sessions())
+                    .fields("session", "client")
+                    .column("TIMEOUT", each -> each.timeout().toMillis() + " ms")
+                    .column("EPHEMERAL NODES", ZooKeeperSession::ephemeralsTotal)
+                    .print();
         }
     }
 }

@@ -2,7 +2,6 @@ package io.althing.cli.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
 import io.althing.cli.diagnostics.chinese.ChineseFindings;
 import io.althing.client.admin.MemberStatus;
 import java.io.IOException;
@@ -53,7 +52,7 @@ class ClusterDiagnosisTest {
                 Optional.of(status),
                 "",
                 MetricsSample.read(metrics),
-                Optional.of(new JsonObject()),
+                true,
                 clockMillis,
                 4);
     }
@@ -205,7 +204,7 @@ class ClusterDiagnosisTest {
         assertOnly(Finding.Grade.WARNING, "disk", "very slow", withMetrics(lag, slow));
 
         MetricsSample full = MetricsSample.read("althing_disk_state{state=\"full\"} 1");
-        var withdrawn = new MemberReport("m3", "-", Optional.empty(), "closed", full, Optional.empty(), 0, 0);
+        var withdrawn = new MemberReport("m3", "-", Optional.empty(), "closed", full, false, 0, 0);
         assertOnly(
                 Finding.Grade.FAILED,
                 "disk",
@@ -303,7 +302,7 @@ class ClusterDiagnosisTest {
     @Test
     void anUnreachableMemberIsNamed() {
         MemberReport silent =
-                new MemberReport("m3", "x:1", Optional.empty(), "refused", MetricsSample.NONE, Optional.empty(), 0, 0);
+                new MemberReport("m3", "x:1", Optional.empty(), "refused", MetricsSample.NONE, false, 0, 0);
         assertOnly(
                 Finding.Grade.FAILED,
                 "answers",
@@ -669,9 +668,8 @@ class ClusterDiagnosisTest {
     @Test
     void clocksThatWereNotAllMeasuredAreNotOk() {
         MetricsSample metrics = MetricsSample.read(HEALTHY);
-        var unmeasured = new MemberReport("m3", "-", Optional.of(healthy(3)), "", metrics, Optional.empty(), 0, 0);
-        var vague = new MemberReport(
-                "m3", "-", Optional.of(healthy(3)), "", metrics, Optional.of(new JsonObject()), 6000, 14_000);
+        var unmeasured = new MemberReport("m3", "-", Optional.of(healthy(3)), "", metrics, false, 0, 0);
+        var vague = new MemberReport("m3", "-", Optional.of(healthy(3)), "", metrics, true, 6000, 14_000);
 
         assertOnly(Finding.Grade.UNKNOWN, "clocks", "m3", findings(report(1), report(2), unmeasured));
         assertOnly(Finding.Grade.UNKNOWN, "clocks", "m3", findings(report(1), report(2), vague));

@@ -72,7 +72,7 @@ class ImportReaderTest {
             {"{\"key\":7,\"value\":\"b\"}", "line 2: the object has neither a text \"key\""},
             {"{\"key\":\"\",\"value\":\"b\"}", "line 2: the key is empty"},
             {"{\"key\":\"b\",\"valueBase64\":\"??\"}", "line 2: \"valueBase64\" is not valid base64"},
-            {"{\"key\":\"\\ud800\",\"value\":\"b\"}", "line 2: invalid JSON object (Unpaired surrogate"},
+            {"{\"key\":\"\\ud800\",\"value\":\"b\"}", "line 2: \"key\" contains an incomplete surrogate"},
             {
                 "{\"key\":\"b\",\"value\":\"2\"} {\"key\":\"c\",\"value\":\"3\"}",
                 "line 2: unexpected text after an object"

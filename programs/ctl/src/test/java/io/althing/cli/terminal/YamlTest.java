@@ -2,8 +2,6 @@ package io.althing.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonParser;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -14,9 +12,12 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 class YamlTest {
     @Test
     void yamlCanBeParsedWithoutLoss() {
-        JsonArray list = JsonParser.parseString("[{\"a\":1},2.5,null,\"true\"]").getAsJsonArray();
-        String text = Yaml.of(Json.object(
-                "text", "no: 'yaml'\n# line two", "number", Long.MAX_VALUE, "yes", true, "list", list, "empty", ""));
+        var list = JsonInput.parse("[{\"a\":1},2.5,null,\"true\"]");
+        String text = Yaml.of(Json.of("text", "no: 'yaml'\n# line two")
+                .with("number", Long.MAX_VALUE)
+                .with("yes", true)
+                .with("list", list)
+                .with("empty", ""));
         Object read = new Load(LoadSettings.builder().build()).loadFromString(text);
         assertThat(read)
                 .isEqualTo(Map.of(
@@ -34,7 +35,7 @@ class YamlTest {
 
     @Test
     void blockStyleIsUsed() {
-        assertThat(Yaml.of(Json.object("name", "m1", "urls", List.of("http://a:1", "http://b:2"))))
+        assertThat(Yaml.of(Json.of("name", "m1").with("urls", List.of("http://a:1", "http://b:2"))))
                 .isEqualTo("---\nname: m1\nurls:\n- http://a:1\n- http://b:2");
     }
 }

@@ -10,8 +10,6 @@ import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.ProgressLine;
 import io.althing.cli.terminal.ReplacedFiles;
-import io.althing.cli.terminal.Terminal;
-import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.error.AlthingException;
 import java.io.Closeable;
@@ -56,9 +54,7 @@ public abstract class MigrateCommand extends ClusterCommand {
     ///     `HOST:PORT`; empty if the command reads only files
     /// @param fileDescription the help text that says which files the command reads
     /// @param description the help text that says which data the command copies
-    protected MigrateCommand(
-            Terminal terminal, String system, String addressLabel, String fileDescription, String description) {
-        super(terminal);
+    protected MigrateCommand(String system, String addressLabel, String fileDescription, String description) {
         this.system = system;
         this.addressLabel = addressLabel;
         this.fileDescription = fileDescription;
@@ -278,10 +274,7 @@ public abstract class MigrateCommand extends ClusterCommand {
                 done + "all " + total
                         + (inventory.leftOut() == 0 ? " items of the source" : " items that can be copied")
                         + " are equal in the cluster",
-                "written",
-                written,
-                "compared",
-                total);
+                Json.of("written", written).with("compared", total));
         requireComplete(inventory);
     }
 
@@ -304,23 +297,15 @@ public abstract class MigrateCommand extends ClusterCommand {
     }
 
     private void print(List<Pass<?>> runs, Inventory inventory) {
-        if (commonOptions.isStructured()) {
-            runs.forEach(run -> commonOptions.print(Json.object(
-                    "kind", run.kind(),
-                    "inSource", run.total(),
-                    "missing", run.count(Match.MISSING),
-                    "equal", run.count(Match.EQUAL),
-                    "different", run.count(Match.DIFFERENT))));
-        } else {
-            try (TextTable table = commonOptions.table("DATA", "IN SOURCE", "MISSING", "EQUAL", "DIFFERENT")) {
-                runs.forEach(run -> table.row(
-                        run.kind(),
-                        Long.toString(run.total()),
-                        Long.toString(run.count(Match.MISSING)),
-                        Long.toString(run.count(Match.EQUAL)),
-                        Long.toString(run.count(Match.DIFFERENT))));
-            }
-        }
+        listing(runs)
+                .json(run -> Json.of("kind", run.kind())
+                        .with("inSource", run.total())
+                        .with("missing", run.count(Match.MISSING))
+                        .with("equal", run.count(Match.EQUAL))
+                        .with("different", run.count(Match.DIFFERENT)))
+                .column("DATA", Pass::kind)
+                .fields("inSource", "missing", "equal", "different")
+                .print();
         inventory.omissions().forEach(this::print);
     }
 
@@ -330,13 +315,9 @@ public abstract class MigrateCommand extends ClusterCommand {
         String counted = omission.count() == 0 ? "" : " (" + omission.count() + ": " + names + more + ")";
         commonOptions.print(
                 "does not carry over: " + omission.kind() + counted + ": " + omission.advice(),
-                "omitted",
-                omission.kind(),
-                "count",
-                omission.count(),
-                "examples",
-                omission.examples(),
-                "advice",
-                omission.advice());
+                Json.of("omitted", omission.kind())
+                        .with("count", omission.count())
+                        .with("examples", omission.examples())
+                        .with("advice", omission.advice()));
     }
 }

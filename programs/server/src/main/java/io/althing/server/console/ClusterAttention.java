@@ -93,7 +93,7 @@ final class ClusterAttention {
                 Optional.of(status(status, metrics)),
                 "",
                 metrics,
-                Optional.of(status),
+                true,
                 status.get("nowMillis").getAsLong() - askedMillis,
                 tookMillis + 2);
     }

@@ -40,9 +40,9 @@ public final class FileCommands {
     ///     because `ctl.jar` must be able to list these commands without the server's libraries.
     public static List<Subcommand> commands(Supplier<ServeFlagParser> serveFlagParser, Terminal terminal) {
         return List.of(
-                Subcommand.of("team export", () -> new TeamDataCommand(terminal, TeamDataCommand.Kind.EXPORT)),
-                Subcommand.of("team restore", () -> new TeamDataCommand(terminal, TeamDataCommand.Kind.RESTORE)),
-                Subcommand.of("team delete-data", () -> new TeamDataCommand(terminal, TeamDataCommand.Kind.DELETE)),
+                Subcommand.of("team export", () -> new TeamDataCommand(TeamDataCommand.Kind.EXPORT)),
+                Subcommand.of("team restore", () -> new TeamDataCommand(TeamDataCommand.Kind.RESTORE)),
+                Subcommand.of("team delete-data", () -> new TeamDataCommand(TeamDataCommand.Kind.DELETE)),
                 Subcommand.of(
                         "init",
                         () -> InitCommand.of(terminal),
@@ -54,7 +54,10 @@ public final class FileCommands {
                 Subcommand.of(
                         "snapshot",
                         () -> CommandGroup.of(
-                                new SnapshotSaveCommand(terminal),
+                                Subcommand.of(
+                                        "save",
+                                        SnapshotSaveCommand::new,
+                                        "Save a snapshot of one member. It is encrypted if the member has a master key."),
                                 SnapshotRestoreCommand.of(serveFlagParser.get(), terminal),
                                 new SnapshotStatusCommand(terminal),
                                 SnapshotDecryptCommand.of(terminal)),

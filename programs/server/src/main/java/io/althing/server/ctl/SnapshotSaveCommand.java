@@ -1,12 +1,11 @@
 package io.althing.server.ctl;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.terminal.ByteSize;
+import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.ProgressLine;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.admin.Snapshot;
 import io.althing.protocol.etcd.snapshot.EncryptedSnapshot;
@@ -22,24 +21,11 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
-import java.util.concurrent.Callable;
 
 /// The command `snapshot save`. It downloads a snapshot from one member into a temporary file, and
 /// renames the file once it is complete and its hash is correct.
-final class SnapshotSaveCommand implements Callable<Integer>, HasArguments {
-    private final CommonOptions commonOptions;
-    private Path file = Path.of("");
-
-    SnapshotSaveCommand(Terminal terminal) {
-        this.commonOptions = new CommonOptions(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        arguments.name("save", "Save a snapshot of one member. It is encrypted if the member has a master key.");
-        commonOptions.declare(arguments);
-        arguments.parameter("FILE", "", Path.class, value -> file = value);
-    }
+final class SnapshotSaveCommand extends Command {
+    private final Argument<Path> file = parameter("FILE", "", Path.class);
 
     @Override
     public Integer call() {
@@ -56,19 +42,19 @@ final class SnapshotSaveCommand implements Callable<Integer>, HasArguments {
     }
 
     private void save(Althing althing) throws IOException {
-        Path part = file.resolveSibling(file.getFileName() + ".part");
+        Path part = file.get().resolveSibling(file.get().getFileName() + ".part");
         try {
             receive(althing, part);
             SnapshotFile.verify(part);
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(part, file.get(), StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(part);
         }
-        if (EncryptedSnapshot.isEncrypted(file)) {
-            EncryptedSnapshot snapshot = EncryptedSnapshot.of(file);
-            print(snapshot.revision(), Files.size(file), snapshot.masterKey());
+        if (EncryptedSnapshot.isEncrypted(file.get())) {
+            EncryptedSnapshot snapshot = EncryptedSnapshot.of(file.get());
+            print(snapshot.revision(), Files.size(file.get()), snapshot.masterKey());
         } else {
-            SnapshotSummary summary = SnapshotSummary.of(file);
+            SnapshotSummary summary = SnapshotSummary.of(file.get());
             print(summary.revision(), summary.totalBytes(), "");
         }
     }
@@ -80,14 +66,10 @@ final class SnapshotSaveCommand implements Callable<Integer>, HasArguments {
                         + (masterKey.isEmpty()
                                 ? ", not encrypted, because the member has no master key"
                                 : ", encrypted with the master key " + masterKey),
-                "file",
-                file.toString(),
-                "revision",
-                revision,
-                "totalSize",
-                sizeBytes,
-                "masterKey",
-                masterKey);
+                Json.of("file", file.get().toString())
+                        .with("revision", revision)
+                        .with("totalSize", sizeBytes)
+                        .with("masterKey", masterKey));
     }
 
     private void receive(Althing althing, Path part) throws IOException {

@@ -1,6 +1,5 @@
 package io.althing.server.ctl;
 
-import com.google.gson.JsonObject;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.HasArguments;
@@ -95,18 +94,13 @@ final class SnapshotStatusCommand implements Callable<Integer>, HasArguments {
         }
     }
 
-    private static JsonObject json(SnapshotSummary summary) {
-        JsonObject json = Json.object(
-                "hash",
-                Integer.toUnsignedLong(summary.hash()),
-                "revision",
-                summary.revision(),
-                "totalKey",
-                summary.totalKeys(),
-                "totalSize",
-                summary.totalBytes());
+    private static Json json(SnapshotSummary summary) {
+        Json json = Json.of("hash", Integer.toUnsignedLong(summary.hash()))
+                .with("revision", summary.revision())
+                .with("totalKey", summary.totalKeys())
+                .with("totalSize", summary.totalBytes());
         if (!summary.version().isEmpty()) {
-            json.addProperty("version", summary.version());
+            json.with("version", summary.version());
         }
         return json;
     }

@@ -8,6 +8,7 @@ import io.althing.backup.RestoredStore;
 import io.althing.backup.storage.BackupStorage;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommonOptions;
+import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.ReplacedFiles;
 import io.althing.client.Althing;
 import io.althing.client.limits.Teams;
@@ -98,12 +99,7 @@ final class TeamData {
                     .toList();
             output.print(
                     summary + notes.stream().map(note -> "\nLeft out " + note).collect(Collectors.joining()),
-                    "team",
-                    team,
-                    "rows",
-                    rows,
-                    "leftOut",
-                    notes);
+                    Json.of("team", team).with("rows", rows).with("leftOut", notes));
         } catch (IOException e) {
             throw CommandFailure.failed(FileErrors.explain(e));
         } catch (IllegalArgumentException | EngineFailure e) {

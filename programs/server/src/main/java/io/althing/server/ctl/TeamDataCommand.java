@@ -4,7 +4,6 @@ import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.ConfirmOption;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +12,6 @@ import java.util.TreeMap;
 /// The commands `team export`, `team restore` and `team delete-data`. This class only declares
 /// their arguments, because `ctl.jar` must be able to list them without the server's libraries.
 final class TeamDataCommand extends ClusterCommand {
-
     enum Kind {
         EXPORT,
         RESTORE,
@@ -25,10 +23,8 @@ final class TeamDataCommand extends ClusterCommand {
     private final Map<String, String> flags = new TreeMap<>();
     private String team = "";
 
-    TeamDataCommand(Terminal terminal, Kind kind) {
-        super(terminal);
+    TeamDataCommand(Kind kind) {
         this.kind = kind;
-        flags.put("secret-keys", terminal.variable("ALTHING_SECRET_KEYS"));
     }
 
     @Override
@@ -85,6 +81,7 @@ final class TeamDataCommand extends ClusterCommand {
 
     @Override
     protected void execute(Althing althing) {
+        flags.putIfAbsent("secret-keys", commonOptions.terminal().variable("ALTHING_SECRET_KEYS"));
         flags.values().removeIf(value -> value == null || value.isEmpty());
         if (!flags.containsKey("from") && (flags.containsKey("at") || flags.containsKey("revision"))) {
             throw CommandFailure.misused(

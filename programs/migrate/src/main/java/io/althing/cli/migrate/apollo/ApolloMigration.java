@@ -14,7 +14,6 @@ import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.JsonServer;
 import io.althing.cli.migrate.MigrateCommand;
 import io.althing.cli.migrate.TargetPort;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,9 +32,8 @@ public final class ApolloMigration extends MigrateCommand {
     private String environment = "";
     private boolean isOnlyKeys;
 
-    public ApolloMigration(Terminal terminal) {
+    public ApolloMigration() {
         super(
-                terminal,
                 "apollo",
                 "URL",
                 "a ZIP file that Apollo's portal has exported",

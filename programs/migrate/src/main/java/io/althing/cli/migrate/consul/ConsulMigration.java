@@ -10,7 +10,6 @@ import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.JsonServer;
 import io.althing.cli.migrate.MigrateCommand;
 import io.althing.cli.migrate.TargetPort;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import java.io.IOException;
 import java.net.URI;
@@ -27,9 +26,8 @@ public final class ConsulMigration extends MigrateCommand {
     private final PermanenceOption permanence = new PermanenceOption();
     private boolean isWithoutAcls;
 
-    public ConsulMigration(Terminal terminal) {
+    public ConsulMigration() {
         super(
-                terminal,
                 "consul",
                 "URL",
                 "a file of `consul snapshot save` or `consul kv export`",

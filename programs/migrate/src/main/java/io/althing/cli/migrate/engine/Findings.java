@@ -2,6 +2,7 @@ package io.althing.cli.migrate.engine;
 
 import io.althing.cli.command.CommonOptions;
 import io.althing.cli.terminal.EscapedText;
+import io.althing.cli.terminal.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,14 +53,10 @@ public final class Findings {
                     : " (" + count + ": " + String.join(", ", some) + (count > some.size() ? ", ...)" : ")");
             options.print(
                     level + ": " + each.getKey() + counted,
-                    "level",
-                    level,
-                    "text",
-                    each.getKey(),
-                    "count",
-                    count,
-                    "examples",
-                    some);
+                    Json.of("level", level)
+                            .with("text", each.getKey())
+                            .with("count", count)
+                            .with("examples", some));
         });
     }
 }

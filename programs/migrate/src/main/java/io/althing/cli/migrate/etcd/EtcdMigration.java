@@ -7,7 +7,6 @@ import io.althing.cli.importer.ImportFormatException;
 import io.althing.cli.importer.ImportReader;
 import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.MigrateCommand;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.admin.Snapshot;
 import io.althing.client.error.AlthingException;
@@ -31,9 +30,8 @@ public final class EtcdMigration extends MigrateCommand {
     private String prefix = "";
     private final EtcdConnector running = new EtcdConnector();
 
-    public EtcdMigration(Terminal terminal) {
+    public EtcdMigration() {
         super(
-                terminal,
                 "etcd",
                 "URL",
                 "a file of `etcdctl snapshot save`, or of `etcdctl get --prefix -w json`",

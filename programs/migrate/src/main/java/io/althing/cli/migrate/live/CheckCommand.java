@@ -3,15 +3,14 @@ package io.althing.cli.migrate.live;
 import io.althing.api.v1.Migration;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.migrate.engine.Findings;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// The command `migrate check`.
 final class CheckCommand extends SourceCommand {
-    CheckCommand(Terminal terminal, SourceKind system) {
-        super(terminal, system, "Show what a running " + system.kind() + " uses that would not work here.");
+    CheckCommand(SourceKind system) {
+        super(system, "Show what a running " + system.kind() + " uses that would not work here.");
     }
 
     @Override

@@ -3,10 +3,9 @@ package io.althing.cli.migrate.live;
 import io.althing.api.v1.FinishMigrationRequest;
 import io.althing.api.v1.Migration;
 import io.althing.api.v1.MigrationProgress;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.migration.Migrations;
 import java.io.IOException;
@@ -14,30 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The command `migrate finish`.
 final class FinishCommand extends ClusterCommand {
-    private String name = "";
-    private boolean isForced;
-    private boolean mayLeaveSourceClosed;
-
-    FinishCommand(Terminal terminal) {
-        super(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        arguments.name("finish", "End a migration: changes no longer flow back, and the follower exits.");
-        arguments
-                .parameter("NAME", "the migration; not needed if there is only one", value -> name = value)
-                .arity("0..1");
-        arguments.flag(
-                "--force",
-                "also before the switch, with stand-ins, or after writes to the source that the cluster lacks",
-                value -> isForced = value);
-        arguments.flag(
-                "--leave-source-closed",
-                "with --force: also after an interrupted switch, although nothing will make the source writable again",
-                value -> mayLeaveSourceClosed = value);
-    }
+    private final Argument<String> name =
+            optionalParameter("NAME", "the migration; not needed if there is only one", "");
+    private final Argument<Boolean> isForced = flag(
+            "--force", "also before the switch, with stand-ins, or after writes to the source that the cluster lacks");
+    private final Argument<Boolean> mayLeaveSourceClosed = flag(
+            "--leave-source-closed",
+            "with --force: also after an interrupted switch, although nothing will make the source writable again");
 
     /// Returns why the migration cannot end without `--force`, as far as the follower's last report
     /// shows it; otherwise null.
@@ -81,21 +63,21 @@ final class FinishCommand extends ClusterCommand {
     protected void execute(Althing althing) throws IOException {
         Migration migration = MigrationStatus.awaitEndOf(
                 althing.migrations(),
-                MoveCommand.select(althing.migrations(), name),
-                current -> !isForced
+                MoveCommand.select(althing.migrations(), name.get()),
+                current -> !isForced.get()
                         && current.getProgress().getComparing()
                         && current.getMove() != Migration.Move.ROLLBACK,
                 () -> commonOptions.printNote("waiting until the follower has compared both sides"));
         boolean isOfServices = MigrationStatus.isOfServices(migration);
-        if (MigrationStatus.isClosedOnBothSides(migration) && !(isForced && mayLeaveSourceClosed)) {
+        if (MigrationStatus.isClosedOnBothSides(migration) && !(isForced.get() && mayLeaveSourceClosed.get())) {
             throw CommandFailure.failed("the source is closed for a switch that has not ended, and only a follower can"
                     + " open it again: run `ctl migrate follow " + migration.getKind() + "`. If the source is gone for"
                     + " good, give --force --leave-source-closed, and risk the loss of its last changes");
         }
-        if (!isForced && obstacle(migration) instanceof String obstacle) {
+        if (!isForced.get() && obstacle(migration) instanceof String obstacle) {
             throw CommandFailure.failed(obstacle);
         }
-        Migration last = finish(althing.migrations(), migration.getName(), isForced);
+        Migration last = finish(althing.migrations(), migration.getName(), isForced.get());
         String state = stateOfSource(last.getProgress());
         commonOptions.print(
                 "finished " + last.getName()

@@ -9,7 +9,6 @@ import io.althing.cli.migrate.engine.Follower;
 import io.althing.cli.migrate.engine.Ledger;
 import io.althing.cli.migrate.engine.MigrationSource;
 import io.althing.cli.migrate.engine.Transfer;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import java.io.IOException;
 import java.util.UUID;
@@ -22,8 +21,8 @@ final class FollowCommand extends SourceCommand {
     private long clusterId;
     private long firstRevision;
 
-    FollowCommand(Terminal terminal, SourceKind system) {
-        super(terminal, system, "Copy a running " + system.kind() + " and its changes, until `migrate finish`.");
+    FollowCommand(SourceKind system) {
+        super(system, "Copy a running " + system.kind() + " and its changes, until `migrate finish`.");
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.althing.cli.migrate.live;
 
 import io.althing.cli.command.CommandGroup;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.command.Subcommand;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -14,29 +14,42 @@ public final class LiveCommands {
     /// Returns the commands, each a [HasArguments] or a [CommandLine].
     ///
     /// @param systems creates the kinds of source, each time as new objects
-    public static List<Object> of(Terminal terminal, Supplier<List<SourceKind>> systems) {
+    public static List<Object> of(Supplier<List<SourceKind>> systems) {
         return List.of(
                 group(
                         "check",
                         "Show what a running system uses that would not work here.",
                         systems,
-                        each -> new CheckCommand(terminal, each)),
+                        each -> new CheckCommand(each)),
                 group(
                         "follow",
                         "Copy a running system, and then its changes.",
                         systems,
-                        each -> new FollowCommand(terminal, each)),
+                        each -> new FollowCommand(each)),
                 group(
                         "verify",
                         "Compare both sides of a migration while they run.",
                         systems,
-                        each -> new LiveVerifyCommand(terminal, each)),
-                new MoveCommand(terminal, true),
-                new MoveCommand(terminal, false),
-                new ResumeCommand(terminal),
-                new ReplacedItems(terminal),
-                new FinishCommand(terminal),
-                new MigrationStatus(terminal));
+                        each -> new LiveVerifyCommand(each)),
+                new MoveCommand(true),
+                new MoveCommand(false),
+                Subcommand.of(
+                        "resume",
+                        ResumeCommand::new,
+                        "Continue a migration that has stopped because one side has gone back in time."),
+                Subcommand.of(
+                        "recover",
+                        ReplacedItems::new,
+                        "List the items that a follower has replaced, or write them into the cluster.",
+                        "The follower keeps them for 30 days in ~/.local/state/althing/replaced, or below $XDG_STATE_HOME."),
+                Subcommand.of(
+                        "finish",
+                        FinishCommand::new,
+                        "End a migration: changes no longer flow back, and the follower exits."),
+                Subcommand.of(
+                        "status",
+                        MigrationStatus::new,
+                        "Show the phase, the lag and the differences of each live migration."));
     }
 
     private static CommandLine group(

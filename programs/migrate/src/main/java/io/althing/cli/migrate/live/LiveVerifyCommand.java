@@ -6,7 +6,7 @@ import io.althing.api.v1.RecordMigrationComparisonRequest;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.migrate.engine.Waits;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,8 +21,8 @@ final class LiveVerifyCommand extends SourceCommand {
 
     private int settleSeconds = 15;
 
-    LiveVerifyCommand(Terminal terminal, SourceKind system) {
-        super(terminal, system, "Compare a running " + system.kind() + " with the cluster, and name each difference.");
+    LiveVerifyCommand(SourceKind system) {
+        super(system, "Compare a running " + system.kind() + " with the cluster, and name each difference.");
     }
 
     @Override
@@ -73,10 +73,7 @@ final class LiveVerifyCommand extends SourceCommand {
             commonOptions.print(
                     "all " + link.compared()
                             + (isOfServices ? " instances are found on both sides" : " items are equal"),
-                    "compared",
-                    link.compared(),
-                    "differences",
-                    0);
+                    Json.of("compared", link.compared()).with("differences", 0));
         }
     }
 }

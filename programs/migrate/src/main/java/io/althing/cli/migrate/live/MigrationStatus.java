@@ -4,7 +4,6 @@ import io.althing.api.v1.Migration;
 import io.althing.api.v1.MigrationDifferences;
 import io.althing.api.v1.MigrationInstances;
 import io.althing.api.v1.MigrationProgress;
-import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.migrate.engine.ClusterCalls;
 import io.althing.cli.migrate.engine.Ledger;
@@ -12,7 +11,7 @@ import io.althing.cli.migrate.engine.Sides;
 import io.althing.cli.migrate.engine.Waits;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.InstantFormat;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.kv.Bytes;
 import io.althing.client.migration.Migrations;
@@ -31,16 +30,6 @@ final class MigrationStatus extends ClusterCommand {
 
     private static final Duration REPORT_OVERDUE = Duration.ofSeconds(2);
     private static final Duration POLL = Duration.ofMillis(200);
-
-    MigrationStatus(Terminal terminal) {
-        super(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        arguments.name("status", "Show the phase, the lag and the differences of each live migration.");
-    }
 
     static String phase(Migration migration) {
         return Ledger.label(migration.getPhase());
@@ -146,38 +135,22 @@ final class MigrationStatus extends ClusterCommand {
                         .map(Bytes::of)
                         .map(EscapedText::escaped)
                         .collect(Collectors.joining("\n")),
-                "name",
-                migration.getName(),
-                "kind",
-                migration.getKind(),
-                "source",
-                migration.getSource(),
-                "prefix",
-                migration.getPrefix(),
-                "phase",
-                phase(migration),
-                "lagMillis",
-                lagMillis,
-                "items",
-                progress.getComparedItems(),
-                "isFollowed",
-                !isSilent(migration),
-                "standIns",
-                migration.getStandIns(),
-                "onlyInSource",
-                progress.getInstances().getOnlyInSource(),
-                "onBothSides",
-                progress.getInstances().getOnBothSides(),
-                "onlyInCluster",
-                progress.getInstances().getOnlyInCluster(),
-                "isStopped",
-                progress.getStopped(),
-                "problem",
-                progress.getProblem(),
-                "differences",
-                migration.getDifferences().getCount(),
-                "strayWrites",
-                progress.getStrayWrites().getCount());
+                Json.of("name", migration.getName())
+                        .with("kind", migration.getKind())
+                        .with("source", migration.getSource())
+                        .with("prefix", migration.getPrefix())
+                        .with("phase", phase(migration))
+                        .with("lagMillis", lagMillis)
+                        .with("items", progress.getComparedItems())
+                        .with("isFollowed", !isSilent(migration))
+                        .with("standIns", migration.getStandIns())
+                        .with("onlyInSource", progress.getInstances().getOnlyInSource())
+                        .with("onBothSides", progress.getInstances().getOnBothSides())
+                        .with("onlyInCluster", progress.getInstances().getOnlyInCluster())
+                        .with("isStopped", progress.getStopped())
+                        .with("problem", progress.getProblem())
+                        .with("differences", migration.getDifferences().getCount())
+                        .with("strayWrites", progress.getStrayWrites().getCount()));
     }
 
     private static String text(MigrationDifferences differences) {

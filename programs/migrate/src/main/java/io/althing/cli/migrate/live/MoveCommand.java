@@ -8,7 +8,7 @@ import io.althing.cli.command.CommandFailure;
 import io.althing.cli.migrate.engine.ClusterCalls;
 import io.althing.cli.migrate.engine.Sides;
 import io.althing.cli.migrate.engine.Waits;
-import io.althing.cli.terminal.Terminal;
+import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.migration.Migrations;
 import java.io.IOException;
@@ -30,8 +30,7 @@ final class MoveCommand extends ClusterCommand {
     /// The last reason for a delay that the follower has reported; empty if there was none.
     private String problem = "";
 
-    MoveCommand(Terminal terminal, boolean isSwitch) {
-        super(terminal);
+    MoveCommand(boolean isSwitch) {
         this.isSwitch = isSwitch;
     }
 
@@ -119,10 +118,7 @@ final class MoveCommand extends ClusterCommand {
                                 ? "switched: clients now write to the cluster; "
                                 : "rolled back: clients now write to the source; ")
                         + outcome,
-                "phase",
-                MigrationStatus.phase(after),
-                "outcome",
-                outcome);
+                Json.of("phase", MigrationStatus.phase(after)).with("outcome", outcome));
     }
 
     private void requireRunning(Migration migration) {
@@ -144,7 +140,8 @@ final class MoveCommand extends ClusterCommand {
         String done = isSwitch
                 ? "switched: the cluster has all instances; "
                 : "rolled back: applications may return to the source; ";
-        commonOptions.print(done + outcome, "phase", MigrationStatus.phase(after), "outcome", outcome);
+        commonOptions.print(
+                done + outcome, Json.of("phase", MigrationStatus.phase(after)).with("outcome", outcome));
     }
 
     /// Returns whether the follower has done or refused the move before the request expired.

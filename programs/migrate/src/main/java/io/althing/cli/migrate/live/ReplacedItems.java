@@ -6,12 +6,13 @@ import io.althing.api.v1.Migration;
 import io.althing.api.v1.MigrationItem;
 import io.althing.api.v1.ReadMigrationItemsRequest;
 import io.althing.api.v1.ReadMigrationItemsResponse;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.migrate.engine.ClusterCalls;
 import io.althing.cli.migrate.engine.ClusterSide;
 import io.althing.cli.migrate.engine.Items;
+import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.ReplacedFiles;
 import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
@@ -35,12 +36,10 @@ final class ReplacedItems extends ClusterCommand {
     private static final DateTimeFormatter MINUTE =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmm'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    private Path input = Path.of("");
-    private boolean isWriting;
-
-    ReplacedItems(Terminal terminal) {
-        super(terminal);
-    }
+    private final Argument<Path> input =
+            parameter("FILE", "a file that the follower has named in its output", Path.class);
+    private final Argument<Boolean> isWriting =
+            flag("--write", "write the items into the cluster; the migration must be finished");
 
     /// Appends items durably to the file of the current minute, and deletes the expired files.
     static Path append(Terminal terminal, Migration migration, List<MigrationItem> items) throws IOException {
@@ -73,28 +72,13 @@ final class ReplacedItems extends ClusterCommand {
     }
 
     @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        arguments.name(
-                "recover",
-                "List the items that a follower has replaced, or write them into the cluster.",
-                "The follower keeps them for 30 days in ~/.local/state/althing/replaced, or below $XDG_STATE_HOME.");
-        arguments.parameter(
-                "FILE", "a file that the follower has named in its output", Path.class, value -> input = value);
-        arguments.flag(
-                "--write",
-                "write the items into the cluster; the migration must be finished",
-                value -> isWriting = value);
-    }
-
-    @Override
     protected void execute(Althing althing) throws IOException {
-        try (InputStream in = Files.newInputStream(input)) {
+        try (InputStream in = Files.newInputStream(input.get())) {
             while (ReadMigrationItemsRequest.parseDelimitedFrom(in) instanceof ReadMigrationItemsRequest subject) {
                 if (!(ReadMigrationItemsResponse.parseDelimitedFrom(in) instanceof ReadMigrationItemsResponse record)) {
                     throw CommandFailure.failed(input + " ends with items that were never replaced");
                 }
-                if (isWriting) {
+                if (isWriting.get()) {
                     write(althing.migrations(), subject, record.getItemsList());
                 }
                 record.getItemsList().forEach(this::print);
@@ -104,9 +88,9 @@ final class ReplacedItems extends ClusterCommand {
 
     private void print(MigrationItem item) {
         String name = Items.shown(item.getName());
-        boolean isWritten = isWriting && item.getHold() == MigrationItem.Hold.FREE;
+        boolean isWritten = isWriting.get() && item.getHold() == MigrationItem.Hold.FREE;
         String line = isWritten ? "wrote " + name : "left out " + name + ", because a lease or a session held it";
-        commonOptions.print(isWriting ? line : name, "name", name, "written", isWritten);
+        commonOptions.print(isWriting.get() ? line : name, Json.of("name", name).with("written", isWritten));
     }
 
     /// Writes through a migration of its own, because only that can write every kind of item.

@@ -1,48 +1,33 @@
 package io.althing.cli.migrate.live;
 
 import io.althing.api.v1.Migration;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.migrate.engine.ClusterCalls;
 import io.althing.cli.migrate.engine.Sides;
 import io.althing.cli.migrate.engine.Stop;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 
 /// The command `migrate resume`.
 final class ResumeCommand extends ClusterCommand {
-    private String name = "";
-    private String side = "";
-
-    ResumeCommand(Terminal terminal) {
-        super(terminal);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        arguments.name("resume", "Continue a migration that has stopped because one side has gone back in time.");
-        arguments
-                .parameter("NAME", "the migration; not needed if there is only one", value -> name = value)
-                .arity("0..1");
-        arguments.option(
-                "--keep",
-                "SIDE",
-                "`cluster` or `source`: make the other side equal to this one. Without"
-                        + " it, the follower only checks again",
-                value -> side = value);
-    }
+    private final Argument<String> name =
+            optionalParameter("NAME", "the migration; not needed if there is only one", "");
+    private final Argument<String> side = option(
+            "--keep",
+            "SIDE",
+            "`cluster` or `source`: make the other side equal to this one. Without"
+                    + " it, the follower only checks again");
 
     @Override
     protected void execute(Althing althing) {
-        Stop.Keep keep = switch (side) {
+        Stop.Keep keep = switch (side.get()) {
             case "" -> Stop.Keep.BOTH;
             case "cluster" -> Stop.Keep.CLUSTER;
             case "source" -> Stop.Keep.SOURCE;
             default -> throw CommandFailure.misused("--keep must be `cluster` or `source`");
         };
-        Migration migration = MoveCommand.select(althing.migrations(), name);
+        Migration migration = MoveCommand.select(althing.migrations(), name.get());
         if (!migration.getProgress().getStopped()) {
             throw CommandFailure.failed("the migration has not stopped: see `ctl migrate status`");
         }

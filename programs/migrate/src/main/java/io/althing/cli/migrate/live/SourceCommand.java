@@ -5,7 +5,6 @@ import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.migrate.engine.ClusterCalls;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import java.io.IOException;
 import java.util.Objects;
@@ -21,8 +20,7 @@ abstract class SourceCommand extends ClusterCommand {
     @Nullable
     String prefix;
 
-    SourceCommand(Terminal terminal, SourceKind system, String description) {
-        super(terminal);
+    SourceCommand(SourceKind system, String description) {
         this.system = system;
         this.description = description;
         this.name = system.kind();

@@ -13,7 +13,6 @@ import io.althing.cli.migrate.MigrateCommand;
 import io.althing.cli.migrate.TargetPort;
 import io.althing.cli.migrate.engine.Part;
 import io.althing.cli.migrate.engine.Part.Match;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.nacos.NacosArchive;
 import java.io.IOException;
@@ -57,9 +56,8 @@ public final class NacosMigration extends MigrateCommand {
         }
     }
 
-    public NacosMigration(Terminal terminal) {
+    public NacosMigration() {
         super(
-                terminal,
                 "nacos",
                 "URL",
                 "a ZIP file that Nacos has exported",

@@ -8,7 +8,6 @@ import io.althing.cli.migrate.MigrateCommand;
 import io.althing.cli.migrate.TargetPort;
 import io.althing.cli.migrate.engine.Part;
 import io.althing.cli.migrate.engine.Part.Match;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.kv.Bytes;
 import java.io.IOException;
@@ -51,9 +50,8 @@ public final class RedisMigration extends MigrateCommand {
     private String prefix = "";
     private @Nullable RespConnection target;
 
-    public RedisMigration(Terminal terminal) {
+    public RedisMigration() {
         super(
-                terminal,
                 "redis",
                 "URL",
                 "an RDB file, such as dump.rdb",

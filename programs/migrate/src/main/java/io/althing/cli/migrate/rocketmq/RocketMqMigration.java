@@ -6,7 +6,6 @@ import io.althing.cli.migrate.MigrateCommand;
 import io.althing.cli.migrate.engine.Part;
 import io.althing.cli.migrate.engine.Part.Match;
 import io.althing.cli.migrate.rocketmq.TopicCopy.QueueCopy;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.error.NotFoundException;
 import io.althing.client.messaging.GroupSettings;
@@ -35,9 +34,8 @@ public final class RocketMqMigration extends MigrateCommand {
     private String accessKey = "";
     private String skipped = "";
 
-    public RocketMqMigration(Terminal terminal) {
+    public RocketMqMigration() {
         super(
-                terminal,
                 "rocketmq",
                 "NAME-SERVER:PORT",
                 "the folder store of a stopped broker, or a folder with those of all brokers",

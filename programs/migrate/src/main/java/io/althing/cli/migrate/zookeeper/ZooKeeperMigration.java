@@ -5,7 +5,6 @@ import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.MigrateCommand;
 import io.althing.cli.migrate.engine.Part;
 import io.althing.cli.migrate.engine.Part.Match;
-import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.admin.Znode;
 import io.althing.client.admin.Znodes;
@@ -25,27 +24,25 @@ public final class ZooKeeperMigration extends MigrateCommand {
 
     private @Nullable Path logs;
 
-    public ZooKeeperMigration(Terminal terminal) {
+    public ZooKeeperMigration() {
         this(
-                terminal,
                 "zookeeper",
                 "Copy the tree of ZooKeeper 3.5 to 3.9, with data, ACLs and Stat."
                         + " --replace deletes the cluster's tree first.");
     }
 
-    private ZooKeeperMigration(Terminal terminal, String name, String description) {
-        super(terminal, name, "", "dataDir of a ZooKeeper server that is stopped, or a copy of it", description);
+    private ZooKeeperMigration(String name, String description) {
+        super(name, "", "dataDir of a ZooKeeper server that is stopped, or a copy of it", description);
     }
 
     /// Returns the command under the name `zk import`.
-    public static ZooKeeperMigration asImport(Terminal terminal) {
-        return new ZooKeeperMigration(terminal, "import", "Another name for `migrate from zookeeper`.");
+    public static ZooKeeperMigration asImport() {
+        return new ZooKeeperMigration("import", "Another name for `migrate from zookeeper`.");
     }
 
     /// Returns the command with `--compare`, under the name `zk verify`.
-    public static ZooKeeperMigration asVerify(Terminal terminal) {
-        var command =
-                new ZooKeeperMigration(terminal, "verify", "Another name for `migrate from zookeeper --compare`.");
+    public static ZooKeeperMigration asVerify() {
+        var command = new ZooKeeperMigration("verify", "Another name for `migrate from zookeeper --compare`.");
         command.compareOnly();
         return command;
     }
