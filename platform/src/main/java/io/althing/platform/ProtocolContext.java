@@ -401,7 +401,7 @@ public final class ProtocolContext implements AutoCloseable {
                         learner,
                         leaderRequired,
                         catchUp,
-                        new AvoidHintInterceptor(member.metrics().warmth)))
+                        new AvoidHintInterceptor(member.condition().warmth())))
                 .toList();
     }
 

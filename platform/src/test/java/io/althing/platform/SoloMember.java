@@ -4,15 +4,18 @@ import io.althing.node.ClusterHealth;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.node.StorageQuota;
+import io.althing.node.condition.MemberCondition;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.platform.feature.Features;
 import io.althing.raft.RaftRole;
 import io.althing.store.Store;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.command.RangePageQuery;
@@ -42,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// are revoked; their time does not pass.
 public final class SoloMember implements Member, AutoCloseable {
     private final NodeMetrics nodeMetrics = new NodeMetrics(0);
+    private final MemberCondition condition = new MemberCondition();
     public static final long ID = 7;
     public static final long CLUSTER_ID = 77;
     public static final long TERM = 3;
@@ -249,7 +253,7 @@ public final class SoloMember implements Member, AutoCloseable {
     }
 
     private long ttlSeconds(long leaseId) {
-        Store.Lease lease = store.lease(leaseId);
+        GrantedLease lease = store.lease(leaseId);
         return lease == null ? 0L : lease.ttlSeconds();
     }
 
@@ -314,7 +318,7 @@ public final class SoloMember implements Member, AutoCloseable {
 
     @Override
     public MemberStatus status() {
-        Store.Applied applied = store.applied();
+        AppliedPosition applied = store.applied();
         return new MemberStatus(
                 CLUSTER_ID,
                 ID,
@@ -329,6 +333,11 @@ public final class SoloMember implements Member, AutoCloseable {
                 applied.stateHash(),
                 isLearner,
                 ELECTION_TIMEOUT_MILLIS);
+    }
+
+    @Override
+    public MemberCondition condition() {
+        return condition;
     }
 
     @Override

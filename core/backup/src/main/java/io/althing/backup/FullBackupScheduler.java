@@ -2,7 +2,7 @@ package io.althing.backup;
 
 import io.althing.node.CommittedLog;
 import io.althing.node.metrics.ArchiveMetrics;
-import io.althing.store.Store;
+import io.althing.store.cluster.AppliedPosition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -82,7 +82,7 @@ final class FullBackupScheduler {
 
     /// Uploads the log up to the entry at which the store was copied.
     interface LogUpload {
-        void upTo(Store.Applied copied) throws IOException;
+        void upTo(AppliedPosition copied) throws IOException;
     }
 
     /// Starts a full backup if one is due, or if archiving cannot continue without one.

@@ -3,6 +3,7 @@ package io.althing.backup;
 import io.althing.node.recovery.LogReplay;
 import io.althing.raft.log.LogEntry;
 import io.althing.store.Store;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.engine.EngineDirectory;
 import io.althing.store.module.StateMachineModules;
 import java.io.IOException;
@@ -65,7 +66,7 @@ public final class RestoredStore implements AutoCloseable {
     }
 
     private void checkCopy(BackupManifest backupManifest) throws BackupException {
-        Store.Applied applied = logReplay.store().applied();
+        AppliedPosition applied = logReplay.store().applied();
         FullBackupName name = plan.fullBackup();
         boolean isSame = applied.index() == name.index()
                 && applied.term() == backupManifest.entryTerm()
@@ -130,7 +131,7 @@ public final class RestoredStore implements AutoCloseable {
 
     private void checkState(String what, LogSegment logSegment) throws BackupException {
         logReplay.publish();
-        Store.Applied applied = logReplay.store().applied();
+        AppliedPosition applied = logReplay.store().applied();
         if (applied.revision() != logSegment.name().revision() || applied.stateHash() != logSegment.stateHash()) {
             throw new BackupException(what + " leads to revision " + applied.revision() + ", state "
                     + Long.toHexString(applied.stateHash()) + ", where the member that archived it had revision "

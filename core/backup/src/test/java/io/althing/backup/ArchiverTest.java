@@ -10,7 +10,7 @@ import io.althing.node.metrics.ArchiveMetrics;
 import io.althing.node.recovery.LogReplay;
 import io.althing.node.request.ScriptedLog;
 import io.althing.raft.log.LogEntry;
-import io.althing.store.Store;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.cluster.StandbyReport;
 import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
@@ -85,7 +85,7 @@ class ArchiverTest {
     }
 
     private record State(long index, long revision, long hash) {
-        static State of(Store.Applied applied) {
+        static State of(AppliedPosition applied) {
             return new State(applied.index(), applied.revision(), applied.stateHash());
         }
     }

@@ -1,7 +1,7 @@
 package io.althing.node;
 
 import io.althing.raft.log.LogEntry;
-import io.althing.store.Store;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.engine.Engine;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,10 +16,10 @@ public interface CommittedLog {
     ///
     /// @param ledTerm the current term if this member leads it and has applied an entry of it;
     ///     otherwise 0. It is always 0 in a standby
-    record LogStatus(long ledTerm, Store.Applied applied) {}
+    record LogStatus(long ledTerm, AppliedPosition applied) {}
 
     /// A copy of the whole store as of an applied entry. The caller must close the checkpoint.
-    record StoreCopy(Store.Applied applied, Engine.Checkpoint checkpoint) {}
+    record StoreCopy(AppliedPosition applied, Engine.Checkpoint checkpoint) {}
 
     long clusterId();
 

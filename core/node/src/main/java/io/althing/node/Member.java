@@ -1,5 +1,6 @@
 package io.althing.node;
 
+import io.althing.node.condition.MemberCondition;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.raft.RaftRole;
 import io.althing.store.StoreView;
@@ -239,9 +240,11 @@ public interface Member {
 
     NodeMetrics metrics();
 
+    MemberCondition condition();
+
     /// Returns one of this member's memory pools.
     default MemoryPool memory(HeapShare share) {
-        return metrics().memory.get(share);
+        return condition().memory().get(share);
     }
 
     /// The number of writes received by this member that are not answered yet.

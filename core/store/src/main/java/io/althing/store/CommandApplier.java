@@ -11,23 +11,13 @@ import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.EntryResultBudget;
-import io.althing.store.command.KeyOperation;
 import io.althing.store.command.MembershipChange;
-import io.althing.store.command.MemoryBudget;
-import io.althing.store.command.RangeQuery;
 import io.althing.store.command.SiteChange;
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyValue;
 import io.althing.store.data.StoreInvariant;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.KeyspaceId;
-import io.althing.store.keyspace.IndexRanges;
-import io.althing.store.keyspace.KeyEntry;
-import io.althing.store.keyspace.PendingKeyspace;
 import io.althing.store.module.ApplySupervisor;
 import io.althing.store.module.StateMachineModules;
-import io.althing.store.query.RangeReader;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class CommandApplier {
     private final PendingState pendingState;
     private final WorkBudget budget;
-    private final TransactionApplier transactions;
+    private final KeyApplier keys;
     private final AuthApplier auth;
     private final MembershipApplier members;
     private final ModuleApplier modules;
@@ -53,10 +43,13 @@ final class CommandApplier {
         this.containment = new FailureContainment(pendingState, modules);
         this.modules = new ModuleApplier(pendingState, modules, containment);
         this.budget = pendingState.budget();
-        this.batches = new BatchApplier(pendingState, this);
-        this.transactions = new TransactionApplier(pendingState, this);
+        this.batches = new BatchApplier(pendingState, this::change);
+        this.keys = new KeyApplier(pendingState, this.modules, () -> answers);
         this.storedBytes = new StoredBytesLimit(pendingState.accounts(), pendingState::savepoint);
-        this.sites = new SiteApplier(pendingState, this);
+        this.sites = new SiteApplier(pendingState, (commands, supervisor) -> {
+            applyEntry(commands, supervisor);
+            return heldBytes();
+        });
         this.auth = new AuthApplier(pendingState);
         this.members = new MembershipApplier(pendingState);
     }
@@ -117,7 +110,7 @@ final class CommandApplier {
 
     private CommandResult checkAndExecute(Command command) {
         modules.beginCommand(command);
-        clients().forgetPresetVersions();
+        pendingState.clients().forgetPresetVersions();
         var refusal = refusal(command);
         if (refusal != null) {
             return failed(refusal);
@@ -199,14 +192,11 @@ final class CommandApplier {
 
     /// Applies a command without completing the revision, so that further commands of a batch can
     /// share the revision.
-    CommandResult change(Command command) {
+    private CommandResult change(Command command) {
         return switch (command) {
-            case Command.Put put -> {
-                var failure = isReadOnly(put) ? Failure.READ_ONLY : checkPut(put);
-                yield failure == null ? put(put) : failed(failure);
-            }
-            case Command.DeleteRange delete -> isReadOnly(delete) ? failed(Failure.READ_ONLY) : delete(delete);
-            case Command.Transaction transaction -> transactions.apply(transaction);
+            case Command.Put put -> keys.apply(put);
+            case Command.DeleteRange delete -> keys.apply(delete);
+            case Command.Transaction transaction -> keys.apply(transaction);
             case Command.ModuleRequest moduleRequest -> modules.apply(moduleRequest);
             case Command.Batch batch -> batches.apply(batch);
             case Command.Compact compact -> compact(compact);
@@ -243,82 +233,8 @@ final class CommandApplier {
         };
     }
 
-    CommandResult.Failed failed(Failure failure) {
+    private CommandResult.Failed failed(Failure failure) {
         return new CommandResult.Failed(pendingState.revision(), failure);
-    }
-
-    boolean isReadOnly(KeyOperation operation) {
-        return modules.isReadOnly(operation);
-    }
-
-    private PendingKeyspace clients() {
-        return pendingState.clients();
-    }
-
-    private @Nullable Failure checkPut(Command.Put put) {
-        var failure = checkLease(put);
-        boolean isMissed = failure == null && needsKey(put) && clients().entry(put.key()) == null;
-        return isMissed ? Failure.KEY_NOT_FOUND : failure;
-    }
-
-    @Nullable
-    Failure checkLease(Command.Put put) {
-        if (put.lease() != 0 && !pendingState.leases().hasClientLease(put.lease())) {
-            return Failure.LEASE_NOT_FOUND;
-        }
-        return null;
-    }
-
-    static boolean needsKey(Command.Put put) {
-        return put.keepValue() || put.keepLease();
-    }
-
-    @Nullable
-    Failure checkRange(RangeQuery query) {
-        if (query.revision() > pendingState.revision()) {
-            return Failure.FUTURE_REVISION;
-        }
-        return query.revision() > 0 && query.revision() < pendingState.compactedRevision() ? Failure.COMPACTED : null;
-    }
-
-    /// Applies a put that has already been validated.
-    CommandResult put(Command.Put put) {
-        // The key lookup is most of the cost of a plain put, and the keyspace does it anyway. So look up only if
-        // needed.
-        var old = put.returnPrevious() || needsKey(put) ? clients().entry(put.key()) : null;
-        KeyValue before = old != null && (put.returnPrevious() || put.keepValue())
-                ? clients().pair(old)
-                : null;
-        Bytes value = put.keepValue() && before != null ? before.value() : put.value();
-        long lease = put.keepLease() && old != null ? old.lease : put.lease();
-        budget.write(put.keepValue() ? value.length() : 0);
-        clients().put(put.key(), value, lease, pendingState.nextRevision());
-        return new CommandResult.Put(pendingState.readRevision(), put.returnPrevious() ? before : null);
-    }
-
-    CommandResult delete(Command.DeleteRange delete) {
-        budget.delete(
-                delete.range().isSingle() ? 1 : IndexRanges.count(clients().keys(), delete.range()));
-        var entries = clients().entries(delete.range());
-        var returned = new ArrayList<KeyValue>();
-        for (KeyEntry entry : delete.returnPrevious() ? entries : List.<KeyEntry>of()) {
-            if (!answers.tryReserve(MemoryBudget.PAIR_BYTES + entry.sizeBytes())) {
-                break;
-            }
-            budget.load(entry.valueBytes, true);
-            returned.add(entry.withoutValue());
-        }
-        List<KeyValue> previous = answers.isExceeded() ? List.of() : clients().withValues(returned);
-        pendingState.deleter.delete(delete.range(), entries, pendingState.nextRevision());
-        return new CommandResult.Deleted(pendingState.readRevision(), entries.size(), previous);
-    }
-
-    CommandResult range(RangeQuery query) {
-        try {
-            return RangeReader.read(pendingState.source(), query, answers);
-        } catch (MemoryBudget.Refused _) {
-            return new CommandResult.Range(pendingState.readRevision(), List.of(), 0, false);
-        }
     }
 
     private CommandResult compact(Command.Compact compact) {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Passes requests to the state machine modules. Also ends leases, because the keys of a lease can
 /// be in the keyspace of any module.
-final class ModuleApplier implements ModulePermissions {
+final class ModuleApplier implements ModuleWorkspace.CommandScope, ModulePermissions {
     private final PendingState pendingState;
     private final FailureContainment containment;
 
@@ -137,12 +137,14 @@ final class ModuleApplier implements ModulePermissions {
 
     /// Returns the owner for a lease that the current command grants: root if a module grants the
     /// lease for itself, otherwise the user of the command.
-    String ownerOfNewLease(boolean isOfModule) {
+    @Override
+    public String ownerOfNewLease(boolean isOfModule) {
         return isOfModule ? User.ROOT : LeaseOwner.of(pendingState.auth(), user).encode();
     }
 
     /// Returns whether the user of the current command may attach something to the lease.
-    boolean mayUse(long lease) {
+    @Override
+    public boolean mayUse(long lease) {
         return user.isEmpty()
                 || !pendingState.auth().isEnabled()
                 || authorizer().checkLease(Caller.of(user), lease) == null;
@@ -235,7 +237,8 @@ final class ModuleApplier implements ModulePermissions {
     ///
     /// @param by the module that ends the lease, which is not notified; null if the lease expired
     ///     or a client revoked it
-    void endLease(long id, boolean isExpiry, @Nullable ModuleWorkspace by) {
+    @Override
+    public void endLease(long id, boolean isExpiry, @Nullable ModuleWorkspace by) {
         pendingState.budget().withoutLimit(() -> {
             pendingState.endLease(id, by != null);
             for (ModuleWorkspace workspace : workspaces) {

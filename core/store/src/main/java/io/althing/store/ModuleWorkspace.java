@@ -21,10 +21,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Gives one state machine module read and write access to its part of the pending state.
 final class ModuleWorkspace implements Workspace {
+    /// The decisions that depend on the user of the current command, or on the other modules.
+    interface CommandScope {
+        boolean mayUse(long lease);
+
+        String ownerOfNewLease(boolean isOfModule);
+
+        void endLease(long id, boolean isExpiry, @Nullable ModuleWorkspace by);
+    }
+
     final StateMachineModule module;
     final PendingKeyspace keyspace;
     private final PendingState pendingState;
-    private final ModuleApplier moduleApplier;
+    private final CommandScope command;
 
     boolean isGrowthLimited;
 
@@ -37,14 +46,11 @@ final class ModuleWorkspace implements Workspace {
     long uncountedRows;
 
     ModuleWorkspace(
-            StateMachineModule module,
-            PendingKeyspace keyspace,
-            PendingState pendingState,
-            ModuleApplier moduleApplier) {
+            StateMachineModule module, PendingKeyspace keyspace, PendingState pendingState, CommandScope command) {
         this.module = module;
         this.keyspace = keyspace;
         this.pendingState = pendingState;
-        this.moduleApplier = moduleApplier;
+        this.command = command;
     }
 
     @Override
@@ -80,7 +86,7 @@ final class ModuleWorkspace implements Workspace {
 
     @Override
     public boolean hasClientLease(long id) {
-        return pendingState.leases().hasClientLease(id) && moduleApplier.mayUse(id);
+        return pendingState.leases().hasClientLease(id) && command.mayUse(id);
     }
 
     @Override
@@ -173,17 +179,13 @@ final class ModuleWorkspace implements Workspace {
         pendingState
                 .leases()
                 .grantByModule(new LeaseEntry(
-                        id,
-                        ttl.toMillis(),
-                        pendingState.index(),
-                        isOfModule,
-                        moduleApplier.ownerOfNewLease(isOfModule)));
+                        id, ttl.toMillis(), pendingState.index(), isOfModule, command.ownerOfNewLease(isOfModule)));
     }
 
     @Override
     public void endLease(long id) {
         if (hasLease(id)) {
-            moduleApplier.endLease(id, false, this);
+            command.endLease(id, false, this);
         }
     }
 

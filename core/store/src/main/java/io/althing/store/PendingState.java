@@ -3,6 +3,7 @@ package io.althing.store;
 import io.althing.store.account.OldVersions;
 import io.althing.store.account.PendingAccounts;
 import io.althing.store.auth.AuthState;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.LogState;
 import io.althing.store.cluster.MemberAlarm;
@@ -418,7 +419,7 @@ final class PendingState {
                 authState,
                 own.alarms(),
                 new Sites(own.site(), standby),
-                new Store.Applied(term(), index(), revision, own.stateHash(), own.timeMillis(), configuration),
+                new AppliedPosition(term(), index(), revision, own.stateHash(), own.timeMillis(), configuration),
                 time(),
                 compacted);
     }

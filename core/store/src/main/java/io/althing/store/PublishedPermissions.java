@@ -13,7 +13,7 @@ import java.util.List;
 
 /// Determines the permissions that requests to modules need, based on the published state. The
 /// apply thread uses [ModuleApplier] instead, which looks at the pending state.
-record PublishedPermissions(StateMachineModules modules, Store store)
+record PublishedPermissions(StateMachineModules modules, StoreView store)
         implements ModulePermissions, DerivedRoles.Source {
     @Override
     public List<RangePermission> permissionsOfRole(int module, String role) {

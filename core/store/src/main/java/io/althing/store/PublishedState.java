@@ -2,10 +2,12 @@ package io.althing.store;
 
 import io.althing.store.account.AccountEntry;
 import io.althing.store.auth.AuthState;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.cluster.LogState;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.MembershipState;
 import io.althing.store.cluster.Sites;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.data.StoreSize;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.encoding.MetaRows;
@@ -38,7 +40,7 @@ record PublishedState(
         AuthState authState,
         SortedSet<MemberAlarm> memberAlarms,
         Sites sites,
-        Store.Applied applied,
+        AppliedPosition applied,
         ClusterTime time,
         CompactedRevisions compacted) {
     /// The revision of an empty store, which is 1 as in etcd.
@@ -80,17 +82,18 @@ record PublishedState(
         return AccountEntry.find(accounts, account);
     }
 
-    Store.@Nullable Lease lease(long id) {
+    @Nullable
+    GrantedLease lease(long id) {
         var entry = leases.get(LeaseEntry.keyOf(id));
-        return entry == null ? null : new Store.Lease(entry.id, Duration.ofMillis(entry.ttlMillis), entry.owner);
+        return entry == null ? null : new GrantedLease(entry.id, Duration.ofMillis(entry.ttlMillis), entry.owner);
     }
 
     /// Returns all leases, sorted by id.
-    List<Store.Lease> leaseList() {
+    List<GrantedLease> leaseList() {
         var cursor = leases.ascending(0);
-        var all = new ArrayList<Store.Lease>();
+        var all = new ArrayList<GrantedLease>();
         while (cursor.next()) {
-            all.add(new Store.Lease(
+            all.add(new GrantedLease(
                     cursor.entry().id, Duration.ofMillis(cursor.entry().ttlMillis), cursor.entry().owner));
         }
         return all;

@@ -14,6 +14,7 @@ import io.althing.store.command.MembershipChange;
 import io.althing.store.command.SiteChange;
 import io.althing.store.encoding.SiteRows;
 import io.althing.store.engine.Column;
+import io.althing.store.module.ApplySupervisor;
 import io.althing.store.site.FollowedEntry;
 import io.althing.store.site.PendingLog;
 import java.util.List;
@@ -24,20 +25,24 @@ import org.jspecify.annotations.Nullable;
 /// Applies the commands that change the cluster's role, and applies a primary's entries to a
 /// standby. Used on the apply thread only.
 public final class SiteApplier {
+    /// Applies the commands of one entry, and returns the memory that their changes hold, in bytes.
+    interface EntryApplier {
+        long apply(List<Command> commands, ApplySupervisor supervisor);
+    }
 
     /// A [SiteChange.Follow] ends early once its changes occupy this much memory, because they
     /// cannot be published before it ends. The standby then asks for the other entries again.
     private static final long HELD_BYTES_MAX = 16 << 20;
 
     private final PendingState pendingState;
-    private final CommandApplier commands;
+    private final EntryApplier applier;
 
     /// The last entry with a time that [#applyAll] has applied; null outside of [#follow].
     private SiteChange.@Nullable Entry lastTimed;
 
-    SiteApplier(PendingState pendingState, CommandApplier commands) {
+    SiteApplier(PendingState pendingState, EntryApplier applier) {
         this.pendingState = pendingState;
-        this.commands = commands;
+        this.applier = applier;
     }
 
     /// Returns whether a command leaves the data alone, so that a cluster accepts it in any role.
@@ -260,8 +265,7 @@ public final class SiteApplier {
             FollowedEntry entry = decoder.apply(entries.get(i));
             primary.beginEntry(entries.get(i).term(), primary.index() + 1);
             pendingState.advanceTime(entry.time());
-            commands.applyEntry(entry.commands(), entry.supervisor());
-            heldBytes += commands.heldBytes();
+            heldBytes += applier.apply(entry.commands(), entry.supervisor());
             lastTimed = entry.time().millis() == 0 ? lastTimed : entries.get(i);
             if (entry.configuration() instanceof Set<Long> members) {
                 MembershipApplier.configured(pendingState, members);

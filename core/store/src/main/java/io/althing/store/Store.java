@@ -4,6 +4,7 @@ import io.althing.store.account.AccountEntry;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.DerivedRoles;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.cluster.MembershipState;
@@ -12,6 +13,7 @@ import io.althing.store.command.Authorizer;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.EntryResultBudget;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.command.KeyOperation;
 import io.althing.store.command.KeyReads;
 import io.althing.store.command.MemoryBudget;
@@ -41,7 +43,6 @@ import io.althing.store.module.ReadOnlyKeys;
 import io.althing.store.module.StateMachineModules;
 import io.althing.store.query.ResultSizeEstimator;
 import io.althing.store.watch.WatchHub;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -273,14 +274,14 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
 
     /// Makes the published state durable, and returns the applied position that is now on disk.
     /// Thread-safe.
-    public Applied flush() {
+    public AppliedPosition flush() {
         var published = publishedState.applied();
         engine.flush();
         return published;
     }
 
     @Override
-    public Applied applied() {
+    public AppliedPosition applied() {
         return publishedState.applied();
     }
 
@@ -329,7 +330,7 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
     }
 
     @Override
-    public @Nullable Lease lease(long id) {
+    public @Nullable GrantedLease lease(long id) {
         return publishedState.lease(id);
     }
 
@@ -339,7 +340,7 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
     }
 
     @Override
-    public List<Lease> leases() {
+    public List<GrantedLease> leases() {
         return publishedState.leaseList();
     }
 
@@ -441,29 +442,5 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
     public void close() {
         keyspaces.detachWatches();
         engine.close();
-    }
-
-    /// The position of the last applied log entry, with the revision and the rolling hash of all
-    /// changes up to it. These values are equal on all members at the same index.
-    ///
-    /// @param timeMillis the time of the last entry that had a time; 0 if there was none
-    /// @param configuration the Raft configuration that [Store#configuration] has recorded; empty
-    ///     at first
-    public record Applied(
-            long term, long index, long revision, long stateHash, long timeMillis, byte[] configuration) {}
-
-    /// A lease as readers see it.
-    ///
-    /// @param ttl the granted time to live, not the remaining time
-    /// @param owner the user who granted the lease; empty if that is not known
-    public record Lease(long id, Duration ttl, String owner) {
-        public static Lease ofSeconds(long id, long ttlSeconds) {
-            return new Lease(id, Duration.ofSeconds(ttlSeconds), "");
-        }
-
-        /// Returns the time to live in seconds, rounded up, as etcd's API reports it.
-        public long ttlSeconds() {
-            return Math.ceilDiv(ttl.toMillis(), 1_000L);
-        }
     }
 }

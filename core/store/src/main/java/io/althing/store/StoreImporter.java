@@ -1,9 +1,11 @@
 package io.althing.store;
 
 import io.althing.store.auth.AuthState;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.cluster.MembershipState;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.StoreInvariant;
@@ -106,7 +108,7 @@ public final class StoreImporter {
     ///
     /// @param isOfModule see [StoreSnapshot#isOfModule]
     /// @param index the log index of the imported state
-    public void lease(Store.Lease lease, boolean isOfModule, long index) {
+    public void lease(GrantedLease lease, boolean isOfModule, long index) {
         byte[] row = new MetaRows.LeaseRow(lease.id(), lease.ttl().toMillis(), index, isOfModule, lease.owner())
                 .encode(scratch);
         put(Column.META, MetaRows.leaseKey(lease.id()), row);
@@ -163,7 +165,7 @@ public final class StoreImporter {
     /// @param compactedRevision the compacted revision of the keys of clients, or -1 if there was
     ///     none
     /// @param configuration the encoded Raft configuration, as in [Store#configuration]
-    public Store.Applied finish(long term, long index, long present, long compactedRevision, byte[] configuration) {
+    public AppliedPosition finish(long term, long index, long present, long compactedRevision, byte[] configuration) {
         long newest = PublishedState.FIRST_REVISION;
         for (KeyspaceImporter keyspace : keyspaces.values()) {
             keyspace.endRevision();
@@ -184,7 +186,7 @@ public final class StoreImporter {
         put(Column.META, MetaRows.stateKey(), state.encode(scratch));
         drain();
         engine.flush();
-        return new Store.Applied(term, index, present, hash.value(), 0, configuration);
+        return new AppliedPosition(term, index, present, hash.value(), 0, configuration);
     }
 
     private void put(Column column, byte[] key, byte[] value) {

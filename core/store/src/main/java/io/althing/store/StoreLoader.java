@@ -2,6 +2,7 @@ package io.althing.store;
 
 import io.althing.store.account.PendingAccounts;
 import io.althing.store.auth.DerivedRoles;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.encoding.AuthRows;
 import io.althing.store.encoding.KeyspaceId;
@@ -78,7 +79,7 @@ public final class StoreLoader {
                 AuthRows.load(engine).using(roles),
                 loadAlarms(),
                 SiteRows.load(engine),
-                new Store.Applied(
+                new AppliedPosition(
                         state.term(),
                         state.index(),
                         state.revision(),

@@ -1,7 +1,9 @@
 package io.althing.store;
 
 import io.althing.store.auth.AuthState;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.cluster.MemberAlarm;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
 import io.althing.store.encoding.ChangeKey;
@@ -106,7 +108,7 @@ public final class StoreSnapshot implements AutoCloseable {
         }
     }
 
-    public Store.Applied applied() {
+    public AppliedPosition applied() {
         return publishedState.applied();
     }
 
@@ -121,13 +123,13 @@ public final class StoreSnapshot implements AutoCloseable {
     }
 
     /// Returns all leases, sorted by id.
-    public List<Store.Lease> leases() {
+    public List<GrantedLease> leases() {
         return publishedState.leaseList();
     }
 
     /// Returns whether a state machine module granted this lease for its own use. Requests of
     /// clients cannot refer to such a lease.
-    public boolean isOfModule(Store.Lease lease) {
+    public boolean isOfModule(GrantedLease lease) {
         var entry = publishedState.leases().get(LeaseEntry.keyOf(lease.id()));
         return entry != null && entry.isOfModule;
     }

@@ -3,6 +3,7 @@ package io.althing.store;
 import io.althing.store.account.AccountEntry;
 import io.althing.store.account.PendingAccounts;
 import io.althing.store.auth.AuthState;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.cluster.FullDisks;
 import io.althing.store.cluster.LogState;
 import io.althing.store.cluster.MemberAlarm;
@@ -10,6 +11,7 @@ import io.althing.store.cluster.MembershipState;
 import io.althing.store.cluster.Sites;
 import io.althing.store.command.Authorizer;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.command.KeyOperation;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// state of that moment, so two calls may see different states.
 public interface StoreView {
     /// Returns the position of the last log entry that is applied and published.
-    Store.Applied applied();
+    AppliedPosition applied();
 
     default long revision() {
         return applied().revision();
@@ -85,18 +87,19 @@ public interface StoreView {
     long estimateResultBytes(KeyOperation keyOperation);
 
     /// Returns the lease with this id, or null if there is none.
-    Store.@Nullable Lease lease(long id);
+    @Nullable
+    GrantedLease lease(long id);
 
     int leaseCount();
 
     /// Returns the user who granted a lease; empty if that is not known, or if there is no such
     /// lease.
     default String ownerOf(long lease) {
-        return lease(lease) instanceof Store.Lease found ? found.owner() : "";
+        return lease(lease) instanceof GrantedLease found ? found.owner() : "";
     }
 
     /// Returns all leases, sorted by id.
-    List<Store.Lease> leases();
+    List<GrantedLease> leases();
 
     /// Returns the keys of clients that are attached to a lease, in key order.
     List<Bytes> leaseKeys(long id);
@@ -116,7 +119,7 @@ public interface StoreView {
     /// Returns the part of the state that describes this cluster. Its parts belong to one entry
     /// only if the call is made on the apply thread.
     default LogState logState() {
-        Store.Applied at = applied();
+        AppliedPosition at = applied();
         return new LogState(
                 at.term(), at.index(), at.timeMillis(), at.stateHash(), membership(), alarms(), sites().own());
     }

@@ -14,6 +14,14 @@
 ///
 /// **Reads.** Any thread can read the published state while later entries are applied.
 ///
+/// **Order.** The classes of this package form no cycle. Read them from the bottom up:
+///
+/// 1. the state: `PublishedState`, then `PendingState`;
+/// 2. reads: `ReadPlan`, `PublishedReads`, [StoreSnapshot] and [StoreView];
+/// 3. one applier for each kind of command, such as `ModuleApplier` and `KeyApplier`;
+/// 4. `CommandApplier`, which checks a command and selects its applier;
+/// 5. [Store], which connects them.
+///
 /// **Invariant.** All members reach the same state from the same log. Therefore this code uses no
 /// network, clock or random numbers, starts no threads, and never depends on an order that can
 /// differ between members.

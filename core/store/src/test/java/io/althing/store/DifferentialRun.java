@@ -7,6 +7,7 @@ import io.althing.store.auth.Caller;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.command.RangePageQuery;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
@@ -161,7 +162,7 @@ final class DifferentialRun {
     }
 
     private void checkLeases() {
-        assertThat(store.leases().stream().map(Store.Lease::id).toList())
+        assertThat(store.leases().stream().map(GrantedLease::id).toList())
                 .isEqualTo(List.copyOf(referenceStore.leases.keySet()));
         var now = referenceStore.states.lastEntry().getValue().values();
         long liveBytes = now.stream()

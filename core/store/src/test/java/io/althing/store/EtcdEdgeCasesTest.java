@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.command.KeyCondition;
 import io.althing.store.command.KeyCondition.Relation;
 import io.althing.store.command.KeyCondition.Target;
@@ -186,7 +187,7 @@ class EtcdEdgeCasesTest {
         store.apply(4, 3, List.of(new Command.RevokeLease(7), Command.GrantLease.ofSeconds(7, 60)));
         store.apply(4, 4, List.of(new Command.ExpireLeases(4, 2, List.of(7L, 8L, 99L))));
         store.publish();
-        assertThat(store.leases()).containsExactly(Store.Lease.ofSeconds(7, 60));
+        assertThat(store.leases()).containsExactly(GrantedLease.ofSeconds(7, 60));
     }
 
     @Test

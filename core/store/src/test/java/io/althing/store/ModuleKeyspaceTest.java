@@ -9,6 +9,7 @@ import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.command.GrowthLimit;
 import io.althing.store.command.KeyCondition;
 import io.althing.store.command.RangeQuery;
@@ -149,7 +150,7 @@ class ModuleKeyspaceTest {
         apply(FIRST.request("attach a 1 5; put b 2"));
         apply(SECOND.request("attach c 3 5"));
         restart();
-        assertThat(store.lease(5)).isEqualTo(new Store.Lease(5, Duration.ofMillis(1_500), ""));
+        assertThat(store.lease(5)).isEqualTo(new GrantedLease(5, Duration.ofMillis(1_500), ""));
         assertThat(store.keys(FIRST.number()).leaseKeys(5)).containsExactly(Bytes.utf8("a"));
         long before = store.revision();
 
@@ -186,7 +187,7 @@ class ModuleKeyspaceTest {
     void aModuleEndsALeaseThatOthersUse() {
         apply(SECOND.request("timer mine 2500"));
         long timer = store.takeModuleLeases().getFirst();
-        assertThat(store.lease(timer)).isEqualTo(new Store.Lease(timer, Duration.ofMillis(2_500), "root"));
+        assertThat(store.lease(timer)).isEqualTo(new GrantedLease(timer, Duration.ofMillis(2_500), "root"));
         apply(FIRST.request("attach a 1 " + timer));
 
         apply(SECOND.request("end " + timer));

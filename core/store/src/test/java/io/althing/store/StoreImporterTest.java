@@ -7,9 +7,11 @@ import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserRole;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
@@ -33,7 +35,7 @@ class StoreImporterTest {
     private static Store copy(Store original) throws IOException {
         Engine engine = new MemoryDirectory().open();
         StoreImporter target = new StoreImporter(engine, StoreOptions.TINY);
-        Store.Applied applied;
+        AppliedPosition applied;
         try (StoreSnapshot storeSnapshot = original.snapshot()) {
             storeSnapshot.versions(target::version);
             storeSnapshot.leases().forEach(lease -> target.lease(lease, storeSnapshot.isOfModule(lease), 100));
@@ -51,7 +53,7 @@ class StoreImporterTest {
         assertThat(copy.revision()).isEqualTo(original.revision());
         assertThat(copy.compactedRevision()).isEqualTo(original.compactedRevision());
         assertThat(copy.leases()).isEqualTo(original.leases());
-        for (Store.Lease lease : original.leases()) {
+        for (GrantedLease lease : original.leases()) {
             assertThat(copy.leaseKeys(lease.id())).isEqualTo(original.leaseKeys(lease.id()));
         }
         assertThat(copy.size().keys()).isEqualTo(original.size().keys());

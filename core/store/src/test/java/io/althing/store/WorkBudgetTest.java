@@ -7,6 +7,7 @@ import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.command.KeyCondition;
 import io.althing.store.command.KeyOperation;
 import io.althing.store.command.ModuleResponse;
@@ -229,7 +230,7 @@ class WorkBudgetTest {
                         new Command.RevokeLease(2),
                         new Command.ExpireLeases(1, index, List.of(3L, 4L)))))
                 .containsExactly(null, Failure.STEP_LIMIT, null);
-        assertThat(store.leases()).extracting(Store.Lease::id).containsExactly(2L, 4L);
+        assertThat(store.leases()).extracting(GrantedLease::id).containsExactly(2L, 4L);
     }
 
     @Test

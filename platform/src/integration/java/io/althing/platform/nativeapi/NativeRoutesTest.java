@@ -30,8 +30,8 @@ class NativeRoutesTest {
     private final SoloMember member = new SoloMember();
     private final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
     private final Protocol protocol = NativeFixture.start(context);
-    private final JsonGateway gateway =
-            new JsonGateway(protocol.services(), protocol.jsonRoutes(), member.metrics().memory);
+    private final JsonGateway gateway = new JsonGateway(
+            protocol.services(), protocol.jsonRoutes(), member.condition().memory());
 
     @AfterEach
     void stop() {

@@ -54,7 +54,7 @@ public final class AccessInterceptor implements ServerInterceptor {
                 deferred.refuse(GrpcErrors.status(RequestErrors.of(failure)));
             }
         };
-        if (member.status().leaderId() == 0 || member.metrics().applyHealth.isMajorityBlocked) {
+        if (member.status().leaderId() == 0 || member.condition().apply().isMajorityBlocked) {
             decide.run();
         } else {
             // Read the latest state before refusing. Through another member, the caller may just have been granted

@@ -135,7 +135,7 @@ public final class CrashGuard {
         boolean wasStuck = isStuck;
         if (wasStuck) {
             isStuck = false;
-            member.metrics().applyHealth.stuckControllers.decrementAndGet();
+            member.condition().apply().stuckControllers.decrementAndGet();
         }
         return wasStuck;
     }
@@ -199,7 +199,7 @@ public final class CrashGuard {
         tickNanos = nowNanos;
         if (running != null && !isStuck && runningNanos >= STUCK_NANOS) {
             isStuck = true;
-            member.metrics().applyHealth.stuckControllers.incrementAndGet();
+            member.condition().apply().stuckControllers.incrementAndGet();
             crashed(running, CRASHES_MAX, "controller_stuck", "this work does not end, so restart this member");
             noteUnreportedLater();
         }

@@ -1,6 +1,6 @@
 package io.althing.platform.grpc;
 
-import io.althing.node.metrics.Warmth;
+import io.althing.node.condition.Warmth;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;

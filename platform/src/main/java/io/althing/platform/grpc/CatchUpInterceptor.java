@@ -2,7 +2,7 @@ package io.althing.platform.grpc;
 
 import io.althing.node.Member;
 import io.althing.node.Outcome;
-import io.althing.node.metrics.ApplyHealth;
+import io.althing.node.condition.ApplyHealth;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
@@ -39,7 +39,7 @@ public final class CatchUpInterceptor implements ServerInterceptor {
         if (isReady && member.isCaughtUp() || policy.isAllowedBeforeCatchUp(method)) {
             return next.startCall(call, headers);
         }
-        ApplyHealth health = member.metrics().applyHealth;
+        ApplyHealth health = member.condition().apply();
         if (!health.blockedCommand.isEmpty() && policy.isAllowedWhileBlocked(method)) {
             return next.startCall(call, headers);
         }

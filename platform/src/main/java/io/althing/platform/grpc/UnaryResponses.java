@@ -68,7 +68,7 @@ public final class UnaryResponses {
     /// Calls `next` with a state that has the latest users. While a command blocks a majority of
     /// the members, that is the local state. An operator must log in then to skip the command.
     public static void withLatestUsers(Member member, StreamObserver<?> call, Consumer<StoreView> next) {
-        if (member.metrics().applyHealth.isMajorityBlocked) {
+        if (member.condition().apply().isMajorityBlocked) {
             checked(call, () -> next.accept(member.store()));
         } else {
             whenLinearizable(member, call, next);

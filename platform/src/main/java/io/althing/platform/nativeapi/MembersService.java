@@ -152,7 +152,7 @@ final class MembersService extends MembersGrpc.MembersImplBase {
                 .setLeader(status.leaderId() == status.memberId())
                 .setUptimeMillis((System.nanoTime() - startNanos) / 1_000_000)
                 .setWarmth(
-                        switch (member.metrics().warmth.state()) {
+                        switch (member.condition().warmth().state()) {
                             case WARM -> MemberReadinessResponse.Warmth.WARM;
                             case WARMING_UP -> MemberReadinessResponse.Warmth.WARMING_UP;
                             case COLD -> MemberReadinessResponse.Warmth.COLD;
@@ -165,8 +165,8 @@ final class MembersService extends MembersGrpc.MembersImplBase {
     private String problem() {
         boolean isCorrupt = member.store().alarms().stream().anyMatch(each -> each.kind() == MemberAlarm.Kind.CORRUPT);
         return Stream.of(
-                        member.metrics().applyHealth.whyBlocked(),
-                        member.metrics().diskHealth.state.whyNotReady(),
+                        member.condition().apply().whyBlocked(),
+                        member.condition().disk().state.whyNotReady(),
                         isCorrupt ? "the cluster has the alarm CORRUPT" : "",
                         member.status().leaderId() == 0 ? "this member has no leader" : "",
                         member.isCaughtUp() ? "" : "this member has not caught up since its start")

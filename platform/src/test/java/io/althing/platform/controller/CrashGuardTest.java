@@ -129,7 +129,7 @@ class CrashGuardTest {
     @Test
     void workThatHangsIsHaltedAndMakesTheMemberUnhealthyUntilItEnds() {
         CrashGuard guard = start(directory);
-        var stuck = member.metrics().applyHealth.stuckControllers;
+        var stuck = member.condition().apply().stuckControllers;
         guard.run("web", 7, () -> {
             // A pause of the whole process counts as one tick.
             nowNanos += CrashGuard.STUCK_NANOS;
@@ -165,7 +165,7 @@ class CrashGuardTest {
         for (long i = 0; i <= CrashGuard.STUCK_NANOS / CrashGuard.TICK_NANOS_MAX; i++) {
             tick(guard);
         }
-        assertThat(member.metrics().applyHealth.stuckControllers).hasValue(0);
+        assertThat(member.condition().apply().stuckControllers).hasValue(0);
         assertThat(keys()).isEmpty();
         recovers.complete(true);
         assertThat(result.join()).isEqualTo("ran");

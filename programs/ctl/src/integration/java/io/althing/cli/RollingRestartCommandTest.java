@@ -6,7 +6,7 @@ import io.althing.cli.CliRunner.Ran;
 import io.althing.client.Althing;
 import io.althing.client.Waiting;
 import io.althing.client.coordination.Grant;
-import io.althing.node.metrics.Warmth;
+import io.althing.node.condition.Warmth;
 import io.althing.testkit.TestCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -92,7 +92,7 @@ class RollingRestartCommandTest {
 
     @Test
     void nothingIsRestartedWhileAMemberWarmsUp() {
-        Warmth warmth = cluster.member(2).metrics().warmth;
+        Warmth warmth = cluster.member(2).condition().warmth();
         warmth.set(Warmth.State.WARMING_UP);
         try {
             Ran ran = supervise("rolling-restart", touch(), "--wait", "1", "--timeout", "60");

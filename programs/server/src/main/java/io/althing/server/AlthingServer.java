@@ -103,7 +103,7 @@ public final class AlthingServer implements AutoCloseable {
     public static AlthingServer start(
             ServerConfig config, FatalErrorHandler fatalErrorHandler, UnaryOperator<Environment> change)
             throws MemberStartException {
-        return start(config, config.isForceNewCluster(), fatalErrorHandler, change);
+        return start(config, config.recovery().isForceNewCluster(), fatalErrorHandler, change);
     }
 
     /// Starts a member. If the start fails, its files are closed, so that it can be tried again.
@@ -138,7 +138,8 @@ public final class AlthingServer implements AutoCloseable {
             UnaryOperator<Environment> change)
             throws MemberStartException {
         MemberOptions options = clusterBootstrap.options(config);
-        PluginSchemas schemas = PluginSchemas.check(Features.stateMachines(), options.directory());
+        PluginSchemas schemas =
+                PluginSchemas.check(Features.stateMachines(), options.storage().directory());
         MemberRuntime runtime = MemberRuntime.start(config, options, fatalErrorHandler, change);
         Deque<Runnable> undo = new ArrayDeque<>(List.of(runtime::abandon));
         try {
@@ -169,17 +170,21 @@ public final class AlthingServer implements AutoCloseable {
                     member,
                     runtime.environment().background(),
                     runtime.environment().monotonicClock(),
-                    config.compaction());
-            var forecastStep =
-                    SpaceForecast.start(member, runtime.environment().background(), volumes, config.compaction());
+                    config.storage().compaction());
+            var forecastStep = SpaceForecast.start(
+                    member,
+                    runtime.environment().background(),
+                    volumes,
+                    config.storage().compaction());
             HistoryRetention.start(
                     member,
                     runtime.environment().background(),
                     runtime.environment().monotonicClock(),
                     () -> member.time().millis(),
-                    SavedSamples.in(config.dataDirectory()));
+                    SavedSamples.in(config.storage().directory()));
             DiskSpaceMonitor.start(member, runtime.environment().background(), volumes);
-            RootPasswordReset.start(member, runtime.environment().background(), config.dataDirectory());
+            RootPasswordReset.start(
+                    member, runtime.environment().background(), config.storage().directory());
             serveWhenReady(member, protocols, clients);
             undo.clear();
             return new AlthingServer(runtime, member, protocols, clients, archiver, forecastStep, siteLinks);
@@ -193,15 +198,15 @@ public final class AlthingServer implements AutoCloseable {
 
     private static ProtocolOptions protocolOptions(ServerConfig config) {
         return new ProtocolOptions(
-                config.tokenLife(),
-                config.jwt(),
-                config.bcryptCost(),
+                config.logins().tokenLife(),
+                config.logins().jwt(),
+                config.logins().bcryptCost(),
                 config.requestMaxBytes(),
                 config.clients().rangeBytesMax(),
                 config.clients().rangesBytesMax(),
                 config.clients().slowAfter(),
-                Math.max(0, config.storageQuota().bytesMax()),
-                config.dataDirectory().resolve("temporary"),
+                Math.max(0, config.storage().quota().bytesMax()),
+                config.storage().directory().resolve("temporary"),
                 config.isPlaintextAllowed());
     }
 
@@ -279,7 +284,7 @@ public final class AlthingServer implements AutoCloseable {
     /// serving clients, flushes the applied state to disk, and unlocks the data directory.
     @Override
     public void close() {
-        member.metrics().warmth.stop();
+        member.condition().warmth().stop();
         transferLeadership();
         stop();
     }
@@ -287,7 +292,7 @@ public final class AlthingServer implements AutoCloseable {
     /// Stops the server like [#close()], but does not transfer leadership. Use this method when all
     /// members stop together, so that no other member could become the leader.
     public void stop() {
-        member.metrics().warmth.stop();
+        member.condition().warmth().stop();
         protocols.drain();
         clients.close();
         siteLinks.close();

@@ -120,13 +120,13 @@ public final class Main {
         MemberSupervisor supervisor = new MemberSupervisor(
                 config,
                 MemberSupervisor.CHECK_INTERVAL,
-                new ProcessHalt(config.dataDirectory()),
+                new ProcessHalt(config.storage().directory()),
                 real -> real,
                 server -> started(config, server));
         LogSetup.configure(config.logs(), config.name(), supervisor::term);
         System.Logger log = System.getLogger(Main.class.getName());
         logSettings(settings, log);
-        if (config.acceptsDataLoss()) {
+        if (config.recovery().acceptsDataLoss()) {
             // Exit afterwards, so that the flag cannot stay in a unit file and accept a later loss unnoticed.
             ForcedNewCluster.acceptDataLoss(config);
             return;
@@ -168,9 +168,9 @@ public final class Main {
                         System.Logger.Level.INFO,
                         "event=serving name={0} clients={1} peers={2} data={3}",
                         config.name(),
-                        config.listenClientUrls(),
-                        config.listenPeerUrls(),
-                        config.dataDirectory());
+                        config.urls().listenClient(),
+                        config.urls().listenPeer(),
+                        config.storage().directory());
     }
 
     private static void agent(List<String> arguments) throws UsageException {

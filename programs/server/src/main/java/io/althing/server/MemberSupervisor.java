@@ -5,9 +5,9 @@ import io.althing.node.CorruptDataException;
 import io.althing.node.DiskFailure;
 import io.althing.node.Member;
 import io.althing.node.MemberStartException;
+import io.althing.node.condition.DiskState;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.FatalErrorHandler;
-import io.althing.node.metrics.DiskState;
 import io.althing.server.bootstrap.DiskProbe;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.listener.WithdrawalListener;
@@ -87,9 +87,12 @@ final class MemberSupervisor implements AutoCloseable {
     ///     settings that the operator must see at once
     void start() throws MemberStartException {
         try {
-            startMember(config.isForceNewCluster());
+            startMember(config.recovery().isForceNewCluster());
         } catch (MemberStartException | EngineFailure | JournalWriteError | UncheckedIOException e) {
-            if (config.isForceNewCluster() || !DiskFailure.isCauseOf(e) || !probe.hasIdentity() || !probe.isFull()) {
+            if (config.recovery().isForceNewCluster()
+                    || !DiskFailure.isCauseOf(e)
+                    || !probe.hasIdentity()
+                    || !probe.isFull()) {
                 throw e;
             }
             failed(e);
@@ -116,7 +119,7 @@ final class MemberSupervisor implements AutoCloseable {
     /// Waits briefly for a failure of the disk, and then checks the member's own diagnosis.
     private boolean mustWithdraw(AlthingServer server) throws InterruptedException {
         return memberRun.ended.await(checkInterval.toMillis(), TimeUnit.MILLISECONDS)
-                || server.member().metrics().diskHealth.state.mustWithdraw();
+                || server.member().condition().disk().state.mustWithdraw();
     }
 
     private void withdraw(AlthingServer server) throws InterruptedException {
@@ -124,7 +127,7 @@ final class MemberSupervisor implements AutoCloseable {
         if (System.nanoTime() - memberRun.beganNanos >= STABLE_AFTER.toNanos()) {
             pause = checkInterval;
         }
-        DiskState diagnosis = server.member().metrics().diskHealth.state;
+        DiskState diagnosis = server.member().condition().disk().state;
         // After a failed write, the others may be just as full. The member must then return to apply the deletions.
         members = diagnosis == DiskState.FULL ? server.member().members() : List.of();
         try {

@@ -76,14 +76,14 @@ record Prerequisites(@Nullable ClientTls tls, @Nullable BackupStorage backupStor
 
     /// Checks that the disks are large enough for the settings. The default quotas always fit.
     private static void checkDisks(ServerConfig config, List<String> missing) {
-        StorageQuota quota = config.storageQuota();
-        DiskBudget data = DiskBudget.of(new LocalDisk(), config.dataDirectory());
+        StorageQuota quota = config.storage().quota();
+        DiskBudget data = DiskBudget.of(new LocalDisk(), config.storage().directory());
         double quotaBytes = quota.bytesMax() == data.keysQuotaBytes() ? 0 : Math.max(0, quota.bytesMax());
         for (long bytes : quota.featureBytes().values()) {
             quotaBytes += Math.max(0, bytes);
         }
-        if (isLargeEnough(config, config.dataDirectory(), (long) quotaBytes, missing)) {
-            isLargeEnough(config, config.journalDirectory(), 0, missing);
+        if (isLargeEnough(config, config.storage().directory(), (long) quotaBytes, missing)) {
+            isLargeEnough(config, config.storage().journalDirectory(), 0, missing);
         }
     }
 
@@ -104,8 +104,8 @@ record Prerequisites(@Nullable ClientTls tls, @Nullable BackupStorage backupStor
     /// too.
     private static void checkAddresses(ServerConfig config, List<String> missing) {
         List<Closeable> open = new ArrayList<>();
-        listen("peers", config.listenPeerUrls(), open, missing);
-        listen("clients", config.listenClientUrls(), open, missing);
+        listen("peers", config.urls().listenPeer(), open, missing);
+        listen("clients", config.urls().listenClient(), open, missing);
         listen("monitors", config.clients().metricsUrls(), open, missing);
         for (EnabledProtocol protocol : config.protocols()) {
             for (ListenUrl url : protocol.listenUrls()) {

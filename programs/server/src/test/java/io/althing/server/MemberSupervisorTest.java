@@ -187,6 +187,7 @@ class MemberSupervisorTest {
                 real.readers(),
                 real.fatalErrorHandler(),
                 real.metrics(),
+                real.condition(),
                 real.modules());
     }
 }

@@ -464,6 +464,23 @@ class ArchitectureRulesTest {
     }
 
     @Test
+    void theTopClassesOfTheStoreFormNoCycle() {
+        Map<String, Set<String>> uses = new TreeMap<>();
+        for (JavaClass each : imported.getPackage("io.althing.store").getClasses()) {
+            Set<String> used = uses.computeIfAbsent(outermostName(each), _ -> new HashSet<>());
+            each.getDirectDependenciesFromSelf()
+                    .forEach(dependency -> used.add(outermostName(dependency.getTargetClass())));
+            used.remove(outermostName(each));
+        }
+        while (uses.values().removeIf(used -> used.stream().noneMatch(uses::containsKey))) {}
+        assertThat(uses.keySet()).as("classes in a cycle, and their users").isEmpty();
+    }
+
+    private static String outermostName(JavaClass type) {
+        return type.getName().replaceFirst("\\$.*", "");
+    }
+
+    @Test
     void packagesAreSmall() {
         Map<String, Integer> types = new TreeMap<>();
         for (JavaClass each : imported) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.platform.feature.Features;
 import io.althing.store.Store;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.engine.RocksDbDirectory;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -28,7 +29,7 @@ record PackedDirectory(Path file) {
 
     record State(long index, long revision, long hash) {
         static State of(Store store) {
-            Store.Applied applied = store.applied();
+            AppliedPosition applied = store.applied();
             return new State(applied.index(), applied.revision(), applied.stateHash());
         }
 

@@ -459,7 +459,7 @@ class StandbyTest {
                 Althing primary = first.connect();
                 Althing standby = second.connect()) {
             awaitWrite(primary, standby, "before");
-            var disk = second.member(0).metrics().diskHealth;
+            var disk = second.member(0).condition().disk();
             var real = disk.whyNoSpaceForCopy;
             disk.whyNoSpaceForCopy = bytes -> real.apply(bytes + (1L << 60));
 
@@ -473,7 +473,7 @@ class StandbyTest {
     /// Begins a rejoin, and stops both clusters before the first part of the copy is sent.
     private static void interruptRejoin(TestCluster first, TestCluster second, Althing standby) {
         // The standby checks its space when the source has opened the copy.
-        second.member(0).metrics().diskHealth.whyNoSpaceForCopy = _ -> {
+        second.member(0).condition().disk().whyNoSpaceForCopy = _ -> {
             if (first.isRunning(0)) {
                 first.kill(0);
             }

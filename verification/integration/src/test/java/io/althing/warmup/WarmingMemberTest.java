@@ -7,7 +7,7 @@ import io.althing.client.Althing;
 import io.althing.client.Waiting;
 import io.althing.client.messaging.TopicSettings;
 import io.althing.client.rpc.MemberHealth;
-import io.althing.node.metrics.Warmth;
+import io.althing.node.condition.Warmth;
 import io.althing.testkit.FreePorts;
 import io.althing.testkit.MemberPages;
 import io.althing.testkit.RestartingCluster;
@@ -58,10 +58,10 @@ class WarmingMemberTest {
     }
 
     private static void set(Warmth.State state) {
-        cluster.member(0).metrics().warmth.set(state);
+        cluster.member(0).condition().warmth().set(state);
         cluster.member(1)
-                .metrics()
-                .warmth
+                .condition()
+                .warmth()
                 .setPeers(Map.of(cluster.member(0).status().memberId(), state));
     }
 

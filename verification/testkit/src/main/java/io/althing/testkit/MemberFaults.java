@@ -35,6 +35,7 @@ final class MemberFaults {
                 threadPause.around(real.readers()),
                 real.fatalErrorHandler(),
                 real.metrics(),
+                real.condition(),
                 real.modules());
     }
 

@@ -4,6 +4,7 @@ import static io.althing.threads.Scenario.inParallel;
 import static io.althing.threads.Scenario.require;
 
 import io.althing.node.Outcome;
+import io.althing.node.condition.MemberCondition;
 import io.althing.node.environment.BatchingQueue;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.SerialSchedulers;
@@ -42,6 +43,7 @@ final class MemberScenarios {
             null,
             null,
             new NodeMetrics(0),
+            new MemberCondition(),
             null);
 
     private MemberScenarios() {}

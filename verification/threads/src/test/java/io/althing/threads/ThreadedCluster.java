@@ -8,6 +8,7 @@ import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
 import io.althing.node.Outcome;
 import io.althing.node.StorageQuota;
+import io.althing.node.condition.MemberCondition;
 import io.althing.node.environment.Cancellable;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.FatalErrorHandler;
@@ -84,24 +85,23 @@ final class ThreadedCluster {
                 "m" + id,
                 BootstrapInfo.forNewCluster(founders),
                 List.of("http://m" + id + ":2"),
-                Path.of("data"),
-                Path.of("data", "journal"),
-                Duration.ofMillis(100),
-                // Only the first member starts an election, because without time a split vote would never end.
-                id.value() == 1 ? ELECTION_TIMEOUT : Duration.ofMinutes(1),
-                /* flushEntries= */ 3,
-                /* catchUpEntries= */ 5,
-                new JournalOptions(2_000, 1 << 16),
-                StoreOptions.TINY,
+                new MemberOptions.Storage(
+                        Path.of("data"),
+                        Path.of("data", "journal"),
+                        new JournalOptions(2_000, 1 << 16),
+                        StoreOptions.TINY,
+                        StorageQuota.NONE),
+                new MemberOptions.Consensus(
+                        Duration.ofMillis(100),
+                        // Only the first member starts an election, because without time a split vote would never end.
+                        id.value() == 1 ? ELECTION_TIMEOUT : Duration.ofMinutes(1),
+                        null,
+                        MemberOptions.WarmUp.OFF),
+                new MemberOptions.Snapshots(/* flushEntries= */ 3, /* catchUpEntries= */ 5, 0),
+                new MemberOptions.StateCheck(Duration.ZERO, false),
                 1 << 15,
-                0,
-                StorageQuota.NONE,
-                Duration.ZERO,
-                false,
                 FeatureLevel.NEWEST,
-                List.of(),
-                null,
-                MemberOptions.WarmUp.OFF);
+                List.of());
     }
 
     RunningMember member(int index) {
@@ -154,6 +154,7 @@ final class ThreadedCluster {
                     thread("read"),
                     FAIL,
                     new NodeMetrics(Long.MAX_VALUE),
+                    new MemberCondition(),
                     StateMachineModules.NONE);
         }
 

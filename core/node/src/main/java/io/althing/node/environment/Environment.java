@@ -1,6 +1,7 @@
 package io.althing.node.environment;
 
 import io.althing.journal.disk.Disk;
+import io.althing.node.condition.MemberCondition;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.store.engine.EngineDirectory;
 import io.althing.store.module.StateMachineModules;
@@ -41,4 +42,5 @@ public record Environment(
         Executor readers,
         FatalErrorHandler fatalErrorHandler,
         NodeMetrics metrics,
+        MemberCondition condition,
         StateMachineModules modules) {}

@@ -3,7 +3,7 @@ package io.althing.node.environment;
 import io.althing.node.ApplyStep;
 import io.althing.node.ClusterHealth;
 import io.althing.node.SkipState;
-import io.althing.node.metrics.Warmth;
+import io.althing.node.condition.Warmth;
 import io.althing.raft.RaftMessage;
 import io.althing.raft.log.SnapshotMetadata;
 import io.althing.raft.membership.MemberId;

@@ -8,9 +8,9 @@ import io.althing.node.environment.Cancellable;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.PeerMessage;
 import io.althing.raft.membership.MemberId;
-import io.althing.store.Store;
 import io.althing.store.StoreView;
 import io.althing.store.command.Command;
+import io.althing.store.command.GrantedLease;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -217,7 +217,7 @@ public final class LeaseManager {
     /// Starts the timer of a newly granted lease.
     ///
     /// @param index the index of the log entry that granted the lease, or of a later entry
-    public void granted(Store.Lease lease, long index) {
+    public void granted(GrantedLease lease, long index) {
         environment.leases().execute(() -> {
             timers.granted(lease, now());
             knownIndex = Math.max(knownIndex, index);
@@ -289,7 +289,7 @@ public final class LeaseManager {
     }
 
     private Optional<LeaseLife> life(long leaseId) {
-        Store.Lease lease = store.get().lease(leaseId);
+        GrantedLease lease = store.get().lease(leaseId);
         long remainingMillis = timers.remainingMillis(leaseId, now());
         return lease == null || remainingMillis < 0
                 ? Optional.empty()

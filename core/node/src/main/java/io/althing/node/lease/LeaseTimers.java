@@ -1,6 +1,6 @@
 package io.althing.node.lease;
 
-import io.althing.store.Store.Lease;
+import io.althing.store.command.GrantedLease;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -47,7 +47,7 @@ final class LeaseTimers {
         long term;
         boolean isExpiring;
 
-        LeaseTimer(Lease lease) {
+        LeaseTimer(GrantedLease lease) {
             this.id = lease.id();
             this.ttlMillis = lease.ttl().toMillis();
         }
@@ -95,7 +95,7 @@ final class LeaseTimers {
     }
 
     /// Replaces all leases.
-    void reset(List<Lease> leases, long nowNanos) {
+    void reset(List<GrantedLease> leases, long nowNanos) {
         lives.clear();
         queues.clear();
         byDue.clear();
@@ -125,7 +125,7 @@ final class LeaseTimers {
         return term;
     }
 
-    void granted(Lease lease, long nowNanos) {
+    void granted(GrantedLease lease, long nowNanos) {
         revoked(lease.id());
         LeaseTimer leaseTimer = new LeaseTimer(lease);
         lives.put(leaseTimer.id, leaseTimer);

@@ -1,11 +1,11 @@
 package io.althing.node.maintenance;
 
 import io.althing.node.ClusterHealth;
+import io.althing.node.condition.DiskHealth;
+import io.althing.node.condition.DiskState;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.PeerMessage;
 import io.althing.node.membership.TransferTarget;
-import io.althing.node.metrics.DiskHealth;
-import io.althing.node.metrics.DiskState;
 import io.althing.raft.Raft;
 import io.althing.raft.RaftInput;
 import io.althing.raft.RaftRole;
@@ -75,7 +75,7 @@ public final class DiskHealthMonitor {
         this.fullDisks = fullDisks;
         this.step = step;
         this.environment = environment;
-        this.health = environment.metrics().diskHealth;
+        this.health = environment.condition().disk();
         this.stallNanos = Math.max(STALL_NANOS_MIN, electionTimeoutNanos);
         this.nextTransferNanos = environment.monotonicClock().nanoTime();
         this.delay = new JournalDelay(stallNanos, nextTransferNanos);
@@ -154,7 +154,7 @@ public final class DiskHealthMonitor {
                         id -> status.configuration().isVoter(id)
                                 && !disks.isFull(id.value())
                                 && (health.state == DiskState.NEARLY_FULL || isFaster(id)),
-                        environment.metrics().warmth::isPeerWarm)
+                        environment.condition().warmth()::isPeerWarm)
                 .ifPresent(to -> {
                     nextTransferNanos = nowNanos + TRANSFER_FACTOR * stallNanos;
                     step.accept(new RaftInput.TransferLeadership(to));

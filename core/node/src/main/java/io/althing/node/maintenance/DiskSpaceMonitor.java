@@ -3,8 +3,8 @@ package io.althing.node.maintenance;
 import io.althing.node.ClusterHealth.MemberHealth;
 import io.althing.node.DiskBudget;
 import io.althing.node.Member;
+import io.althing.node.condition.DiskHealth;
 import io.althing.node.environment.SerialScheduler;
-import io.althing.node.metrics.DiskHealth;
 import io.althing.raft.membership.Quorum;
 import io.althing.store.StoreView;
 import io.althing.store.cluster.FullDisks;
@@ -109,7 +109,7 @@ public final class DiskSpaceMonitor {
     /// @param scheduler the member's background thread
     public static void start(Member member, SerialScheduler scheduler, Volumes volumes) {
         var monitor = new DiskSpaceMonitor(member, scheduler, volumes);
-        member.metrics().diskHealth.beforeFlush = () -> monitor.updateAlarm(volumes.space());
+        member.condition().disk().beforeFlush = () -> monitor.updateAlarm(volumes.space());
         monitor.scheduleNext();
     }
 
@@ -118,7 +118,7 @@ public final class DiskSpaceMonitor {
             try {
                 StoreView store = member.store();
                 volumes.fillReserve(store.size().fileBytes()
-                        + member.metrics().journalFileBytes.get());
+                        + member.condition().disk().journalFileBytes.get());
                 List<DiskSpace> all = volumes.space();
                 checkExhaustion(all);
                 if (updateAlarm(all) && isDefragmentationDue(store, all)) {
@@ -139,7 +139,7 @@ public final class DiskSpaceMonitor {
         all.stream().filter(DiskSpace::isLow).forEach(each -> lowDirectories.add(each.directory()));
         all.stream().filter(DiskSpace::isFreed).forEach(each -> lowDirectories.remove(each.directory()));
         // The journal's disk is the last, whether it is a separate one or not.
-        member.metrics().diskHealth.isJournalDiskLow =
+        member.condition().disk().isJournalDiskLow =
                 lowDirectories.contains(all.getLast().directory());
         if (!isRaised && all.stream().anyMatch(DiskSpace::isLow)) {
             all.stream()
@@ -194,7 +194,7 @@ public final class DiskSpaceMonitor {
     /// Reports whether the member should withdraw before its disk fills up completely. It stays
     /// as long as the cluster needs it for a majority.
     private void checkExhaustion(List<DiskSpace> all) {
-        DiskHealth disk = member.metrics().diskHealth;
+        DiskHealth disk = member.condition().disk();
         boolean isExhausted = all.stream().anyMatch(each -> each.budget().isExhausted(each.freeBytes()));
         exhaustedChecks = isExhausted ? exhaustedChecks + 1 : 0;
         if (exhaustedChecks < EXHAUSTED_CHECKS_MIN) {

@@ -1,8 +1,8 @@
 package io.althing.node.maintenance;
 
 import io.althing.node.LeaderInfo;
+import io.althing.node.condition.Warmth;
 import io.althing.node.membership.TransferTarget;
-import io.althing.node.metrics.Warmth;
 import io.althing.raft.Raft;
 import io.althing.raft.RaftInput;
 import io.althing.raft.membership.MemberId;

@@ -3,9 +3,9 @@ package io.althing.node.maintenance;
 import io.althing.node.ApplyStep;
 import io.althing.node.SkipResult;
 import io.althing.node.SkipState;
+import io.althing.node.condition.ApplyHealth;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.PeerMessage;
-import io.althing.node.metrics.ApplyHealth;
 import io.althing.node.recovery.SkippedCommands;
 import io.althing.raft.Raft;
 import io.althing.raft.RaftInput;
@@ -111,7 +111,7 @@ public final class SkipAgreement {
             Raft raft, Environment environment, SkippedCommands skipped, StateHashCheck stateCheck, Host host) {
         this.raft = raft;
         this.environment = environment;
-        this.health = environment.metrics().applyHealth;
+        this.health = environment.condition().apply();
         this.skipped = skipped;
         this.stateCheck = stateCheck;
         this.host = host;

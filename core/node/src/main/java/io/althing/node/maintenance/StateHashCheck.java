@@ -128,7 +128,7 @@ public final class StateHashCheck {
     /// does so too, because the other members may not have had the failure. The request is repeated
     /// until a check after the failure has been applied.
     private void checkAfterFailure(long nowNanos) {
-        long failureIndex = environment.metrics().applyHealth.lastFailureIndex;
+        long failureIndex = environment.condition().apply().lastFailureIndex;
         if (failureIndex != 0 && failureIndex >= checkedIndex && nowNanos - nextAfterFailureNanos >= 0) {
             nextAfterFailureNanos = nowNanos + AFTER_FAILURE_NANOS;
             write.accept(new Command.CheckState());

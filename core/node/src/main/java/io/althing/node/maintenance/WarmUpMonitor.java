@@ -2,11 +2,11 @@ package io.althing.node.maintenance;
 
 import io.althing.node.Member;
 import io.althing.node.MemberOptions;
+import io.althing.node.condition.DiskState;
+import io.althing.node.condition.Warmth;
+import io.althing.node.condition.Warmth.State;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.PeerMessage;
-import io.althing.node.metrics.DiskState;
-import io.althing.node.metrics.Warmth;
-import io.althing.node.metrics.Warmth.State;
 import io.althing.raft.Raft;
 import io.althing.raft.RaftInput;
 import io.althing.raft.RaftRole;
@@ -64,9 +64,10 @@ public final class WarmUpMonitor {
         this.member = member;
         this.step = step;
         this.environment = environment;
-        this.options = options.warmUp();
-        this.warmth = environment.metrics().warmth;
-        this.reportNanos = Math.max(REPORT_NANOS_MIN, options.electionTimeout().toNanos());
+        this.options = options.consensus().warmUp();
+        this.warmth = environment.condition().warmth();
+        this.reportNanos =
+                Math.max(REPORT_NANOS_MIN, options.consensus().electionTimeout().toNanos());
         long nowNanos = environment.monotonicClock().nanoTime();
         this.behindNanos = nowNanos;
         this.replaceableNanos = nowNanos;
@@ -131,8 +132,8 @@ public final class WarmUpMonitor {
 
     /// Returns whether this member can take the place of a member that warms up.
     private boolean canServe() {
-        return environment.metrics().diskHealth.state == DiskState.OK
-                && environment.metrics().applyHealth.whyBlocked().isEmpty()
+        return environment.condition().disk().state == DiskState.OK
+                && environment.condition().apply().whyBlocked().isEmpty()
                 && member.sinceLeaderContact().toNanos() < 3 * reportNanos;
     }
 

@@ -241,7 +241,7 @@ public final class ClusterMembership {
     /// Returns the safety rules for membership changes, based on what this member knows now.
     synchronized MembershipRules rules(long nowNanos) {
         return new MembershipRules(
-                membershipState, configuration, options.connectedMin(), id -> connectedNanos(id, nowNanos));
+                membershipState, configuration, options.consensus().connectedMin(), id -> connectedNanos(id, nowNanos));
     }
 
     private long connectedNanos(MemberId id, long nowNanos) {

@@ -1,7 +1,7 @@
 package io.althing.node.membership;
 
+import io.althing.node.condition.Warmth;
 import io.althing.node.membership.ReconfigurationPlanner.Step;
-import io.althing.node.metrics.Warmth;
 import io.althing.raft.Raft;
 import io.althing.raft.RaftInput;
 import io.althing.raft.RaftRole;

@@ -3,7 +3,6 @@ package io.althing.node.metrics;
 import io.althing.raft.log.LogPosition;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.command.CommandResult.Failure;
-import io.althing.store.memory.MemoryPools;
 import io.althing.store.module.WorkClass;
 import java.util.EnumMap;
 import java.util.Map;
@@ -12,7 +11,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -20,7 +18,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// All metrics of one member. The bucket bounds are etcd's, so that dashboards for etcd work.
+/// All metrics of one member. They only observe: state that controls the member belongs into
+/// [io.althing.node.condition.MemberCondition].
+///
+/// The bucket bounds are etcd's, so that dashboards for etcd work.
 public final class NodeMetrics {
     public final Histogram journalSync = Histogram.doubling(0.001, 14);
     public final RecentDurations recentJournalSyncs = new RecentDurations();
@@ -33,9 +34,6 @@ public final class NodeMetrics {
 
     public final Histogram journalWrite = Histogram.doubling(0.001, 14);
     public final LongAdder journalBytes = new LongAdder();
-
-    /// The size of the journal's files, measured at the start and after each flush of the store.
-    public final AtomicLong journalFileBytes = new AtomicLong();
 
     /// How many puts this member has refused because of old versions, by user. These puts never
     /// reach the store, which counts the other refusals. The meters of users drop deleted users.
@@ -65,9 +63,6 @@ public final class NodeMetrics {
     public final Histogram apply = Histogram.doubling(0.0001, 20);
 
     public final LongAdder slowApplies = new LongAdder();
-    public final ApplyHealth applyHealth = new ApplyHealth();
-    public final DiskHealth diskHealth = new DiskHealth();
-    public final Warmth warmth = new Warmth();
 
     /// The time to execute a read on the store, not counting the wait for the read index.
     public final Histogram range = Histogram.doubling(0.0001, 20);
@@ -131,9 +126,6 @@ public final class NodeMetrics {
 
     /// Calls that wait for a condition: latches and barriers.
     public final WaitingCallMetrics conditionWaits = new WaitingCallMetrics();
-
-    /// The member's memory pools, with what each of them holds.
-    public final MemoryPools memory = new MemoryPools();
 
     public final ArchiveMetrics backup = new ArchiveMetrics();
 

@@ -55,8 +55,8 @@ public record DataDirectory(
     /// and acknowledged entries.
     public static DataDirectory open(Disk disk, MemberOptions options, RandomGenerator random)
             throws MemberStartException {
-        Path root = options.directory();
-        Path journal = options.journalDirectory();
+        Path root = options.storage().directory();
+        Path journal = options.storage().journalDirectory();
         AutoCloseable lock = lock(disk, root);
         try {
             Path file = root.resolve("identity");

@@ -70,7 +70,7 @@ public final class Quarantine {
     /// @throws MemberStartException if another process uses the data directory
     public static Path resetForNewMember(Disk disk, MemberOptions successor, RandomGenerator random)
             throws MemberStartException, IOException {
-        Path root = successor.directory();
+        Path root = successor.storage().directory();
         AutoCloseable lock = DataDirectory.lock(disk, root);
         try {
             markDamaged(disk, root, "its files are being moved to a quarantine directory");
@@ -78,17 +78,20 @@ public final class Quarantine {
             disk.createDirectories(quarantine);
             move(disk, root.resolve("store"), quarantine.resolve("store"));
             move(disk, root.resolve(JournalEndFile.NAME), quarantine.resolve(JournalEndFile.NAME));
-            move(disk, successor.journalDirectory(), journalQuarantine(root, successor.journalDirectory(), quarantine));
-            syncJournalParent(disk, root, successor.journalDirectory());
+            move(
+                    disk,
+                    successor.storage().journalDirectory(),
+                    journalQuarantine(root, successor.storage().journalDirectory(), quarantine));
+            syncJournalParent(disk, root, successor.storage().journalDirectory());
             disk.syncDirectory(quarantine);
             disk.syncDirectory(root);
             JournalIdentity fresh = new JournalIdentity(
                     successor.clusterId(), successor.self().value(), new UUID(random.nextLong(), random.nextLong()));
-            DataDirectory.write(disk, root, successor.journalDirectory(), fresh, successor.bootstrap());
+            DataDirectory.write(disk, root, successor.storage().journalDirectory(), fresh, successor.bootstrap());
             disk.rename(root.resolve(MARKER), quarantine.resolve(MARKER));
             disk.syncDirectory(quarantine);
             disk.syncDirectory(root);
-            deleteOldDamagedFiles(disk, root, successor.journalDirectory());
+            deleteOldDamagedFiles(disk, root, successor.storage().journalDirectory());
             return quarantine;
         } finally {
             DataDirectory.release(lock);

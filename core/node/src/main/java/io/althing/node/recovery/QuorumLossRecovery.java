@@ -11,6 +11,7 @@ import io.althing.node.MemberStartException;
 import io.althing.raft.log.LogEntry;
 import io.althing.raft.log.LogPosition;
 import io.althing.store.Store;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.engine.EngineFailure;
 import io.althing.store.engine.RocksDbDirectory;
 import io.althing.store.module.StateMachineModules;
@@ -43,7 +44,7 @@ public final class QuorumLossRecovery {
         this.options = options;
         this.disk = disk;
         this.modules = modules;
-        this.engines = new RocksDbDirectory(options.directory().resolve("store"));
+        this.engines = new RocksDbDirectory(options.storage().directory().resolve("store"));
     }
 
     /// Checks the data directory as a start does. Returns its damage, or null if it is intact.
@@ -67,7 +68,7 @@ public final class QuorumLossRecovery {
     /// @param work a directory for the copy, which is deleted afterwards
     /// @throws MemberStartException if the store is damaged, and the journal cannot rebuild it
     public void recover(Path work, Result result) throws MemberStartException, IOException {
-        AutoCloseable lock = DataDirectory.lock(disk, options.directory());
+        AutoCloseable lock = DataDirectory.lock(disk, options.storage().directory());
         try {
             var copy = new RocksDbDirectory(work);
             engines.copyTo(copy);
@@ -96,7 +97,8 @@ public final class QuorumLossRecovery {
 
     private MemberStartException unrecoverable(EngineFailure damage) {
         return new MemberStartException(
-                "no consistent state can be recovered from " + options.directory() + ": the store is damaged, and it"
+                "no consistent state can be recovered from " + options.storage().directory()
+                        + ": the store is damaged, and it"
                         + " could not be rebuilt from the journal. Restore a backup or a snapshot: see `althing ctl"
                         + " snapshot restore --help`",
                 damage);
@@ -116,9 +118,10 @@ public final class QuorumLossRecovery {
 
     private long replayJournal(LogReplay replay, @Nullable EngineFailure storeDamage)
             throws IOException, JournalException, MemberStartException {
-        Store.Applied applied = replay.store().applied();
+        AppliedPosition applied = replay.store().applied();
         var position = new LogPosition(applied.term(), applied.index());
-        try (var journal = JournalSalvage.read(disk, options.journalDirectory(), options.journal(), position)) {
+        try (var journal = JournalSalvage.read(
+                disk, options.storage().journalDirectory(), options.storage().journal(), position)) {
             long next = applied.index() + 1;
             if (storeDamage != null && journal.entry(next) == null) {
                 throw unrecoverable(storeDamage);
@@ -140,7 +143,7 @@ public final class QuorumLossRecovery {
 
     /// Skips the commands that the operator has named. No other member is left to agree.
     private SkippedCommands skip(JournalSalvage journal, long appliedIndex) throws MemberStartException, IOException {
-        var skipped = SkippedCommands.open(disk, options.directory(), appliedIndex);
+        var skipped = SkippedCommands.open(disk, options.storage().directory(), appliedIndex);
         for (ApplyStep step : options.skippedSteps()) {
             if (skipped.steps().contains(step)) {
                 continue;

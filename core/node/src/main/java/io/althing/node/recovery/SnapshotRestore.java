@@ -8,8 +8,8 @@ import io.althing.node.MemberStartException;
 import io.althing.raft.log.LogPosition;
 import io.althing.raft.log.SnapshotMetadata;
 import io.althing.raft.membership.Configuration;
-import io.althing.store.Store;
 import io.althing.store.StoreLoader;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.EngineDirectory;
@@ -30,20 +30,20 @@ public final class SnapshotRestore {
         ///     with the data
         /// @param initialMembers the members of the new cluster, to be stored with the data
         /// @return the log position of the data
-        Store.Applied fill(Engine engine, byte[] configuration, List<MemberRecord> initialMembers) throws IOException;
+        AppliedPosition fill(Engine engine, byte[] configuration, List<MemberRecord> initialMembers) throws IOException;
     }
 
     /// Fills an empty data directory, which is durable when this returns. After a failure, the
     /// directory's content is unusable.
     ///
     /// @param options the options of the new member, including its data directory
-    public static Store.Applied restore(
+    public static AppliedPosition restore(
             MemberOptions options, Disk disk, EngineDirectory engines, RandomGenerator random, Content content)
             throws MemberStartException, IOException {
         DataDirectory directory = DataDirectory.open(disk, options, random);
         try {
             Configuration configuration = options.bootstrap().configuration();
-            Store.Applied applied;
+            AppliedPosition applied;
             try (Engine engine = engines.open()) {
                 applied = content.fill(
                         engine, configuration.encode(), options.bootstrap().initialMemberRecords());
@@ -60,7 +60,7 @@ public final class SnapshotRestore {
                             disk,
                             directory.journal(),
                             directory.identity(),
-                            options.journal(),
+                            options.storage().journal(),
                             new SnapshotMetadata(position, configuration))
                     .close();
             return applied;

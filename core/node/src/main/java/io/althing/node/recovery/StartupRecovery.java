@@ -21,6 +21,7 @@ import io.althing.raft.log.TermRun;
 import io.althing.raft.membership.Configuration;
 import io.althing.store.Store;
 import io.althing.store.StoreLoader;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.EngineDirectory;
 import io.althing.store.engine.EngineFailure;
@@ -64,7 +65,11 @@ public final class StartupRecovery {
             JournalEnd synced = JournalEndFile.read(disk, directory);
             if (hasJournal) {
                 JournalRecovery journal = JournalRecovery.read(
-                        disk, directory.journal(), directory.identity(), options.journal(), synced);
+                        disk,
+                        directory.journal(),
+                        directory.identity(),
+                        options.storage().journal(),
+                        synced);
                 checkContinues(journal, appliedIndex, directory);
                 return journal;
             }
@@ -126,7 +131,7 @@ public final class StartupRecovery {
             if (FeatureGate.refusal(StoreLoader.featureLevel(engine), options) instanceof String refusal) {
                 throw new MemberStartException(refusal);
             }
-            Store store = Store.open(engine, modules, options.store());
+            Store store = Store.open(engine, modules, options.storage().store());
             unused = null;
             return store;
         } catch (IllegalArgumentException e) {
@@ -157,7 +162,7 @@ public final class StartupRecovery {
                         disk,
                         directory.journal(),
                         directory.identity(),
-                        options.journal(),
+                        options.storage().journal(),
                         directory.bootstrap().start());
             }
             Journal journal = checked.open();
@@ -177,7 +182,7 @@ public final class StartupRecovery {
     /// can leave the store ahead of the journal, and the journal is then reset to the store's
     /// position.
     private static void reconcile(Journal journal, Store store) {
-        Store.Applied applied = store.applied();
+        AppliedPosition applied = store.applied();
         // Also reset a longer journal that has another term at the store's index, because its entries from there on
         // were never committed.
         if (applied.index() > journal.lastIndex()
@@ -226,7 +231,7 @@ public final class StartupRecovery {
     /// before the store is asked, because only the entry itself says whether a jump of the cluster
     /// time is pending.
     public static LoggedTime lastTime(Journal journal, Store store) {
-        Store.Applied applied = store.applied();
+        AppliedPosition applied = store.applied();
         for (long index = journal.lastIndex();
                 index > journal.start().position().index();
                 index--) {

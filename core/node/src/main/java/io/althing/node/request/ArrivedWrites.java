@@ -1,5 +1,7 @@
 package io.althing.node.request;
 
+import static io.althing.node.request.WriteThresholds.BUSY_COMMANDS_MIN;
+
 import io.althing.store.module.WorkClass;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -9,13 +11,6 @@ import org.jspecify.annotations.Nullable;
 /// The write requests that other threads have submitted, and that the core thread has not taken
 /// yet. It decides whether they may wait for further requests; see [WriteQueue]. Thread-safe.
 final class ArrivedWrites {
-    /// Ordinary commands are held while the open batches have at least this many commands.
-    static final int BUSY_COMMANDS_MIN = 4;
-
-    /// This many commands are sent without waiting, because more would hardly lower the cost of
-    /// each.
-    static final int HELD_COMMANDS_MAX = 128;
-
     private final ConcurrentLinkedQueue<WriteRequest> requests = new ConcurrentLinkedQueue<>();
 
     /// The number of requests that must be sent without delay.
@@ -86,6 +81,6 @@ final class ArrivedWrites {
     ///
     /// @param waitingCommands the number of all commands of this member that are in no batch yet
     boolean hasDue(int waitingCommands) {
-        return urgent.get() > 0 || ordinary.get() > 0 && (!isBusy || waitingCommands >= HELD_COMMANDS_MAX);
+        return urgent.get() > 0 || ordinary.get() > 0 && !WritePolicy.holdsOrdinary(isBusy, waitingCommands);
     }
 }

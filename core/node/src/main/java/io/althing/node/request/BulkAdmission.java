@@ -1,9 +1,8 @@
 package io.althing.node.request;
 
-import io.althing.node.metrics.NodeMetrics;
-import io.althing.store.data.Limit;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
+import io.althing.store.memory.MemoryPools;
 import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 
@@ -15,14 +14,6 @@ import java.util.function.LongSupplier;
 /// Users get equal shares by cost, however many members they send through. All methods except
 /// [#isHolding] are used on the core thread only.
 public final class BulkAdmission {
-    /// The limit for the bulk writes in progress. The batch that reaches the limit may exceed it.
-    @Limit(
-            of = "messages and large values in the log that are not applied yet, each counted with 2 KiB more",
-            per = Limit.Per.CLUSTER,
-            unit = Limit.Unit.BYTES,
-            beyond = "further ones wait for their turn; from half of it while several users write")
-    private static final long IN_FLIGHT_COST_MAX = 384 << 10;
-
     private record Held(long cost, Runnable propose) {}
 
     private record Admitted(long index, long cost) {}
@@ -44,9 +35,9 @@ public final class BulkAdmission {
     /// Creates the admission with no batches.
     ///
     /// @param lastIndex returns the index of the last entry in this member's log
-    public BulkAdmission(LongSupplier lastIndex, NodeMetrics nodeMetrics) {
+    public BulkAdmission(LongSupplier lastIndex, MemoryPools pools) {
         this.lastIndex = lastIndex;
-        this.memory = nodeMetrics.memory.get(HeapShare.BULK);
+        this.memory = pools.get(HeapShare.BULK);
         memory.measure(() -> heldCost);
     }
 
@@ -60,19 +51,12 @@ public final class BulkAdmission {
         heldCost = before + cost;
     }
 
-    /// Returns the limit for the bulk writes (messages and large values) in the log that are not
-    /// applied yet. The limit is halved while several users write. A flood then queues up here,
-    /// where users get equal shares. Otherwise it would compete for processors, where the user with
-    /// more connections wins.
-    static long inFlightCostMax(boolean isShared) {
-        return isShared ? IN_FLIGHT_COST_MAX / 2 : IN_FLIGHT_COST_MAX;
-    }
-
     /// Proposes batches, as far as the limit allows.
     ///
     /// @param isShared whether several users write to the cluster
     public void admit(boolean isShared) {
-        while (!held.isEmpty() && (inFlightCost < inFlightCostMax(isShared) || heldCost > memory.bytesMax())) {
+        while (!held.isEmpty()
+                && (inFlightCost < WritePolicy.bulkInLogCostMax(isShared) || heldCost > memory.bytesMax())) {
             Held next = held.remove();
             long before = heldCost;
             heldCost = before - next.cost;

@@ -17,6 +17,7 @@ import io.althing.store.data.MeasuredWork;
 import io.althing.store.engine.EngineClosedException;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryLease;
+import io.althing.store.memory.MemoryPools;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -45,6 +46,7 @@ public final class ReadService {
     private final BooleanSupplier isCaughtUp;
     private final MonotonicClock clock;
     private final NodeMetrics nodeMetrics;
+    private final MemoryPools pools;
     private volatile boolean isStopped;
 
     public ReadService(
@@ -53,6 +55,7 @@ public final class ReadService {
         this.readers = environment.readers();
         this.clock = environment.monotonicClock();
         this.nodeMetrics = environment.metrics();
+        this.pools = environment.condition().memory();
         this.readBarrier = readBarrier;
         this.isCaughtUp = isCaughtUp;
     }
@@ -86,7 +89,7 @@ public final class ReadService {
             current(readBarrier, read, reply);
             return;
         }
-        MemoryLease memory = nodeMetrics.memory.get(HeapShare.WORK).open(caller);
+        MemoryLease memory = pools.get(HeapShare.WORK).open(caller);
         if (!memory.tryGrowTo(READ_BYTES + sizeOf(query))) {
             reply.accept(new Outcome.Unavailable<>(Outcome.Reason.OVERLOADED, true));
             return;

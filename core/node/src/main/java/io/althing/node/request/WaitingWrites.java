@@ -1,7 +1,13 @@
 package io.althing.node.request;
 
+import static io.althing.node.request.WriteThresholds.BATCH_BYTES_MAX;
+import static io.althing.node.request.WriteThresholds.BATCH_COMMANDS_MAX;
+import static io.althing.node.request.WriteThresholds.CHEAP_STEPS_MAX;
+import static io.althing.node.request.WriteThresholds.LIVENESS_BATCH_COST_MAX;
+import static io.althing.node.request.WriteThresholds.RESTRAINED_COST;
+import static io.althing.node.request.WriteThresholds.USER_BULK_COST_MAX;
+
 import io.althing.node.Outcome;
-import io.althing.store.data.Limit;
 import io.althing.store.memory.MemoryPool;
 import io.althing.store.module.WorkClass;
 import java.util.ArrayDeque;
@@ -16,8 +22,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Holds the write requests that are not yet in a batch, and selects those for the next batch. Used
-/// on the core thread only.
+/// Holds the write requests that are not yet in a batch, and selects those for the next batch by
+/// the rules of [WritePolicy]. Used on the core thread only.
 ///
 /// Each sender, usually a connection, has its own queue. That queue competes in the priority class
 /// of its first request. So the requests of a sender keep their order, and a flood delays only the
@@ -31,56 +37,6 @@ import org.jspecify.annotations.Nullable;
 /// the previous request of its sender, and many steps count like a large value. A user who has
 /// lately taken many steps is also restrained as a whole; see [StepShares].
 final class WaitingWrites {
-    /// The maximum number of batches that are created but not yet applied, not counting batches of
-    /// messages and large values. Further commands wait, so the slower the log is, the larger the
-    /// batches become.
-    private static final int BATCHES_MAX = 4;
-
-    private static final int BATCH_BYTES_MAX = 256 << 10;
-    private static final int BATCH_COMMANDS_MAX = 2048;
-
-    /// The number of additional batches that only the most urgent commands ([WorkClass#LIVENESS])
-    /// may use. These batches are small, so a flood of lock requests gains little from them.
-    private static final int LIVENESS_BATCHES_MAX = 2;
-
-    private static final long LIVENESS_BATCH_COST_MAX = 128 << 10;
-
-    /// The limit for the cost of one user's unapplied batches of bulk writes (messages and large
-    /// values). It is more than the leader admits at once, so that the leader always has the user's
-    /// next batch ready.
-    private static final long USER_BULK_COST_MAX = 1 << 20;
-
-    /// The maximum number of unapplied batches of bulk writes (messages and large values), for all
-    /// users together.
-    private static final int BULK_BATCHES_MAX = 64;
-
-    private static final long BULK_COST_MAX = 16 << 20;
-
-    /// While several users write, a user with more outstanding commands than this is demoted to the
-    /// bulk class, the low priority of messages and large values. Only the leader can share the log
-    /// fairly among the users of all members, and it does so only for bulk writes. A user who
-    /// writes alone is not demoted, and is faster with large batches.
-    @Limit(
-            of = "outstanding writes of a user at a member, while other users write too",
-            per = Limit.Per.OWNER,
-            beyond = "they have the priority of messages")
-    private static final int USER_COMMANDS_MAX = 32;
-
-    @Limit(
-            of = "outstanding requests of a user for locks, leases and sessions at a member, while others write",
-            per = Limit.Per.OWNER,
-            beyond = "they have the priority of messages")
-    private static final int USER_LIVENESS_COMMANDS_MAX = 256;
-
-    @Limit(
-            of = "steps of a write after which the next write of its connection counts as expensive",
-            per = Limit.Per.CONNECTION,
-            beyond = "that write has the priority of messages, and each step counts as a byte")
-    static final long CHEAP_STEPS_MAX = 250_000;
-
-    /// The least cost of a request of a restrained user, so that only a few share a batch.
-    private static final long RESTRAINED_COST = 16 << 10;
-
     /// A request in a batch.
     ///
     /// @param number counts the requests of the flow that were taken into batches
@@ -138,17 +94,6 @@ final class WaitingWrites {
         boolean isInRotation;
         StepShares.@Nullable Restraint restraint;
 
-        /// Returns whether this user may have one more unapplied batch of bulk writes (messages and
-        /// large values). Two are always allowed. More are allowed within the user's cost limit,
-        /// but more than [#BATCHES_MAX] only if the unapplied ones are large.
-        boolean mayOpenBulk(long batchCostMax) {
-            if (restraint != null) {
-                return restraint == StepShares.Restraint.ONE_AT_A_TIME && bulkBatches == 0;
-            }
-            boolean areLarge = bulkCost >= bulkBatches * batchCostMax / 2;
-            return bulkBatches < 2 || bulkCost < USER_BULK_COST_MAX && (bulkBatches < BATCHES_MAX || areLarge);
-        }
-
         void count(WorkClass workClass, int commands) {
             outstanding.merge(workClass, commands, Integer::sum);
         }
@@ -202,10 +147,8 @@ final class WaitingWrites {
     private Map<String, StepShares.Restraint> restraints = Map.of();
     private long waitingBytes;
     private boolean isShared;
-    private int batches;
+    private final int[] openBatches = new int[WorkClass.values().length];
     private int openCommands;
-    private int livenessBatches;
-    private int bulkBatches;
     private long bulkCost;
 
     /// Creates an empty set of queues.
@@ -217,10 +160,6 @@ final class WaitingWrites {
 
     /// Adds a request. Returns false instead if its sender or its user already has too much
     /// waiting.
-    ///
-    /// These limits are multiples of the free space (dynamic thresholds, Choudhury and Hahne,
-    /// 1998). So any number of floods leaves some space, and a client with little waiting is not
-    /// refused.
     boolean add(WriteRequest request) {
         WriteRequest.Sender sender = request.sender();
         Flow flow = flows.get(sender);
@@ -231,8 +170,7 @@ final class WaitingWrites {
             flows.put(sender, flow);
         }
         long free = Math.max(0, memory.capacityBytes() - waitingBytes);
-        if (flow.waitingBytes > 3 * free
-                || flow.user.waitingBytes > 7 * free && request.workClass() != WorkClass.LIVENESS) {
+        if (!WritePolicy.mayWait(request.workClass(), flow.waitingBytes, flow.user.waitingBytes, free)) {
             return false;
         }
         flow.requests.add(request);
@@ -259,7 +197,7 @@ final class WaitingWrites {
     }
 
     private long bulkBatchCostMax() {
-        return BulkAdmission.inFlightCostMax(isShared) / 3;
+        return WritePolicy.bulkInLogCostMax(isShared) / 3;
     }
 
     private void charge(Flow flow, long bytes) {
@@ -273,27 +211,29 @@ final class WaitingWrites {
         if (first == null) {
             return;
         }
-        int commandsMax = first.workClass() == WorkClass.LIVENESS ? USER_LIVENESS_COMMANDS_MAX : USER_COMMANDS_MAX;
-        boolean isFlood = isShared
-                && !flow.sender.user().isEmpty()
-                && flow.user.outstanding.getOrDefault(first.workClass(), 0) > commandsMax;
-        if (first.workClass() == WorkClass.BULK || isFlood || flow.bulkInFlight > 0 || flow.nextStepsCost() > 0) {
+        int contested = isShared && !flow.sender.user().isEmpty()
+                ? flow.user.outstanding.getOrDefault(first.workClass(), 0)
+                : 0;
+        WorkClass queue =
+                WritePolicy.queueOf(first.workClass(), contested, flow.nextStepsCost() > 0, flow.bulkInFlight > 0);
+        if (queue == WorkClass.BULK) {
             flow.user.bulk.add(flow, flow.nextCost(), flow);
             rotate(flow.user);
         } else {
-            (first.workClass() == WorkClass.LIVENESS ? liveness : ordinary)
-                    .add(flow.sender.owner(), first.cost(), flow);
+            (queue == WorkClass.LIVENESS ? liveness : ordinary).add(flow.sender.owner(), first.cost(), flow);
         }
     }
 
     private void rotate(User user) {
-        if (!user.isInRotation && !user.bulk.isEmpty() && user.mayOpenBulk(bulkBatchCostMax())) {
+        if (!user.isInRotation
+                && !user.bulk.isEmpty()
+                && WritePolicy.userMayOpenBulk(user.restraint, user.bulkBatches, user.bulkCost, bulkBatchCostMax())) {
             user.isInRotation = true;
             bulkRotation.add(user);
         }
     }
 
-    /// Returns the number of commands in the open batches that count against [#BATCHES_MAX].
+    /// Returns the number of commands in the open ordinary batches.
     int openCommands() {
         return openCommands;
     }
@@ -305,19 +245,30 @@ final class WaitingWrites {
     /// Removes the requests of the next batch; null if none may be sent now.
     @Nullable
     Selection next() {
-        if (batches < BATCHES_MAX && !(liveness.isEmpty() && ordinary.isEmpty())) {
-            return nextShared();
-        }
-        if (livenessBatches < LIVENESS_BATCHES_MAX && !liveness.isEmpty()) {
-            var selection = new Selection(WorkClass.LIVENESS);
-            while (fits(liveness, selection, LIVENESS_BATCH_COST_MAX)) {
-                take(liveness.remove(), selection);
+        for (WorkClass kind : WritePolicy.BATCH_ORDER) {
+            if (WritePolicy.mayOpen(kind, openBatches[kind.ordinal()], bulkCost)
+                    && next(kind) instanceof Selection selection) {
+                openBatches[kind.ordinal()]++;
+                return selection;
             }
-            livenessBatches++;
-            return selection;
         }
-        boolean hasSpace = bulkBatches < BULK_BATCHES_MAX && bulkCost < BULK_COST_MAX;
-        return hasSpace && !bulkRotation.isEmpty() ? nextBulk(bulkRotation.remove()) : null;
+        return null;
+    }
+
+    private @Nullable Selection next(WorkClass kind) {
+        return switch (kind) {
+            case ORDINARY -> liveness.isEmpty() && ordinary.isEmpty() ? null : nextShared();
+            case LIVENESS -> liveness.isEmpty() ? null : nextLiveness();
+            case BULK -> bulkRotation.isEmpty() ? null : nextBulk(bulkRotation.remove());
+        };
+    }
+
+    private Selection nextLiveness() {
+        var selection = new Selection(WorkClass.LIVENESS);
+        while (fits(liveness, selection, LIVENESS_BATCH_COST_MAX)) {
+            take(liveness.remove(), selection);
+        }
+        return selection;
     }
 
     /// Selects a batch of LIVENESS and ORDINARY requests. LIVENESS requests go first, but leave
@@ -325,15 +276,13 @@ final class WaitingWrites {
     private Selection nextShared() {
         var selection = new Selection(WorkClass.ORDINARY);
         while (selection.commands < BATCH_COMMANDS_MAX) {
-            boolean isFirstHalf =
-                    selection.commands < BATCH_COMMANDS_MAX / 2 && selection.sizeBytes < BATCH_BYTES_MAX / 2;
+            boolean isFirstHalf = WritePolicy.prefersLiveness(selection.commands, selection.sizeBytes);
             FairQueue<Flow> queue = ordinary.isEmpty() || isFirstHalf && !liveness.isEmpty() ? liveness : ordinary;
             if (!fits(queue, selection, WriteRequest.costOf(selection.commands + 1, BATCH_BYTES_MAX))) {
                 break;
             }
             take(queue.remove(), selection);
         }
-        batches++;
         openCommands += selection.commands;
         return selection;
     }
@@ -345,7 +294,6 @@ final class WaitingWrites {
         }
         user.bulkBatches++;
         user.bulkCost += selection.cost();
-        bulkBatches++;
         bulkCost += selection.cost();
         user.isInRotation = false;
         rotate(user);
@@ -417,17 +365,14 @@ final class WaitingWrites {
             each.flow.bulkInFlight -= selection.isBulk() ? 1 : 0;
             each.flow.user.count(each.workClass, -each.commands);
         }
+        openBatches[selection.slot.ordinal()]--;
         switch (selection.slot) {
-            case LIVENESS -> livenessBatches--;
-            case ORDINARY -> {
-                batches--;
-                openCommands -= selection.commands;
-            }
+            case LIVENESS -> {}
+            case ORDINARY -> openCommands -= selection.commands;
             case BULK -> {
                 User user = selection.taken.getFirst().flow.user;
                 user.bulkBatches--;
                 user.bulkCost -= selection.cost();
-                bulkBatches--;
                 bulkCost -= selection.cost();
                 rotate(user);
             }

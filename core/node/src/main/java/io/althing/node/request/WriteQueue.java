@@ -11,6 +11,7 @@ import io.althing.store.command.CommandResult;
 import io.althing.store.data.Limit;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
+import io.althing.store.memory.MemoryPools;
 import io.althing.store.module.StateMachineModules;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The writes of this member's own clients. It collects commands into batches, sends each batch to
-/// the leader, and keeps it *open* until this member has applied it. [WaitingWrites] decides which
+/// the leader, and keeps it *open* until this member has applied it. [WritePolicy] decides which
 /// commands go next.
 ///
 /// A batch is sent to the leader of one term, and may be appended only in that term. If this member
@@ -94,6 +95,7 @@ public final class WriteQueue {
             long timeoutNanos,
             StateMachineModules modules,
             NodeMetrics nodeMetrics,
+            MemoryPools pools,
             BatchSender batchSender) {
         this.self = self;
         this.incarnation = incarnation;
@@ -104,7 +106,7 @@ public final class WriteQueue {
         this.nodeMetrics = nodeMetrics;
         nodeMetrics.queue("writes", waiting::get);
         nodeMetrics.queue("batches", open::size);
-        this.memory = nodeMetrics.memory.get(HeapShare.WRITES).limit(WAITING_BYTES_MAX, WAITING_BYTES_MAX);
+        this.memory = pools.get(HeapShare.WRITES).limit(WAITING_BYTES_MAX, WAITING_BYTES_MAX);
         memory.measure(waitingBytes::get);
         this.queued = new WaitingWrites(memory);
         this.batchSender = batchSender;
@@ -207,7 +209,7 @@ public final class WriteQueue {
             steps += sharedSteps[i];
             hasPostponed |= results.get(i).isPostponed();
         }
-        if (!hasPostponed && steps <= WaitingWrites.CHEAP_STEPS_MAX && !own.selection.wasExpensive()) {
+        if (!hasPostponed && steps <= WriteThresholds.CHEAP_STEPS_MAX && !own.selection.wasExpensive()) {
             return open.remove(own.id);
         }
         // One atomic step, because the core thread may give the batch up or close it at any moment.

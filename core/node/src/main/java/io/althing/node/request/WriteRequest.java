@@ -8,7 +8,6 @@ import io.althing.store.command.CommandCodec;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.command.SiteChange;
-import io.althing.store.data.Limit;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
 import io.althing.store.module.WorkClass;
@@ -32,24 +31,6 @@ record WriteRequest(
         long deadlineNanos,
         List<Consumer<Outcome<CommandResult>>> replies,
         WriteLatencyMetrics.@Nullable Listener latencyListener) {
-    @Limit(
-            of = "size of a command that has the priority of locks and sessions",
-            per = Limit.Per.REQUEST,
-            unit = Limit.Unit.BYTES,
-            beyond = "it has the priority of ordinary writes")
-    static final int LIVENESS_BYTES_MAX = 2 << 10;
-
-    @Limit(
-            of = "size of a command that has the priority of ordinary writes",
-            per = Limit.Per.REQUEST,
-            unit = Limit.Unit.BYTES,
-            beyond = "it has the priority of messages")
-    static final int ORDINARY_BYTES_MAX = 8 << 10;
-
-    /// A request whose commands together are larger than this counts as a bulk write, which has the
-    /// lowest priority.
-    private static final int ORDINARY_REQUEST_BYTES_MAX = 128 << 10;
-
     /// The fixed cost of a command in bytes: handling one command takes about as long as handling
     /// this many more bytes.
     private static final int COMMAND_COST = 2 << 10;
@@ -106,10 +87,9 @@ record WriteRequest(
             // Never lower the priority of a lease expiry because of its size. Only the leader sends it, and it is
             // large when many leases end together.
             if (!(command instanceof Command.ExpireLeases)) {
-                boolean isLarge = bytes.length > ORDINARY_BYTES_MAX || sizeBytes > ORDINARY_REQUEST_BYTES_MAX;
-                workClass = workClass
-                        .atMost(isLarge ? WorkClass.BULK : declaredClass(command, modules))
-                        .atMost(sizeBytes > LIVENESS_BYTES_MAX ? WorkClass.ORDINARY : WorkClass.LIVENESS);
+                WorkClass highest = WritePolicy.highestClass(bytes.length, sizeBytes);
+                workClass = workClass.atMost(
+                        highest == WorkClass.BULK ? highest : highest.atMost(declaredClass(command, modules)));
             }
         }
         Sender sender = Sender.of(commands.getLast(), workClass);

@@ -14,6 +14,7 @@ import io.althing.store.Store;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.SiteRole;
 import io.althing.store.cluster.SiteState;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.module.ClusterTime;
 import io.althing.store.module.EntryTime;
 import java.util.List;
@@ -76,7 +77,7 @@ final class AppliedEntryListener implements Applier.Listener {
     }
 
     @Override
-    public void leaseGranted(Store.Lease lease, long index) {
+    public void leaseGranted(GrantedLease lease, long index) {
         environment.metrics().leasesGranted.increment();
         leases.granted(lease, index);
     }

@@ -24,6 +24,7 @@ import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.command.SiteChange;
 import io.althing.store.module.ClusterTime;
@@ -55,7 +56,7 @@ final class Applier {
         /// @param ofData the time of the data after that entry
         void timeApplied(long term, long index, EntryTime time, ClusterTime ofData);
 
-        void leaseGranted(Store.Lease lease, long index);
+        void leaseGranted(GrantedLease lease, long index);
 
         void leaseRevoked(long id);
 
@@ -313,7 +314,7 @@ final class Applier {
         switch (command) {
             case Command.GrantLease grant ->
                 notifications.add(
-                        () -> listener.leaseGranted(new Store.Lease(grant.id(), grant.ttl(), ""), logEntry.index()));
+                        () -> listener.leaseGranted(new GrantedLease(grant.id(), grant.ttl(), ""), logEntry.index()));
             case Command.RevokeLease revoke -> notifications.add(() -> notifyIfRevoked(revoke.id()));
             case Command.ExpireLeases expire ->
                 notifications.add(() -> expire.ids().forEach(this::notifyIfRevoked));
@@ -348,7 +349,7 @@ final class Applier {
     /// Notifies the listener of a lease that a module has granted or ended. It looks at the current
     /// state, because a granted lease may already have ended again.
     private void notifyOfLease(long id, long grantIndex) {
-        Store.Lease lease = store.lease(id);
+        GrantedLease lease = store.lease(id);
         if (lease == null) {
             listener.leaseRevoked(id);
         } else {

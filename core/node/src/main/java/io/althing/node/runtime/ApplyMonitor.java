@@ -2,8 +2,8 @@ package io.althing.node.runtime;
 
 import io.althing.node.ApplyStep;
 import io.althing.node.DiskFailure;
+import io.althing.node.condition.ApplyHealth;
 import io.althing.node.environment.Environment;
-import io.althing.node.metrics.ApplyHealth;
 import io.althing.node.metrics.LogThrottle;
 import io.althing.node.recovery.ReplayTrail;
 import io.althing.node.recovery.SkipMarks;
@@ -67,7 +67,7 @@ final class ApplyMonitor implements ApplySupervisor {
 
     ApplyMonitor(Environment environment, ReplayTrail trail, long stuckAfterNanos) {
         this.environment = environment;
-        this.health = environment.metrics().applyHealth;
+        this.health = environment.condition().apply();
         this.trail = trail;
         this.fatal = trail.fatal();
         this.stuckAfterNanos = stuckAfterNanos;

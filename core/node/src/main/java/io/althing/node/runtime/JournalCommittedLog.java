@@ -7,6 +7,7 @@ import io.althing.node.LeaderInfo;
 import io.althing.node.environment.Environment;
 import io.althing.raft.log.LogEntry;
 import io.althing.store.Store;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.engine.Engine;
 import io.althing.store.module.ClusterTime;
 import java.io.IOException;
@@ -67,7 +68,7 @@ final class JournalCommittedLog implements CommittedLog {
     @Override
     public LogStatus status() {
         LeaderInfo leaderInfo = core.leadership();
-        Store.Applied applied = store.get().applied();
+        AppliedPosition applied = store.get().applied();
         // A standby writes no backup. Its log cannot be restored, and its data is that of another cluster.
         boolean isLeading = leaderInfo.isSelf() && applied.term() == leaderInfo.term() && hasOwnData.getAsBoolean();
         return new LogStatus(isLeading ? leaderInfo.term() : 0, applied);

@@ -85,7 +85,9 @@ final class MemberComponents {
                 options.name(), this::nameOf, environment.monotonicClock(), environment.metrics().elections);
         long incarnation = environment.random().nextLong();
         var skipped = SkippedCommands.open(
-                environment.disk(), options.directory(), store.applied().index());
+                environment.disk(),
+                options.storage().directory(),
+                store.applied().index());
         journal.readThrough(skipped::mark);
         this.applyMonitor = newApplyMonitor();
         RecoveredState recovered = StartupRecovery.recovered(journal, store);
@@ -114,14 +116,16 @@ final class MemberComponents {
                 environment,
                 new LeaseDependencies(member, core, environment.peerNetwork()),
                 this::store,
-                options.electionTimeout().toNanos(),
+                options.consensus().electionTimeout().toNanos(),
                 options.requestTimeoutNanos());
         StoreFlusher storeFlusher = new StoreFlusher(
                 environment, journal, journalWriter, this::store, core::postInput, logRetention, options);
         this.clusterMembership = newClusterMembership(directory);
         clusterMembership.restore(raft.status().configuration(), store);
         this.removalShutdown = new RemovalShutdown(
-                environment, clusterMembership, options.electionTimeout().toNanos());
+                environment,
+                clusterMembership,
+                options.consensus().electionTimeout().toNanos());
         this.periodicTasks = newPeriodicTasks(member, raft, skipped);
         this.applier = new Applier(
                 store,
@@ -152,12 +156,12 @@ final class MemberComponents {
     }
 
     private Raft newRaft(RecoveredState recovered) {
-        MemoryPool memory = environment.metrics().memory.get(HeapShare.ENTRIES);
+        MemoryPool memory = environment.condition().memory().get(HeapShare.ENTRIES);
         var created = new Raft(
                 options.self(),
                 RaftOptions.withTimes(
-                                options.electionTimeout().toNanos(),
-                                options.heartbeat().toNanos())
+                                options.consensus().electionTimeout().toNanos(),
+                                options.consensus().heartbeat().toNanos())
                         .withinMemory(memory.bytesMax()),
                 environment.random(),
                 recovered,
@@ -168,7 +172,7 @@ final class MemberComponents {
     }
 
     private ApplyMonitor newApplyMonitor() throws MemberStartException {
-        var trail = new ReplayTrail(environment.disk(), options.directory(), journal.lastIndex());
+        var trail = new ReplayTrail(environment.disk(), options.storage().directory(), journal.lastIndex());
         return new ApplyMonitor(environment, trail, options.requestTimeoutNanos());
     }
 
@@ -185,6 +189,7 @@ final class MemberComponents {
                 options.requestTimeoutNanos(),
                 environment.modules(),
                 environment.metrics(),
+                environment.condition().memory(),
                 this::sendToLeader);
     }
 

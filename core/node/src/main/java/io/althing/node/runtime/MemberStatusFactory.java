@@ -3,7 +3,7 @@ package io.althing.node.runtime;
 import io.althing.node.Member;
 import io.althing.node.MemberOptions;
 import io.althing.raft.Raft;
-import io.althing.store.Store;
+import io.althing.store.cluster.AppliedPosition;
 
 /// Creates the status of a member from the state that its threads have published.
 final class MemberStatusFactory {
@@ -12,7 +12,7 @@ final class MemberStatusFactory {
     /// Combines the status of Raft and of the store.
     ///
     /// @param leaderId the id of the leader; 0 if no leader is known
-    static Member.MemberStatus of(MemberOptions options, Raft.RaftStatus raft, long leaderId, Store.Applied applied) {
+    static Member.MemberStatus of(MemberOptions options, Raft.RaftStatus raft, long leaderId, AppliedPosition applied) {
         return new Member.MemberStatus(
                 options.clusterId(),
                 options.self().value(),
@@ -26,6 +26,6 @@ final class MemberStatusFactory {
                 applied.revision(),
                 applied.stateHash(),
                 !raft.configuration().isVoter(options.self()),
-                options.electionTimeout().toMillis());
+                options.consensus().electionTimeout().toMillis());
     }
 }

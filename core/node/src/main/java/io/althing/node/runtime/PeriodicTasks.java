@@ -2,6 +2,7 @@ package io.althing.node.runtime;
 
 import io.althing.node.Member;
 import io.althing.node.MemberOptions;
+import io.althing.node.condition.Warmth;
 import io.althing.node.environment.Environment;
 import io.althing.node.maintenance.DiskHealthMonitor;
 import io.althing.node.maintenance.ShutdownLeaderTransfer;
@@ -14,7 +15,6 @@ import io.althing.node.membership.HealthQueries;
 import io.althing.node.membership.MembershipChanges;
 import io.althing.node.membership.MembershipReconciler;
 import io.althing.node.membership.PeerAddressCheck;
-import io.althing.node.metrics.Warmth;
 import io.althing.node.recovery.SkippedCommands;
 import io.althing.raft.Raft;
 
@@ -40,8 +40,8 @@ final class PeriodicTasks {
         RaftLoop core = host.core();
         ClusterMembership clusterMembership = host.membership();
         Member member = host.member();
-        long electionNanos = options.electionTimeout().toNanos();
-        Warmth warmth = environment.metrics().warmth;
+        long electionNanos = options.consensus().electionTimeout().toNanos();
+        Warmth warmth = environment.condition().warmth();
         this.membershipReconciler =
                 new MembershipReconciler(raft, () -> member.store().membership(), warmth, core::step, electionNanos);
         this.shutdownLeaderTransfer = new ShutdownLeaderTransfer(
@@ -73,8 +73,8 @@ final class PeriodicTasks {
                 member::store,
                 command -> member.write(command, outcome -> {}),
                 clusterMembership::nameOf,
-                options.stateCheckInterval().toNanos(),
-                options.checksInitialState());
+                options.stateCheck().interval().toNanos(),
+                options.stateCheck().checksInitialState());
         this.skips = new SkipAgreement(raft, environment, skipped, states, host);
         this.warmUp = new WarmUpMonitor(raft, member, core::step, environment, options);
         core.readIndexQueue.holdUnless(states::isTrusted);

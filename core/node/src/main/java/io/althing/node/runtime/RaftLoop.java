@@ -117,7 +117,8 @@ final class RaftLoop {
         this.writeQueue = writeQueue;
         this.readIndexQueue = readIndexQueue;
         this.receivedBatches = new ReceivedBatches(environment.peerNetwork(), this::propose);
-        this.bulkAdmission = new BulkAdmission(() -> raft.status().last().index(), environment.metrics());
+        this.bulkAdmission = new BulkAdmission(
+                () -> raft.status().last().index(), environment.condition().memory());
         this.heartbeats = new HeartbeatRoundTrips(environment.metrics());
         this.status = raft.status();
         this.nextExpiryNanos = environment.monotonicClock().nanoTime();

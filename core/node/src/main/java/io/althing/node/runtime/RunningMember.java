@@ -15,6 +15,7 @@ import io.althing.node.SkipResult;
 import io.althing.node.StandbyControl;
 import io.althing.node.StorageQuota;
 import io.althing.node.WriteAdmission;
+import io.althing.node.condition.MemberCondition;
 import io.althing.node.environment.Environment;
 import io.althing.node.membership.FeatureGate;
 import io.althing.node.membership.MemberReplacements;
@@ -72,15 +73,15 @@ public final class RunningMember implements Member, AutoCloseable {
         this.authorization = new WriteAuthorization(this::store, this::awaitLinearizable, memory(HeapShare.WORK));
         this.standby = new MemberStandby(this, committedLog(), environment);
         core.readIndexQueue.holdUnless(standby::hasData);
-        environment.metrics().memory.chargeUsersTo(user -> store().auth().payerOf(user));
+        environment.condition().memory().chargeUsersTo(user -> store().auth().payerOf(user));
     }
 
     void begin() throws MemberStartException {
         if (components.clusterMembership.isRemoved()) {
             throw new MemberStartException(components.clusterMembership.removalMessage());
         }
-        environment.metrics().diskHealth.whyNoSpaceForCopy =
-                bytes -> DiskBudget.whyNoSpaceForCopy(environment.disk(), options.directory(), bytes);
+        environment.condition().disk().whyNoSpaceForCopy = bytes -> DiskBudget.whyNoSpaceForCopy(
+                environment.disk(), options.storage().directory(), bytes);
         components.start(directory);
         environment.metrics().logEnd = () -> core.status().last();
     }
@@ -91,7 +92,7 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public StorageQuota quota() {
-        return options.storageQuota();
+        return options.storage().quota();
     }
 
     @Override
@@ -146,7 +147,7 @@ public final class RunningMember implements Member, AutoCloseable {
     /// in the same request, so that they are applied before the write.
     private void enqueue(List<Command> commands, boolean isDeferred, List<Consumer<Outcome<CommandResult>>> replies) {
         var admission = new WriteAdmission(
-                options.storageQuota(),
+                options.storage().quota(),
                 memory(HeapShare.LEASES),
                 store(),
                 options.self().value());
@@ -358,7 +359,12 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public Optional<CrashNotes> crashNotes() {
-        return Optional.of(new CrashNotes(environment.disk(), options.directory()));
+        return Optional.of(new CrashNotes(environment.disk(), options.storage().directory()));
+    }
+
+    @Override
+    public MemberCondition condition() {
+        return environment.condition();
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.althing.raft.log.SnapshotMetadata;
 import io.althing.raft.membership.Configuration;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.Store;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.EngineDirectory;
 import java.util.function.Consumer;
@@ -80,13 +81,13 @@ final class SnapshotManager {
                 environment.monotonicClock(),
                 environment.background(),
                 incarnation,
-                options.snapshotBytesPerSecond(),
+                options.snapshots().bytesPerSecond(),
                 this::sendMessage,
                 this::sent);
         this.delegation = new SnapshotDelegation(environment.peerNetwork()::send, new DelegationListener());
         this.receiver = new SnapshotReceiver(
                 environment.engines()::stage,
-                bytes -> environment.metrics().diskHealth.whyNoSpaceForCopy.apply(bytes),
+                bytes -> environment.condition().disk().whyNoSpaceForCopy.apply(bytes),
                 environment.peerNetwork()::send,
                 this::received,
                 names,
@@ -134,7 +135,7 @@ final class SnapshotManager {
 
     private void checkpoint(MemberId to, long term, long indexMin) {
         Store current = store.get();
-        Store.Applied applied = current.applied();
+        AppliedPosition applied = current.applied();
         if (applied.index() < indexMin) {
             environment.background().execute(() -> delegation.transferEnded(to, 0, false));
             return;
@@ -254,7 +255,7 @@ final class SnapshotManager {
     }
 
     private void install(SnapshotMetadata point, EngineDirectory.Staging toInstall) {
-        Store.Applied applied = installer.replaceStore(toInstall).applied();
+        AppliedPosition applied = installer.replaceStore(toInstall).applied();
         if (applied.index() != point.position().index()
                 || applied.term() != point.position().term()) {
             throw new IllegalStateException("the snapshot was announced with position " + point.position() + " but has "

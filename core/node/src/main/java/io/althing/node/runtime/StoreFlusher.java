@@ -10,6 +10,7 @@ import io.althing.raft.log.SnapshotMetadata;
 import io.althing.raft.log.TermRun;
 import io.althing.raft.membership.Configuration;
 import io.althing.store.Store;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.engine.EngineClosedException;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
@@ -65,14 +66,14 @@ final class StoreFlusher {
         this.store = store;
         this.core = core;
         this.logRetention = logRetention;
-        this.dueEntries = options.flushEntries();
-        this.keptEntries = options.catchUpEntries();
-        this.journalBudget = DiskBudget.of(environment.disk(), options.journalDirectory());
+        this.dueEntries = options.snapshots().flushEntries();
+        this.keptEntries = options.snapshots().catchUpEntries();
+        this.journalBudget = DiskBudget.of(environment.disk(), options.storage().journalDirectory());
         this.dueBytes = Math.min(
                 journalBudget.fileBytes(),
-                DiskBudget.of(environment.disk(), options.directory()).fileBytes());
+                DiskBudget.of(environment.disk(), options.storage().directory()).fileBytes());
         this.flushedIndex = store.get().applied().index();
-        environment.metrics().journalFileBytes.set(journal.sizeBytes());
+        environment.condition().disk().journalFileBytes.set(journal.sizeBytes());
         configurations.put(journal.start().position().index(), journal.start().configuration());
         // Take only the applied configurations. Later ones may never be committed, and are added when they are
         // applied.
@@ -97,7 +98,7 @@ final class StoreFlusher {
     }
 
     private boolean isLow() {
-        return environment.metrics().diskHealth.isJournalDiskLow;
+        return environment.condition().disk().isJournalDiskLow;
     }
 
     /// Flushes the store and compacts the journal, unless that is under way. Called on the apply
@@ -123,7 +124,7 @@ final class StoreFlusher {
     /// Flushes the store, and returns the position that is now durable. Returns null if the store
     /// was closed meanwhile, because a snapshot replaces it or the member stops. In both cases the
     /// state is made durable anyway.
-    static Store.@Nullable Applied flush(Store store) {
+    static @Nullable AppliedPosition flush(Store store) {
         try {
             return store.flush();
         } catch (EngineClosedException _) {
@@ -132,8 +133,8 @@ final class StoreFlusher {
     }
 
     private void flush() {
-        environment.metrics().diskHealth.beforeFlush.run();
-        Store.Applied durable = flush(store.get());
+        environment.condition().disk().beforeFlush.run();
+        AppliedPosition durable = flush(store.get());
         if (durable == null) {
             isRunning = false;
             return;
@@ -145,7 +146,7 @@ final class StoreFlusher {
                     environment.monotonicClock().nanoTime(),
                     () -> journal.sizeBytes() <= journalBudget.heldJournalBytes(isLow()));
             compact(Math.min(durableIndex - kept(), heldIndex));
-            environment.metrics().journalFileBytes.set(journal.sizeBytes());
+            environment.condition().disk().journalFileBytes.set(journal.sizeBytes());
             isRunning = false;
         });
     }

@@ -6,12 +6,12 @@ import io.althing.node.PrimarySource;
 import io.althing.node.StandbyControl;
 import io.althing.node.environment.Environment;
 import io.althing.store.SiteApplier;
-import io.althing.store.Store;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.Sites;
 import io.althing.store.cluster.StandbyState;
 import io.althing.store.cluster.Successor;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.command.SiteChange;
 import io.althing.store.module.StateMachineModules;
 import java.io.UncheckedIOException;
@@ -164,7 +164,7 @@ public final class MemberStandby implements StandbyControl {
     @Override
     public Duration defaultLockWait() {
         Duration longest = own.member().store().leases().stream()
-                .map(Store.Lease::ttl)
+                .map(GrantedLease::ttl)
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
         return longest.compareTo(LOCK_WAIT_MAX) < 0 ? longest : LOCK_WAIT_MAX;

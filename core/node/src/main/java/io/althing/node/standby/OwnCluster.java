@@ -52,7 +52,7 @@ record OwnCluster(Member member, SerialScheduler scheduler, MonotonicClock clock
 
     void checkSpaceFor(FullCopy copy) {
         // The copy waits in rows of the old store, and is then extracted beside them.
-        String lack = member.metrics().diskHealth.whyNoSpaceForCopy.apply(2 * copy.sizeBytes());
+        String lack = member.condition().disk().whyNoSpaceForCopy.apply(2 * copy.sizeBytes());
         if (!lack.isEmpty()) {
             throw new StandbyControl.Refused(NO_SPACE + lack);
         }

@@ -5,7 +5,7 @@ import io.althing.node.PrimarySource;
 import io.althing.node.StandbyControl;
 import io.althing.raft.log.EntryKind;
 import io.althing.raft.log.LogEntry;
-import io.althing.store.Store;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.cluster.FullCopy;
 import io.althing.store.cluster.SiteRole;
 import io.althing.store.cluster.SiteState;
@@ -104,7 +104,7 @@ final class PrimaryLog implements PrimarySource {
     }
 
     private Page page(long primaryId, long afterIndex, long nowMillis, long waitedMillis) {
-        Store.Applied applied = log.status().applied();
+        AppliedPosition applied = log.status().applied();
         refuseIfStandby();
         if (primaryId != own.id() || afterIndex < own.sites().own().standbyUntilIndex()) {
             return Page.withoutEntries(identity());
@@ -203,7 +203,7 @@ final class PrimaryLog implements PrimarySource {
         List<FullCopy.File> files = made.checkpoint().files().stream()
                 .map(file -> new FullCopy.File(file.name(), file.sizeBytes()))
                 .toList();
-        Store.Applied applied = made.applied();
+        AppliedPosition applied = made.applied();
         return new Copy(identity(), new FullCopy(id, own.id(), applied.index(), applied.stateHash(), files));
     }
 

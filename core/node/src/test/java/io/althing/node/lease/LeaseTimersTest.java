@@ -2,7 +2,7 @@ package io.althing.node.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.store.Store.Lease;
+import io.althing.store.command.GrantedLease;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -18,7 +18,7 @@ class LeaseTimersTest {
 
     @Test
     void aNewLeaderGivesEveryLeaseItsFullTimePlusAnElectionTimeout() {
-        clock.granted(Lease.ofSeconds(1, 5), -100 * SECOND);
+        clock.granted(GrantedLease.ofSeconds(1, 5), -100 * SECOND);
         clock.promote(2, 0);
         assertThat(clock.takeExpired(6 * SECOND - 1)).isNull();
         assertThat(clock.takeExpired(6 * SECOND)).containsExactly(1L);
@@ -27,7 +27,7 @@ class LeaseTimersTest {
     @Test
     void anExpiryThatWasLeftForALaterEntryIsProposedAgainAtOnce() {
         clock.promote(2, -SECOND);
-        List.of(1, 2, 3).forEach(id -> clock.granted(Lease.ofSeconds(id, id < 3 ? 5 : 60), 0));
+        List.of(1, 2, 3).forEach(id -> clock.granted(GrantedLease.ofSeconds(id, id < 3 ? 5 : 60), 0));
         assertThat(clock.takeExpired(5 * SECOND)).containsExactly(1L, 2L);
         clock.postponed(2, 5 * SECOND);
         clock.postponed(3, 5 * SECOND);
@@ -38,7 +38,7 @@ class LeaseTimersTest {
     @Test
     void aLeaseMayLastForMilliseconds() {
         clock.promote(2, -SECOND);
-        clock.granted(new Lease(1, Duration.ofMillis(1_500), ""), 0);
+        clock.granted(new GrantedLease(1, Duration.ofMillis(1_500), ""), 0);
         assertThat(clock.takeExpired(1_500 * 1_000_000L - 1)).isNull();
         assertThat(clock.renew(1, SECOND)).as("seconds, rounded up").isEqualTo(2);
         assertThat(clock.takeExpired(2_500 * 1_000_000L)).containsExactly(1L);
@@ -47,7 +47,7 @@ class LeaseTimersTest {
     @Test
     void aRenewalStartsTheTimeAgain() {
         clock.promote(2, -SECOND);
-        clock.granted(Lease.ofSeconds(1, 5), 0);
+        clock.granted(GrantedLease.ofSeconds(1, 5), 0);
         assertThat(clock.renew(1, 4 * SECOND)).isEqualTo(5);
         assertThat(clock.takeExpired(8 * SECOND)).isNull();
         assertThat(clock.remainingMillis(1, 8 * SECOND)).isEqualTo(1000);
@@ -57,7 +57,7 @@ class LeaseTimersTest {
     @Test
     void aProposedExpiryIsRepeatedAndPreventsRenewals() {
         clock.promote(2, -SECOND);
-        clock.granted(Lease.ofSeconds(1, 5), 0);
+        clock.granted(GrantedLease.ofSeconds(1, 5), 0);
         assertThat(clock.takeExpired(5 * SECOND)).containsExactly(1L);
         assertThat(clock.renew(1, 5 * SECOND)).isZero();
         assertThat(clock.takeExpired(6 * SECOND)).isNull();
@@ -69,9 +69,9 @@ class LeaseTimersTest {
     @Test
     void aLeaseGrantedAgainHasItsOwnTime() {
         clock.promote(2, -SECOND);
-        clock.granted(Lease.ofSeconds(1, 5), 0);
+        clock.granted(GrantedLease.ofSeconds(1, 5), 0);
         clock.revoked(1);
-        clock.granted(Lease.ofSeconds(1, 5), 4 * SECOND);
+        clock.granted(GrantedLease.ofSeconds(1, 5), 4 * SECOND);
         assertThat(clock.takeExpired(8 * SECOND)).isNull();
         assertThat(clock.takeExpired(9 * SECOND)).containsExactly(1L);
     }
@@ -81,8 +81,8 @@ class LeaseTimersTest {
         assertThat(clock.idleNanos(0)).as("not a leader").isEqualTo(Long.MAX_VALUE);
         clock.promote(2, -SECOND);
         assertThat(clock.idleNanos(0)).as("no lease").isEqualTo(Long.MAX_VALUE);
-        clock.granted(Lease.ofSeconds(1, 60), 0);
-        clock.granted(Lease.ofSeconds(2, 5), 0);
+        clock.granted(GrantedLease.ofSeconds(1, 60), 0);
+        clock.granted(GrantedLease.ofSeconds(2, 5), 0);
         assertThat(clock.idleNanos(SECOND)).isEqualTo(4 * SECOND);
 
         assertThat(clock.renew(2, 3 * SECOND)).isEqualTo(5);
@@ -97,7 +97,7 @@ class LeaseTimersTest {
 
     @Test
     void onlyALeaderKeepsTime() {
-        clock.granted(Lease.ofSeconds(1, 5), 0);
+        clock.granted(GrantedLease.ofSeconds(1, 5), 0);
         assertThat(clock.renew(1, 0)).isZero();
         clock.promote(2, 0);
         clock.demote();
@@ -108,7 +108,7 @@ class LeaseTimersTest {
     @Test
     void theLongestTtlDoesNotOverflow() {
         clock.promote(2, Long.MAX_VALUE / 4);
-        clock.granted(Lease.ofSeconds(1, 9_000_000_000L), Long.MAX_VALUE / 4);
+        clock.granted(GrantedLease.ofSeconds(1, 9_000_000_000L), Long.MAX_VALUE / 4);
         assertThat(clock.takeExpired(Long.MAX_VALUE / 4 + 1000 * SECOND)).isNull();
         assertThat(clock.renew(1, Long.MAX_VALUE / 4)).isEqualTo(9_000_000_000L);
     }
@@ -116,7 +116,7 @@ class LeaseTimersTest {
     @Test
     void expiriesOfAnEarlierTermAreForgotten() {
         clock.promote(2, -SECOND);
-        clock.granted(Lease.ofSeconds(1, 5), 0);
+        clock.granted(GrantedLease.ofSeconds(1, 5), 0);
         assertThat(clock.takeExpired(5 * SECOND)).containsExactly(1L);
         clock.promote(3, 6 * SECOND);
         assertThat(clock.takeExpired(12 * SECOND - 1)).isNull();
@@ -126,8 +126,8 @@ class LeaseTimersTest {
 
     @Test
     void aResetReplacesAllLeases() {
-        clock.granted(Lease.ofSeconds(1, 5), 0);
-        clock.reset(List.of(Lease.ofSeconds(2, 3)), SECOND);
+        clock.granted(GrantedLease.ofSeconds(1, 5), 0);
+        clock.reset(List.of(GrantedLease.ofSeconds(2, 3)), SECOND);
         clock.promote(2, SECOND);
         assertThat(clock.takeExpired(100 * SECOND)).containsExactly(2L);
     }
@@ -166,7 +166,7 @@ class LeaseTimersTest {
                 }
                 case 2, 3, 4, 5 -> {
                     long ttl = random.nextLong(1, 6);
-                    clock.granted(Lease.ofSeconds(id, ttl), now);
+                    clock.granted(GrantedLease.ofSeconds(id, ttl), now);
                     ttls.put(id, ttl);
                     deadlines.put(id, Math.max(now, floor) + ttl * SECOND);
                 }

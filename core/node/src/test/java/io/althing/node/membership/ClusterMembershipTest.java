@@ -73,23 +73,19 @@ class ClusterMembershipTest {
                 "m1",
                 bootstrapInfo,
                 List.of("http://127.0.0.1:2001"),
-                Path.of("data"),
-                Path.of("data", "journal"),
-                Duration.ofMillis(100),
-                Duration.ofMillis(1000),
-                1000,
-                5,
-                JournalOptions.DEFAULT,
-                StoreOptions.DEFAULT,
+                new MemberOptions.Storage(
+                        Path.of("data"),
+                        Path.of("data", "journal"),
+                        JournalOptions.DEFAULT,
+                        StoreOptions.DEFAULT,
+                        StorageQuota.NONE),
+                new MemberOptions.Consensus(
+                        Duration.ofMillis(100), Duration.ofMillis(1000), null, MemberOptions.WarmUp.OFF),
+                new MemberOptions.Snapshots(1000, 5, 0),
+                new MemberOptions.StateCheck(Duration.ofSeconds(10), false),
                 1 << 20,
-                0,
-                StorageQuota.NONE,
-                Duration.ofSeconds(10),
-                false,
                 FeatureLevel.NEWEST,
-                List.of(),
-                null,
-                MemberOptions.WarmUp.OFF);
+                List.of());
         return new ClusterMembership(options, bootstrapInfo, new UUID(0, 1), network, refusal -> {});
     }
 

@@ -54,7 +54,12 @@ class StartupRecoveryTest {
                     .hasMessageEndingWith("is gone, but the log had reached entry " + ENTRIES);
 
             var start = directory.bootstrap().start();
-            Journal.create(disk, directory.journal(), directory.identity(), options.journal(), start)
+            Journal.create(
+                            disk,
+                            directory.journal(),
+                            directory.identity(),
+                            options.storage().journal(),
+                            start)
                     .close();
             try (JournalRecovery checked =
                     StartupRecovery.check(disk, engines, StateMachineModules.NONE, directory, options)) {
@@ -70,22 +75,14 @@ class StartupRecoveryTest {
                 "member",
                 BootstrapInfo.forExistingCluster(List.of()),
                 List.of(),
-                root,
-                root.resolve("journal"),
-                Duration.ofMillis(100),
-                Duration.ofSeconds(1),
-                100,
-                100,
-                JournalOptions.DEFAULT,
-                StoreOptions.TINY,
+                new MemberOptions.Storage(
+                        root, root.resolve("journal"), JournalOptions.DEFAULT, StoreOptions.TINY, StorageQuota.NONE),
+                new MemberOptions.Consensus(
+                        Duration.ofMillis(100), Duration.ofSeconds(1), null, MemberOptions.WarmUp.OFF),
+                new MemberOptions.Snapshots(100, 100, 0),
+                new MemberOptions.StateCheck(Duration.ZERO, false),
                 1 << 20,
-                0,
-                StorageQuota.NONE,
-                Duration.ZERO,
-                false,
                 FeatureLevel.NEWEST,
-                List.of(),
-                null,
-                MemberOptions.WarmUp.OFF);
+                List.of());
     }
 }

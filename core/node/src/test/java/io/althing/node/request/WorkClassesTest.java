@@ -12,6 +12,7 @@ import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
+import io.althing.store.memory.MemoryPools;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
 import io.althing.store.module.WorkClass;
@@ -45,7 +46,8 @@ class WorkClassesTest {
     private final NodeMetrics metrics = new NodeMetrics(0);
     private final List<PendingBatch> sent = new ArrayList<>();
     private long nowNanos;
-    private final WriteQueue queue = new WriteQueue(1, 99, () -> nowNanos, TIMEOUT_NANOS, MODULES, metrics, sent::add);
+    private final WriteQueue queue =
+            new WriteQueue(1, 99, () -> nowNanos, TIMEOUT_NANOS, MODULES, metrics, new MemoryPools(), sent::add);
 
     private static Command put(int bytes) {
         return new Command.Put(Bytes.utf8("k"), Bytes.wrap(new byte[bytes]), 0, false, false, false);

@@ -9,6 +9,7 @@ import io.althing.node.recovery.LogEntryHandler;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
+import io.althing.store.memory.MemoryPools;
 import io.althing.store.module.StateMachineModules;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +22,8 @@ class WriteQueueTest {
 
     private final List<PendingBatch> sent = new ArrayList<>();
     private final List<Outcome<CommandResult>> outcomes = new ArrayList<>();
-    private final WriteQueue writeQueue =
-            new WriteQueue(1, 99, () -> 0, 0, StateMachineModules.NONE, new NodeMetrics(0), sent::add);
+    private final WriteQueue writeQueue = new WriteQueue(
+            1, 99, () -> 0, 0, StateMachineModules.NONE, new NodeMetrics(0), new MemoryPools(), sent::add);
 
     private void submit(long deadlineNanos) {
         submit("k", false, deadlineNanos);
@@ -135,14 +136,14 @@ class WriteQueueTest {
 
     @Test
     void commandsAreNotHeldWhileFewAreUnderWay() {
-        openBatchOf(ArrivedWrites.BUSY_COMMANDS_MIN - 1);
+        openBatchOf(WriteThresholds.BUSY_COMMANDS_MIN - 1);
         openBatchOf(1);
         assertThat(sent).hasSize(2);
     }
 
     @Test
     void commandsAreHeldUntilTheOpenBatchIsApplied() {
-        openBatchOf(ArrivedWrites.BUSY_COMMANDS_MIN);
+        openBatchOf(WriteThresholds.BUSY_COMMANDS_MIN);
         assertThat(writeQueue.isBusy()).isTrue();
         for (int i = 0; i < 3; i++) {
             assertThat(submitNow(PUT)).isFalse();
@@ -152,13 +153,13 @@ class WriteQueueTest {
         assertThat(writeQueue.hasOnlyDeferred()).isTrue();
         apply(sent.getFirst());
         writeQueue.dispatch(4, 0);
-        assertThat(sent).extracting(PendingBatch::count).containsExactly(ArrivedWrites.BUSY_COMMANDS_MIN, 3);
+        assertThat(sent).extracting(PendingBatch::count).containsExactly(WriteThresholds.BUSY_COMMANDS_MIN, 3);
         assertThat(writeQueue.isBusy()).isFalse();
     }
 
     @Test
     void aHeldCommandDoesNotWaitForASlowBatch() {
-        openBatchOf(ArrivedWrites.BUSY_COMMANDS_MIN);
+        openBatchOf(WriteThresholds.BUSY_COMMANDS_MIN);
         submitNow(PUT);
         writeQueue.dispatch(4, WriteQueue.DEFER_NANOS - 1);
         assertThat(sent).hasSize(1);
@@ -168,18 +169,18 @@ class WriteQueueTest {
 
     @Test
     void enoughCommandsForALargeBatchAreNotHeld() {
-        openBatchOf(ArrivedWrites.BUSY_COMMANDS_MIN);
-        for (int i = 1; i < ArrivedWrites.HELD_COMMANDS_MAX; i++) {
+        openBatchOf(WriteThresholds.BUSY_COMMANDS_MIN);
+        for (int i = 1; i < WriteThresholds.HELD_COMMANDS_MAX; i++) {
             assertThat(submitNow(PUT)).isFalse();
         }
         assertThat(submitNow(PUT)).isTrue();
         writeQueue.dispatch(4, 0);
-        assertThat(sent.getLast().count()).isEqualTo(ArrivedWrites.HELD_COMMANDS_MAX);
+        assertThat(sent.getLast().count()).isEqualTo(WriteThresholds.HELD_COMMANDS_MAX);
     }
 
     @Test
     void aCommandForALeaseIsNotHeld() {
-        openBatchOf(ArrivedWrites.BUSY_COMMANDS_MIN);
+        openBatchOf(WriteThresholds.BUSY_COMMANDS_MIN);
         assertThat(submitNow(new Command.RevokeLease(7))).isTrue();
         writeQueue.dispatch(4, 0);
         assertThat(sent).hasSize(2);

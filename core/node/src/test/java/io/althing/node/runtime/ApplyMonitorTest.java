@@ -3,6 +3,7 @@ package io.althing.node.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.journal.disk.LocalDisk;
+import io.althing.node.condition.MemberCondition;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.SerialScheduler;
 import io.althing.node.metrics.NodeMetrics;
@@ -43,6 +44,7 @@ class ApplyMonitorTest {
     private final Logger logger = Logger.getLogger(ApplyMonitor.class.getName());
     private final List<String> lines = new ArrayList<>();
     private final NodeMetrics metrics = new NodeMetrics(Long.MAX_VALUE);
+    private final MemberCondition condition = new MemberCondition();
     private ApplyMonitor monitor;
 
     @BeforeEach
@@ -67,6 +69,7 @@ class ApplyMonitorTest {
                 scheduler::execute,
                 (reason, _) -> lines.add(reason),
                 metrics,
+                condition,
                 StateMachineModules.NONE);
         monitor = new ApplyMonitor(environment, new ReplayTrail(new LocalDisk(), directory, 0), 10 * SECOND);
     }
@@ -93,7 +96,7 @@ class ApplyMonitorTest {
     void aCommandThatMakesProgressIsNotStuck() {
         applyForAMinute(1);
         assertThat(lines).isEmpty();
-        assertThat(metrics.applyHealth.isStuck).isFalse();
+        assertThat(condition.apply().isStuck).isFalse();
         assertThat(monitor.blockedAt()).isNull();
     }
 

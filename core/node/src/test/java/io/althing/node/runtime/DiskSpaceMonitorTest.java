@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.node.condition.DiskHealth;
+import io.althing.node.condition.DiskState;
 import io.althing.node.maintenance.DiskSpaceMonitor;
 import io.althing.node.maintenance.DiskSpaceMonitor.DiskSpace;
-import io.althing.node.metrics.DiskHealth;
-import io.althing.node.metrics.DiskState;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.StoreView;
 import io.althing.store.cluster.MemberAlarm;
@@ -137,7 +137,7 @@ class DiskSpaceMonitorTest {
     @Test
     void aMemberWithdrawsBeforeItsReserveIsUsedUpUnlessTheMajorityNeedsIt() {
         VirtualCluster cluster = start(LOW_ON_SPACE);
-        DiskHealth disk = cluster.member(LOW_ON_SPACE).metrics().diskHealth;
+        DiskHealth disk = cluster.member(LOW_ON_SPACE).condition().disk();
         freeBytes = 13 * MIB;
         assertThat(becomes(cluster, true)).isTrue();
         assertThat(disk.state).isEqualTo(DiskState.NEARLY_FULL);

@@ -8,8 +8,8 @@ import io.althing.node.Outcome;
 import io.althing.node.SkipResult;
 import io.althing.node.recovery.LogReplay;
 import io.althing.raft.membership.MemberId;
-import io.althing.store.Store;
 import io.althing.store.StoreView;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.ModuleResponse;
@@ -141,7 +141,7 @@ class FailingCommandTest {
             run(4);
         }
         List<String> named = Stream.of(members)
-                .map(id -> cluster.member(id).metrics().applyHealth.blockedCommand)
+                .map(id -> cluster.member(id).condition().apply().blockedCommand)
                 .distinct()
                 .toList();
         assertThat(named).hasSize(1);
@@ -162,7 +162,7 @@ class FailingCommandTest {
     }
 
     private void assertThatTheLogRestoresTheState() throws IOException {
-        Store.Applied applied = cluster.member(A).store().applied();
+        AppliedPosition applied = cluster.member(A).store().applied();
         var entries = cluster.member(A).committedLog().read(2, applied.index(), 1 << 20);
         try (var replay = new LogReplay(new MemoryDirectory().open(), cluster.modules)) {
             cluster.initialize(replay.store());
@@ -185,8 +185,8 @@ class FailingCommandTest {
         assertThat(reply.outcome)
                 .isEqualTo(new Outcome.Answered<>(new CommandResult.Failed(1, CommandResult.Failure.INTERNAL_ERROR)));
         assertThat(cluster.members())
-                .allMatch(member -> member.metrics().applyHealth.failures.get() == 1);
-        long index = cluster.member(A).metrics().applyHealth.lastFailureIndex;
+                .allMatch(member -> member.condition().apply().failures.get() == 1);
+        long index = cluster.member(A).condition().apply().lastFailureIndex;
         assertThat(lines)
                 .hasSize(3)
                 .allSatisfy(line -> assertThat(line)
@@ -228,7 +228,7 @@ class FailingCommandTest {
 
         ApplyStep step = restartUntilHeld(A, B);
         assertThat(step.position()).isOne();
-        assertThat(cluster.member(A).metrics().applyHealth.isMajorityBlocked).isTrue();
+        assertThat(cluster.member(A).condition().apply().isMajorityBlocked).isTrue();
         assertRefused(skip(A, step, false), "do not respond, and may have applied the command: m3");
         assertThat(skip(A, step, true))
                 .isEqualTo(new SkipResult.Decided(List.of("m1", "m2"), List.of(), List.of("m3")));
@@ -271,7 +271,7 @@ class FailingCommandTest {
         cluster.crash(C);
 
         assertRefused(skip(A, step, true), "a majority of the voters must be blocked");
-        assertThat(cluster.member(A).metrics().applyHealth.isMajorityBlocked).isFalse();
+        assertThat(cluster.member(A).condition().apply().isMajorityBlocked).isFalse();
     }
 
     @Test
@@ -295,7 +295,7 @@ class FailingCommandTest {
             cluster.put(A, "small", "" + i);
         }
         run(20);
-        assertThat(cluster.member(C).metrics().applyHealth.blockedCommand).isEmpty();
+        assertThat(cluster.member(C).condition().apply().blockedCommand).isEmpty();
         assertThat(cluster.get(C, "small")).isEqualTo("1099");
     }
 

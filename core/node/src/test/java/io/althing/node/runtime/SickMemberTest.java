@@ -4,7 +4,7 @@ import static io.althing.node.runtime.VirtualCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.node.Outcome;
-import io.althing.node.metrics.DiskState;
+import io.althing.node.condition.DiskState;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.Command;
@@ -38,7 +38,7 @@ class SickMemberTest {
     }
 
     private DiskState state(MemberId id) {
-        return cluster.member(id).metrics().diskHealth.state;
+        return cluster.member(id).condition().disk().state;
     }
 
     /// Writes every two seconds, and returns the states that any member has had meanwhile.
@@ -47,7 +47,7 @@ class SickMemberTest {
         for (int i = 0; i < seconds; i += 2) {
             cluster.putLater(follower, "k", "v", 0);
             cluster.virtualEnvironment.run(2 * SECOND, () -> {
-                cluster.members().forEach(member -> seen.add(member.metrics().diskHealth.state));
+                cluster.members().forEach(member -> seen.add(member.condition().disk().state));
                 return false;
             });
         }

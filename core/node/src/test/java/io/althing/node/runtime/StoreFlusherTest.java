@@ -11,6 +11,7 @@ import io.althing.journal.disk.LocalDisk;
 import io.althing.node.BootstrapInfo;
 import io.althing.node.MemberOptions;
 import io.althing.node.StorageQuota;
+import io.althing.node.condition.MemberCondition;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.SerialScheduler;
 import io.althing.node.metrics.NodeMetrics;
@@ -79,6 +80,7 @@ class StoreFlusherTest {
                     throw new AssertionError(reason, cause);
                 },
                 new NodeMetrics(Long.MAX_VALUE),
+                new MemberCondition(),
                 StateMachineModules.NONE);
     }
 
@@ -89,31 +91,27 @@ class StoreFlusherTest {
                 "m1",
                 BootstrapInfo.forNewCluster(List.of()),
                 List.of(),
-                root,
-                root.resolve("journal"),
-                Duration.ofMillis(100),
-                Duration.ofSeconds(1),
-                FLUSH_ENTRIES,
-                catchUpEntries,
-                new JournalOptions(SEGMENT_BYTES, SEGMENT_BYTES),
-                StoreOptions.DEFAULT,
+                new MemberOptions.Storage(
+                        root,
+                        root.resolve("journal"),
+                        new JournalOptions(SEGMENT_BYTES, SEGMENT_BYTES),
+                        StoreOptions.DEFAULT,
+                        StorageQuota.NONE),
+                new MemberOptions.Consensus(
+                        Duration.ofMillis(100), Duration.ofSeconds(1), null, MemberOptions.WarmUp.OFF),
+                new MemberOptions.Snapshots(FLUSH_ENTRIES, catchUpEntries, 0),
+                new MemberOptions.StateCheck(Duration.ZERO, false),
                 SEGMENT_BYTES,
-                0,
-                StorageQuota.NONE,
-                Duration.ZERO,
-                false,
                 FeatureLevel.NEWEST,
-                List.of(),
-                null,
-                MemberOptions.WarmUp.OFF);
+                List.of());
     }
 
     private static Journal newJournal(Environment environment, MemberOptions options) throws JournalException {
         return Journal.create(
                 environment.disk(),
-                options.journalDirectory(),
+                options.storage().journalDirectory(),
                 new JournalIdentity(77, SELF.value(), new UUID(1, 1)),
-                options.journal(),
+                options.storage().journal(),
                 new SnapshotMetadata(new LogPosition(0, 0), Configuration.of(List.of(SELF))));
     }
 

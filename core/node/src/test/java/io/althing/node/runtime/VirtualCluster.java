@@ -8,6 +8,7 @@ import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
 import io.althing.node.Outcome;
 import io.althing.node.StorageQuota;
+import io.althing.node.condition.MemberCondition;
 import io.althing.node.environment.Cancellable;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.FatalErrorHandler;
@@ -152,6 +153,7 @@ final class VirtualCluster {
                 scheduler::execute,
                 new StopHandler(id, memberRun),
                 new NodeMetrics(Long.MAX_VALUE),
+                new MemberCondition(),
                 modules);
         MemberOptions options = new MemberOptions(
                 77,
@@ -159,23 +161,18 @@ final class VirtualCluster {
                 "m" + id,
                 bootstrapInfo,
                 List.of("http://127.0.0.1:" + (2000 + id.value())),
-                root.resolve("m" + id),
-                root.resolve("m" + id).resolve("journal"),
-                Duration.ofMillis(100),
-                ELECTION_TIMEOUT,
-                flushEntries,
-                5,
-                new JournalOptions(1 << 20, 16 << 20),
-                StoreOptions.DEFAULT,
+                new MemberOptions.Storage(
+                        root.resolve("m" + id),
+                        root.resolve("m" + id).resolve("journal"),
+                        new JournalOptions(1 << 20, 16 << 20),
+                        StoreOptions.DEFAULT,
+                        StorageQuota.NONE),
+                new MemberOptions.Consensus(Duration.ofMillis(100), ELECTION_TIMEOUT, connectedMin, warmUp),
+                new MemberOptions.Snapshots(flushEntries, 5, 0),
+                new MemberOptions.StateCheck(Duration.ofSeconds(10), checksInitialState),
                 1 << 20,
-                0,
-                StorageQuota.NONE,
-                Duration.ofSeconds(10),
-                checksInitialState,
                 featureLevelMax,
-                List.of(),
-                connectedMin,
-                warmUp);
+                List.of());
         try {
             running.put(id, new Running(MemberStartup.start(options, environment), memberRun));
             virtualEnvironment.notifyOthers(id, true);

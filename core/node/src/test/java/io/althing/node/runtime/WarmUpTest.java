@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.node.MemberOptions;
 import io.althing.node.Outcome;
-import io.althing.node.metrics.Warmth.State;
+import io.althing.node.condition.Warmth.State;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.cluster.FeatureLevel;
 import java.nio.file.Path;
@@ -73,7 +73,7 @@ class WarmUpTest {
     }
 
     private State state(MemberId id) {
-        return cluster.member(id).metrics().warmth.state();
+        return cluster.member(id).condition().warmth().state();
     }
 
     @Test
@@ -81,14 +81,14 @@ class WarmUpTest {
         restartFollower(1, true);
         assertThat(state(cold)).as("as soon as it has caught up").isEqualTo(State.WARMING_UP);
         assertThat(write(WARM_UP_SECONDS - 1, cold)).containsExactly(State.WARMING_UP);
-        assertThat(cluster.member(warm).metrics().warmth.isPeerAvoided(cold.value()))
+        assertThat(cluster.member(warm).condition().warmth().isPeerAvoided(cold.value()))
                 .isTrue();
         assertThat(cluster.put(cold, "served", "meanwhile")).isInstanceOf(Outcome.Answered.class);
 
         write(2, cold);
 
         assertThat(state(cold)).isEqualTo(State.WARM);
-        assertThat(cluster.member(warm).metrics().warmth.isPeerWarm(cold.value()))
+        assertThat(cluster.member(warm).condition().warmth().isPeerWarm(cold.value()))
                 .isTrue();
     }
 
@@ -128,8 +128,8 @@ class WarmUpTest {
     @Test
     void aWarmMemberThatStopsIsNoSubstitute() {
         restartFollower(6, true);
-        cluster.member(warm).metrics().warmth.stop();
-        cluster.member(leader).metrics().warmth.stop();
+        cluster.member(warm).condition().warmth().stop();
+        cluster.member(leader).condition().warmth().stop();
         idle(SECOND / 4);
         assertThat(state(cold)).isEqualTo(State.COLD);
     }

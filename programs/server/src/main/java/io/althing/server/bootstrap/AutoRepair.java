@@ -32,12 +32,12 @@ public final class AutoRepair {
     /// @throws MemberStartException if automatic repair is disabled, or if the other members refuse
     ///     or cannot be reached. The files are not changed in these cases.
     public static ClusterBootstrap run(ServerConfig config, CorruptDataException damage) throws MemberStartException {
-        if (!config.isAutoRepair()) {
+        if (!config.recovery().isAutoRepair()) {
             throw refusal(config, damage, "--auto-repair is off", REPLACE + config.name());
         }
         JournalIdentity lost;
         try {
-            lost = MemberStartup.storedIdentity(config.dataDirectory())
+            lost = MemberStartup.storedIdentity(config.storage().directory())
                     .orElseThrow(() -> damage)
                     .identity();
         } catch (CorruptDataException _) {
@@ -65,7 +65,7 @@ public final class AutoRepair {
 
     private static ClusterBootstrap requestSuccessor(
             ServerConfig config, JournalIdentity lost, CorruptDataException damage) throws MemberStartException {
-        if (config.initialCluster().size() == 1) {
+        if (config.initialCluster().members().size() == 1) {
             String advice = "add them to --initial-cluster, and start this member again";
             throw refusal(config, damage, "--initial-cluster names no other member", advice);
         }
@@ -75,10 +75,11 @@ public final class AutoRepair {
             ClusterInfo clusterInfo =
                     InitialPeers.retry(() -> initialPeers.requestReplacement(request, REQUEST_TIMEOUT));
             ClusterInfo.ListedMember self = clusterInfo
-                    .memberAt(config.advertisePeerUrls())
+                    .memberAt(config.urls().advertisePeer())
                     .filter(member -> !member.hasStarted())
-                    .orElseThrow(() -> new IOException("no new member is expected at " + config.advertisePeerUrls()));
-            BootstrapInfo.ReplacedMember founder = config.isJoining()
+                    .orElseThrow(() -> new IOException(
+                            "no new member is expected at " + config.urls().advertisePeer()));
+            BootstrapInfo.ReplacedMember founder = config.initialCluster().isJoining()
                     ? null
                     : ClusterBootstrap.founding(config).asFounder();
             return ClusterBootstrap.expectedMember(clusterInfo, self, founder);
@@ -96,7 +97,8 @@ public final class AutoRepair {
             ServerConfig config, CorruptDataException damage, String obstacle, String advice) {
         return new MemberStartException(
                 damage.getMessage() + "; no new member can take its place now (" + obstacle
-                        + "). This start has changed no data in " + config.dataDirectory()
+                        + "). This start has changed no data in "
+                        + config.storage().directory()
                         + ". If the cluster has other members, " + advice + ". " + ForcedNewCluster.LAST_RESORT,
                 damage);
     }

@@ -32,22 +32,24 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
     /// member.
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
-    /// With `--strict-reconfig-check`, how long a majority must have been connected before the
-    /// membership may change. etcd uses the same time.
-    private static final Duration CONNECTED_MIN = Duration.ofSeconds(5);
-
     public static ClusterBootstrap of(ServerConfig config) throws MemberStartException {
-        Optional<StoredIdentity> stored = MemberStartup.storedIdentity(config.dataDirectory());
+        Optional<StoredIdentity> stored =
+                MemberStartup.storedIdentity(config.storage().directory());
         // Use the stored identity, as etcd does: k3s and other programs pass --initial-cluster only at the first
         // start.
-        if (stored.isPresent() && (config.isJoining() || !config.isClusterNamed())) {
+        if (stored.isPresent()
+                && (config.initialCluster().isJoining()
+                        || !config.initialCluster().isNamed())) {
             return of(stored.get());
         }
-        if (config.isJoining()) {
+        if (config.initialCluster().isJoining()) {
             return joining(config);
         }
-        if (config.discovery() != null) {
-            return founding(config, ClusterDiscovery.initialMembers(config, config.discovery()));
+        if (config.initialCluster().discovery() != null) {
+            return founding(
+                    config,
+                    ClusterDiscovery.initialMembers(
+                            config, config.initialCluster().discovery()));
         }
         ClusterBootstrap founder = founding(config);
         if (stored.isPresent()) {
@@ -66,19 +68,20 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
     }
 
     public static ClusterBootstrap founding(ServerConfig config) {
-        return founding(config, config.initialCluster());
+        return founding(config, config.initialCluster().members());
     }
 
     private static ClusterBootstrap founding(ServerConfig config, Map<String, List<String>> cluster) {
         List<MemberOptions.InitialMember> founders = new ArrayList<>();
         for (List<String> urls : cluster.values()) {
-            founders.add(
-                    new MemberOptions.InitialMember(MemberIds.initialMember(urls, config.initialClusterToken()), urls));
+            founders.add(new MemberOptions.InitialMember(
+                    MemberIds.initialMember(urls, config.initialCluster().token()), urls));
         }
         return new ClusterBootstrap(
                 MemberIds.cluster(
                         founders.stream().map(MemberOptions.InitialMember::id).toList()),
-                MemberIds.initialMember(config.advertisePeerUrls(), config.initialClusterToken()),
+                MemberIds.initialMember(
+                        config.urls().advertisePeer(), config.initialCluster().token()),
                 BootstrapInfo.forNewCluster(founders));
     }
 
@@ -90,7 +93,7 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
     /// before with another directory, the start fails. If the cluster expects a replacement at its
     /// address, it takes the identity of the replacement.
     private ClusterBootstrap orReplacement(ServerConfig config) throws MemberStartException {
-        if (config.initialCluster().size() == 1) {
+        if (config.initialCluster().members().size() == 1) {
             return this;
         }
         ClusterInfo clusterInfo;
@@ -99,12 +102,13 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
         } catch (IOException e) {
             return this;
         }
-        Optional<ClusterInfo.ListedMember> expected = clusterInfo.memberAt(config.advertisePeerUrls());
+        Optional<ClusterInfo.ListedMember> expected =
+                clusterInfo.memberAt(config.urls().advertisePeer());
         if (clusterInfo.clusterId() != clusterId || expected.isEmpty()) {
             return this;
         }
         if (expected.get().hasStarted()) {
-            throw new MemberStartException("data directory " + config.dataDirectory() + " is empty, but "
+            throw new MemberStartException("data directory " + config.storage().directory() + " is empty, but "
                     + startedElsewhere(config, expected.get()));
         }
         return expected.get().id().equals(self) ? this : expectedMember(clusterInfo, expected.get(), asFounder());
@@ -117,13 +121,14 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
             return InitialPeers.retry(() -> join(config, initialPeers.fetchClusterInfo(REQUEST_TIMEOUT)));
         } catch (IOException e) {
             throw new MemberStartException(
-                    "cannot join the cluster at --initial-cluster " + config.initialCluster() + ": " + e.getMessage(),
+                    "cannot join the cluster at --initial-cluster "
+                            + config.initialCluster().members() + ": " + e.getMessage(),
                     e);
         }
     }
 
     private static ClusterBootstrap join(ServerConfig config, ClusterInfo clusterInfo) throws IOException {
-        List<String> own = config.advertisePeerUrls();
+        List<String> own = config.urls().advertisePeer();
         ClusterInfo.ListedMember self = clusterInfo
                 .memberAt(own)
                 .orElseThrow(
@@ -136,7 +141,7 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
     }
 
     private static String startedElsewhere(ServerConfig config, ClusterInfo.ListedMember member) {
-        return "member " + member.id() + " at " + config.advertisePeerUrls()
+        return "member " + member.id() + " at " + config.urls().advertisePeer()
                 + " has started before, with another data directory. An empty directory must not"
                 + " vote under its identity. Start the member with its old directory or, if that"
                 + " is lost, replace the member: althing ctl member replace " + config.name();
@@ -164,7 +169,7 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
     }
 
     public MemberOptions options(ServerConfig config) {
-        return options(config, config.dataDirectory(), config.journalDirectory());
+        return options(config, config.storage().directory(), config.storage().journalDirectory());
     }
 
     MemberOptions options(ServerConfig config, Path directory, Path journal) {
@@ -173,24 +178,19 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
                 self,
                 config.name(),
                 bootstrapInfo,
-                config.advertiseClientUrls(),
-                directory,
-                journal,
-                config.heartbeat(),
-                config.electionTimeout(),
-                config.snapshotCount(),
-                config.catchUpEntries(),
-                JournalOptions.DEFAULT.withSegmentsUpTo(
-                        DiskBudget.of(new LocalDisk(), journal).fileBytes()),
-                StoreOptions.DEFAULT,
-                config.requestMaxBytes(),
-                config.snapshotSendRateBytes(),
-                config.storageQuota(),
+                config.urls().advertiseClient(),
+                new MemberOptions.Storage(
+                        directory,
+                        journal,
+                        JournalOptions.DEFAULT.withSegmentsUpTo(
+                                DiskBudget.of(new LocalDisk(), journal).fileBytes()),
+                        StoreOptions.DEFAULT,
+                        config.storage().quota()),
+                config.consensus(),
+                config.snapshots(),
                 config.stateCheck(),
-                config.checksInitialState(),
+                config.requestMaxBytes(),
                 config.featureLevelMax(),
-                config.skippedSteps(),
-                config.isReconfigurationStrict() ? CONNECTED_MIN : null,
-                MemberOptions.WarmUp.of(config.warmUp()));
+                config.recovery().skippedSteps());
     }
 }

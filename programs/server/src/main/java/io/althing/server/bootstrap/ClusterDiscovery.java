@@ -63,11 +63,11 @@ final class ClusterDiscovery {
     private Map<String, List<String>> join(ServerConfig config) throws MemberStartException {
         int size = size();
         String own = members
-                + Long.toHexString(MemberIds.initialMember(config.advertisePeerUrls(), options.token())
+                + Long.toHexString(MemberIds.initialMember(config.urls().advertisePeer(), options.token())
                         .value());
         List<KeyValue> present = present();
         if (isAmong(own, present) || present.size() < size) {
-            String urls = config.advertisePeerUrls().stream()
+            String urls = config.urls().advertisePeer().stream()
                     .map(url -> config.name() + "=" + url)
                     .collect(Collectors.joining(","));
             retry(() -> kv.put(own, urls));

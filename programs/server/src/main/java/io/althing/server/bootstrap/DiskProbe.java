@@ -4,8 +4,8 @@ import io.althing.journal.disk.Disk;
 import io.althing.journal.disk.DiskFile;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.Member;
+import io.althing.node.condition.DiskState;
 import io.althing.node.maintenance.MemberVolumes;
-import io.althing.node.metrics.DiskState;
 import io.althing.server.config.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,15 +38,16 @@ public final class DiskProbe {
     public Result check(List<Member.MemberView> members) {
         if (!hasIdentity()) {
             // Without this check, the member would begin a new life in the empty mount point.
-            return new Result(DiskState.FAILED, config.dataDirectory() + " has no identity file; is its disk mounted?");
+            return new Result(
+                    DiskState.FAILED, config.storage().directory() + " has no identity file; is its disk mounted?");
         }
         boolean isFull = isFull();
         if (isFull && respondsAMajority(members)) {
             return new Result(DiskState.FULL, "");
         }
         try {
-            writeProbe(config.dataDirectory());
-            writeProbe(config.journalDirectory());
+            writeProbe(config.storage().directory());
+            writeProbe(config.storage().journalDirectory());
             return new Result(DiskState.OK, "");
         } catch (IOException e) {
             return new Result(isFull ? DiskState.FULL : DiskState.FAILED, "a test write failed: " + e.getMessage());
@@ -55,7 +56,8 @@ public final class DiskProbe {
 
     /// Returns whether the data directory belongs to a member that has run before.
     public boolean hasIdentity() {
-        return Files.exists(config.dataDirectory().resolve("identity")) && Files.exists(config.journalDirectory());
+        return Files.exists(config.storage().directory().resolve("identity"))
+                && Files.exists(config.storage().journalDirectory());
     }
 
     /// Returns whether a disk is known to have too little free space.
@@ -64,7 +66,8 @@ public final class DiskProbe {
     }
 
     private MemberVolumes volumes() {
-        return new MemberVolumes(disk, config.dataDirectory(), config.journalDirectory());
+        return new MemberVolumes(
+                disk, config.storage().directory(), config.storage().journalDirectory());
     }
 
     private boolean respondsAMajority(List<Member.MemberView> members) {

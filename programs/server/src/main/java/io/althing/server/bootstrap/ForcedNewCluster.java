@@ -20,8 +20,8 @@ import io.althing.protocol.etcd.snapshot.SnapshotWriter;
 import io.althing.raft.membership.MemberId;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.ctl.SnapshotRestoreCommand;
-import io.althing.store.Store;
 import io.althing.store.StoreSnapshot;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.data.StoreSize;
 import io.althing.store.engine.RocksDbDirectory;
 import java.io.IOException;
@@ -67,7 +67,7 @@ public final class ForcedNewCluster {
     public static void create(ServerConfig config) throws MemberStartException {
         StoredIdentity storedIdentity;
         try {
-            storedIdentity = MemberStartup.storedIdentity(config.dataDirectory())
+            storedIdentity = MemberStartup.storedIdentity(config.storage().directory())
                     .orElseThrow(() -> noData(config, "--force-new-cluster"));
         } catch (CorruptDataException e) {
             throw damaged(e);
@@ -89,11 +89,11 @@ public final class ForcedNewCluster {
     /// Records a successful start without the flag, so that the flag takes effect if it is set
     /// again.
     public static void recordStart(ServerConfig config, ClusterBootstrap member) {
-        if (config.isForceNewCluster() || !isFlagLeftOver(config, member)) {
+        if (config.recovery().isForceNewCluster() || !isFlagLeftOver(config, member)) {
             return;
         }
         try {
-            Files.writeString(config.dataDirectory().resolve(FLAG_REMOVED), Long.toHexString(member.clusterId()));
+            Files.writeString(config.storage().directory().resolve(FLAG_REMOVED), Long.toHexString(member.clusterId()));
         } catch (IOException e) {
             // A full disk must not prevent the start. The next start tries again.
             LOG.log(System.Logger.Level.WARNING, "event=force_flag_removal_not_recorded reason=\"{0}\"", e);
@@ -108,7 +108,7 @@ public final class ForcedNewCluster {
             return false;
         }
         try {
-            return !Files.readString(config.dataDirectory().resolve(FLAG_REMOVED))
+            return !Files.readString(config.storage().directory().resolve(FLAG_REMOVED))
                     .equals(Long.toHexString(member.clusterId()));
         } catch (IOException _) {
             return true;
@@ -122,28 +122,30 @@ public final class ForcedNewCluster {
         // If the identity file is lost, assume that the flags still describe how the cluster was founded.
         ClusterBootstrap old = ClusterBootstrap.founding(config);
         try {
-            if (MemberStartup.storedIdentity(config.dataDirectory()).orElse(null) instanceof StoredIdentity stored) {
+            if (MemberStartup.storedIdentity(config.storage().directory()).orElse(null)
+                    instanceof StoredIdentity stored) {
                 old = ClusterBootstrap.of(stored);
-            } else if (!Journal.exists(new LocalDisk(), config.journalDirectory())) {
+            } else if (!Journal.exists(new LocalDisk(), config.storage().journalDirectory())) {
                 throw noData(config, "--accept-data-loss");
             }
         } catch (CorruptDataException _) {
             // The check below reports this damage.
         } catch (IOException e) {
-            throw new MemberStartException("cannot read " + config.journalDirectory() + ": " + e.getMessage(), e);
+            throw new MemberStartException(
+                    "cannot read " + config.storage().journalDirectory() + ": " + e.getMessage(), e);
         }
         var forced = new ForcedNewCluster(config, old);
         CorruptDataException damage = forced.recovery.findDamage(forced.random);
         if (damage == null) {
-            throw new MemberStartException("no damage was found in data directory " + config.dataDirectory()
-                    + ": start the member without --accept-data-loss");
+            throw new MemberStartException("no damage was found in data directory "
+                    + config.storage().directory() + ": start the member without --accept-data-loss");
         }
         forced.rebuild(damage);
     }
 
     private static MemberStartException noData(ServerConfig config, String flag) {
-        return new MemberStartException(flag + " needs the data of a member, but " + config.dataDirectory()
-                + " has none: set --data-dir to the directory of the surviving member");
+        return new MemberStartException(flag + " needs the data of a member, but "
+                + config.storage().directory() + " has none: set --data-dir to the directory of the surviving member");
     }
 
     private static MemberStartException damaged(CorruptDataException damage) {
@@ -152,7 +154,7 @@ public final class ForcedNewCluster {
     }
 
     private void rebuild(@Nullable CorruptDataException damage) throws MemberStartException {
-        Path root = config.dataDirectory();
+        Path root = config.storage().directory();
         Path staging = root.resolve("new-cluster");
         Path file = staging.resolve("snapshot.db");
         try {
@@ -181,7 +183,7 @@ public final class ForcedNewCluster {
         }
     }
 
-    private static void logLoss(CorruptDataException damage, Store.Applied recovered, long highestIndex) {
+    private static void logLoss(CorruptDataException damage, AppliedPosition recovered, long highestIndex) {
         LOG.log(
                 System.Logger.Level.WARNING,
                 "event=data_loss_accepted reason=\"{0}\" recovered_index={1} recovered_revision={2}"
@@ -197,14 +199,14 @@ public final class ForcedNewCluster {
     private void replaceFiles(Path root, Path staging, Path file) throws MemberStartException, IOException {
         ClusterBootstrap alone = soleMember();
         Path member = staging.resolve("member");
-        Path journal = config.journalDirectory();
+        Path journal = config.storage().journalDirectory();
         // Build the new journal on the disk of the old one, because files cannot be moved to another disk
         // atomically.
         Path newJournal = journal.startsWith(root)
                 ? member.resolve("journal")
                 : journal.resolveSibling(journal.getFileName() + "-new-cluster");
         disk.deleteTree(newJournal);
-        Store.Applied begins = SnapshotRestore.restore(
+        AppliedPosition begins = SnapshotRestore.restore(
                 alone.options(config, member, newJournal),
                 disk,
                 new RocksDbDirectory(member.resolve("store")),
@@ -231,12 +233,12 @@ public final class ForcedNewCluster {
     private ClusterBootstrap soleMember() {
         long now = InstantSource.system().instant().getEpochSecond();
         MemberId self = MemberIds.addedMember(
-                config.advertisePeerUrls(), now ^ old.self().value());
-        BootstrapInfo.ReplacedMember founder = config.isJoining()
+                config.urls().advertisePeer(), now ^ old.self().value());
+        BootstrapInfo.ReplacedMember founder = config.initialCluster().isJoining()
                 ? old.asFounder()
                 : ClusterBootstrap.founding(config).asFounder();
         List<MemberOptions.InitialMember> initialMembers =
-                List.of(new MemberOptions.InitialMember(self, config.advertisePeerUrls()));
+                List.of(new MemberOptions.InitialMember(self, config.urls().advertisePeer()));
         return new ClusterBootstrap(
                 MemberIds.cluster(List.of(self)), self, new BootstrapInfo(true, initialMembers, founder));
     }

@@ -77,7 +77,7 @@ final class InitialPeers implements AutoCloseable {
     ///     member
     ClusterInfo fetchClusterInfo(Duration timeout) throws IOException {
         List<Callable<ClusterInfo>> requests = new ArrayList<>();
-        config.initialCluster().forEach((name, urls) -> {
+        config.initialCluster().members().forEach((name, urls) -> {
             if (!name.equals(config.name())) {
                 urls.forEach(url -> requests.add(() -> ask(name, url, where -> call.ask(where, timeout))));
             }
@@ -123,7 +123,8 @@ final class InitialPeers implements AutoCloseable {
 
     private ClusterInfo firstResponse(PeerRequest peerRequest) throws IOException {
         IOException last = noOtherMember();
-        for (Map.Entry<String, List<String>> each : config.initialCluster().entrySet()) {
+        for (Map.Entry<String, List<String>> each :
+                config.initialCluster().members().entrySet()) {
             if (each.getKey().equals(config.name())) {
                 continue;
             }

@@ -4,6 +4,7 @@ import io.althing.journal.disk.LocalDisk;
 import io.althing.journal.disk.TrackedDisk;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
+import io.althing.node.condition.MemberCondition;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.FatalErrorHandler;
 import io.althing.node.environment.Peer;
@@ -52,9 +53,12 @@ public final class MemberRuntime implements AutoCloseable {
             UnaryOperator<Environment> change) {
         this.network = network;
         this.tls = tls;
-        this.volumes = new MemberVolumes(new LocalDisk(), options.directory(), options.journalDirectory());
+        this.volumes = new MemberVolumes(
+                new LocalDisk(),
+                options.storage().directory(),
+                options.storage().journalDirectory());
         this.disk = new TrackedDisk(new LocalDisk(), volumes);
-        this.engines = new RocksDbDirectory(options.directory().resolve("store"), volumes);
+        this.engines = new RocksDbDirectory(options.storage().directory().resolve("store"), volumes);
         this.readers = Executors.newFixedThreadPool(
                 READERS,
                 Thread.ofPlatform()
@@ -78,6 +82,7 @@ public final class MemberRuntime implements AutoCloseable {
                 readers,
                 fatalErrorHandler,
                 nodeMetrics,
+                new MemberCondition(),
                 Features.stateMachines()));
         environment.core().execute(() -> EventLoopGuard.install(nodeMetrics));
     }
@@ -91,7 +96,7 @@ public final class MemberRuntime implements AutoCloseable {
         // Seeded once from the system; all other random numbers of the member come from this generator.
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(new SecureRandom().nextLong());
         List<Peer.Endpoint> endpoints =
-                config.listenPeerUrls().stream().map(Peer.Endpoint::of).toList();
+                config.urls().listenPeer().stream().map(Peer.Endpoint::of).toList();
         NettyPeerTls tls = null;
         try {
             tls = config.tls().peers() == null

@@ -18,8 +18,8 @@ public record PlaintextListener(String side, String url) {
 
     public static List<PlaintextListener> of(ServerConfig config) {
         List<PlaintextListener> all = new ArrayList<>();
-        add(all, "client", config.listenClientUrls());
-        add(all, "peer", config.listenPeerUrls());
+        add(all, "client", config.urls().listenClient());
+        add(all, "peer", config.urls().listenPeer());
         add(all, "metrics", config.clients().metricsUrls());
         for (EnabledProtocol protocol : config.protocols()) {
             for (ListenUrl url : protocol.listenUrls()) {

@@ -2,6 +2,7 @@ package io.althing.server.config;
 
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.DiskBudget;
+import io.althing.node.MemberOptions;
 import io.althing.node.StorageQuota;
 import io.althing.node.environment.Peer;
 import io.althing.node.maintenance.CompactionPolicy;
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Validates the raw [Settings] and converts them into a [ServerConfig].
 public final class ServerConfigParser {
+    /// With `--strict-reconfig-check`, how long a majority must have been connected before the
+    /// membership may change. etcd uses the same time.
+    private static final Duration CONNECTED_MIN = Duration.ofSeconds(5);
+
     private static final long ELECTION_MILLIS_MAX = 50_000;
     private static final int REQUEST_BYTES_MAX = 10 << 20;
     private static final long RANGE_BYTES_MIN = 16 << 20;
@@ -77,44 +82,48 @@ public final class ServerConfigParser {
         Set<String> gates = FeatureGates.enabled(list(Setting.FEATURE_GATES), configErrors);
         ServerConfig config = new ServerConfig(
                 name,
-                directory,
-                journalDirectory(directory),
-                listenClients,
-                settings.isGiven(Setting.ADVERTISE_CLIENT_URLS)
-                        ? urls(Setting.ADVERTISE_CLIENT_URLS)
-                        : reachable(listenClients),
-                listenPeers,
-                cluster.getOrDefault(name, advertisePeers),
-                cluster,
-                !named.isEmpty(),
-                discovery,
-                discovery == null ? settings.value(Setting.INITIAL_CLUSTER_TOKEN) : discovery.token(),
-                isJoining(),
-                isTrue(Setting.AUTO_REPAIR),
-                isTrue(Setting.FORCE_NEW_CLUSTER),
-                isTrue(Setting.ACCEPT_DATA_LOSS),
-                isTrue(Setting.STRICT_RECONFIG_CHECK),
-                Duration.ofMillis(heartbeat),
-                Duration.ofMillis(election),
-                number(Setting.SNAPSHOT_COUNT, 1, Long.MAX_VALUE),
-                number(Setting.SNAPSHOT_CATCHUP_ENTRIES, 0, Long.MAX_VALUE),
-                sendRate(),
+                new ServerConfig.Storage(directory, journalDirectory(directory), quota(directory), compaction()),
+                new ServerConfig.Urls(
+                        listenClients,
+                        settings.isGiven(Setting.ADVERTISE_CLIENT_URLS)
+                                ? urls(Setting.ADVERTISE_CLIENT_URLS)
+                                : reachable(listenClients),
+                        listenPeers,
+                        cluster.getOrDefault(name, advertisePeers)),
+                new ServerConfig.InitialCluster(
+                        cluster,
+                        !named.isEmpty(),
+                        discovery,
+                        discovery == null ? settings.value(Setting.INITIAL_CLUSTER_TOKEN) : discovery.token(),
+                        isJoining()),
+                new ServerConfig.Recovery(
+                        isTrue(Setting.AUTO_REPAIR),
+                        isTrue(Setting.FORCE_NEW_CLUSTER),
+                        isTrue(Setting.ACCEPT_DATA_LOSS),
+                        SkipFlag.parse(list(Setting.SKIP_COMMAND), isTrue(Setting.FORCE_NEW_CLUSTER), configErrors)),
+                new MemberOptions.Consensus(
+                        Duration.ofMillis(heartbeat),
+                        Duration.ofMillis(election),
+                        isTrue(Setting.STRICT_RECONFIG_CHECK) ? CONNECTED_MIN : null,
+                        MemberOptions.WarmUp.of(duration(Setting.WARM_UP, Duration.ZERO))),
+                new MemberOptions.Snapshots(
+                        number(Setting.SNAPSHOT_COUNT, 1, Long.MAX_VALUE),
+                        number(Setting.SNAPSHOT_CATCHUP_ENTRIES, 0, Long.MAX_VALUE),
+                        sendRate()),
+                new MemberOptions.StateCheck(
+                        stateCheckInterval(gates),
+                        isTrue(Setting.INITIAL_CORRUPT_CHECK) || gates.contains(FeatureGates.INITIAL_CORRUPT_CHECK)),
+                new ServerConfig.Logins(
+                        Duration.ofSeconds(number(Setting.AUTH_TOKEN_TTL, 1, 1L << 31)),
+                        (int) number(Setting.BCRYPT_COST, 4, 31),
+                        configErrors.parseOrNull(() -> AuthTokenParser.jwt(settings.value(Setting.AUTH_TOKEN)))),
                 (int) number(Setting.MAX_REQUEST_BYTES, 1024, REQUEST_BYTES_MAX),
-                quota(directory),
-                compaction(),
                 duration(Setting.WARNING_APPLY_DURATION, Duration.ZERO),
-                duration(Setting.WARM_UP, Duration.ZERO),
-                stateCheckInterval(gates),
-                isTrue(Setting.INITIAL_CORRUPT_CHECK) || gates.contains(FeatureGates.INITIAL_CORRUPT_CHECK),
                 (int) number(Setting.FEATURE_LEVEL_MAX, FeatureLevel.FIRST, FeatureLevel.NEWEST),
-                SkipFlag.parse(list(Setting.SKIP_COMMAND), isTrue(Setting.FORCE_NEW_CLUSTER), configErrors),
-                Duration.ofSeconds(number(Setting.AUTH_TOKEN_TTL, 1, 1L << 31)),
-                (int) number(Setting.BCRYPT_COST, 4, 31),
                 clients(),
                 LogOptions.of(settings, list(Setting.LOG_OUTPUTS), configErrors),
                 tracing(name),
                 tls,
-                configErrors.parseOrNull(() -> AuthTokenParser.jwt(settings.value(Setting.AUTH_TOKEN))),
                 BackupOptions.of(settings, isTrue(Setting.ALLOW_PLAINTEXT), configErrors),
                 StandbyOptions.of(settings, isTrue(Setting.ALLOW_PLAINTEXT), configErrors),
                 EnabledProtocol.of(settings, list(Setting.PROTOCOLS), portOffset, tls, configErrors),

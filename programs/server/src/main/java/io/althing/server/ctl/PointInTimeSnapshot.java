@@ -10,6 +10,7 @@ import io.althing.platform.feature.Features;
 import io.althing.protocol.etcd.snapshot.SnapshotWriter;
 import io.althing.store.Store;
 import io.althing.store.StoreSnapshot;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.engine.RocksDbDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ record PointInTimeSnapshot(Path file, String description, String repeatFlags) {
     }
 
     private static PointInTimeSnapshot of(Backup backup, RestorePlan plan, RestoredStore restoredStore, Path file) {
-        Store.Applied applied = restoredStore.store().applied();
+        AppliedPosition applied = restoredStore.store().applied();
         String description = "made of the backup of cluster " + backup.cluster() + " as of " + restoredStore.time()
                 + ": revision "
                 + applied.revision() + ", state " + Long.toHexString(applied.stateHash()) + " at " + applied.term()

@@ -17,6 +17,7 @@ import io.althing.protocol.etcd.snapshot.SnapshotReader;
 import io.althing.server.config.SettingsFile;
 import io.althing.server.config.UsageException;
 import io.althing.store.Store;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.engine.RocksDbDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -139,7 +140,7 @@ public final class SnapshotRestoreCommand {
                                     : isEncrypted ? decrypt(file, flagValues, replaying) : file,
                             "",
                             "");
-            Store.Applied applied;
+            AppliedPosition applied;
             try (ProgressLine progressLine = new ProgressLine(terminal, "restoring")) {
                 applied = restore(options, SnapshotReader.content(source.file(), restoreOptions, share(progressLine)));
             }
@@ -253,7 +254,7 @@ public final class SnapshotRestoreCommand {
     }
 
     private static String summary(
-            MemberOptions options, Path target, Store.Applied applied, PointInTimeSnapshot source) {
+            MemberOptions options, Path target, AppliedPosition applied, PointInTimeSnapshot source) {
         String restored = String.format(
                 "restored member %s into %s: revision %d, state %x at %d/%d%n",
                 options.name(), target, applied.revision(), applied.stateHash(), applied.term(), applied.index());
@@ -278,6 +279,7 @@ public final class SnapshotRestoreCommand {
         Path target = directory.isEmpty()
                 ? serveFlagParser
                         .member(serveFlags(flagValues, null))
+                        .storage()
                         .directory()
                         .toAbsolutePath()
                 : dataDirectory(directory).toAbsolutePath();
@@ -316,12 +318,12 @@ public final class SnapshotRestoreCommand {
         return (done, total) -> progressLine.at(done, total, ByteSize.of(done) + " of " + ByteSize.of(total));
     }
 
-    private static Store.Applied restore(MemberOptions options, SnapshotRestore.Content content)
+    private static AppliedPosition restore(MemberOptions options, SnapshotRestore.Content content)
             throws MemberStartException, IOException {
         return SnapshotRestore.restore(
                 options,
                 new LocalDisk(),
-                new RocksDbDirectory(options.directory().resolve("store")),
+                new RocksDbDirectory(options.storage().directory().resolve("store")),
                 new SecureRandom(),
                 content);
     }

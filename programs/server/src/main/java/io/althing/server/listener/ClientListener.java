@@ -93,10 +93,11 @@ public final class ClientListener implements AutoCloseable {
         this.httpRules = new HttpRules(config.browserRules(), () -> isAuthOn(member));
         this.loops = loops;
         this.tls = tls;
-        this.connectionLimits = ConnectionLimits.ofThisMachine(new ConnectionMemory(member.metrics().memory));
+        this.connectionLimits = ConnectionLimits.ofThisMachine(
+                new ConnectionMemory(member.condition().memory()));
         this.optionalTls = new OptionalTls(config);
         this.tracing = tracing;
-        this.slowStart = new SlowStart(member.metrics().warmth, System::nanoTime);
+        this.slowStart = new SlowStart(member.condition().warmth(), System::nanoTime);
         this.protocolListener = new ProtocolListener(
                 loops, tls, optionalTls, config.tls().isCertificateLogin(), connectionLimits, httpRules);
     }
@@ -123,7 +124,8 @@ public final class ClientListener implements AutoCloseable {
         String version = EtcdOptions.DEFAULT.version();
         GrpcMetrics calls = new GrpcMetrics(
                 protocols.allServices(), protocols.traffic(), config.clients().isExtensive());
-        EtcdMetrics etcdMetrics = new EtcdMetrics(member, network, version, config.storageQuota());
+        EtcdMetrics etcdMetrics =
+                new EtcdMetrics(member, network, version, config.storage().quota());
         CertificateMetrics certificates = certificates(config, tls, protocols);
         certificates.add("peer", peerCertificates);
         List<MetricsSource> sources = new ArrayList<>(List.of(
@@ -202,7 +204,7 @@ public final class ClientListener implements AutoCloseable {
             }
         });
         GrpcPorts ports = new GrpcPorts(config, loops, tls, connectionLimits, tracing, calls, protocols, httpRules);
-        for (String url : config.listenClientUrls()) {
+        for (String url : config.urls().listenClient()) {
             Peer.Endpoint endpoint = Peer.Endpoint.of(url);
             servers.add(ports.open(
                     endpoint.toString(),
@@ -276,7 +278,7 @@ public final class ClientListener implements AutoCloseable {
     /// Returns null, without loading anything, if no port is encrypted.
     public static @Nullable ClientTls tls(ServerConfig config) throws IOException {
         boolean isAnyEncrypted = Stream.concat(
-                        config.listenClientUrls().stream(), config.clients().metricsUrls().stream())
+                        config.urls().listenClient().stream(), config.clients().metricsUrls().stream())
                 .anyMatch(url -> Peer.Endpoint.of(url).isEncrypted());
         boolean isProtocolEncrypted = config.protocols().stream()
                 .flatMap(protocol -> protocol.listenUrls().stream())

@@ -2,8 +2,8 @@ package io.althing.server.listener;
 
 import io.althing.node.Member;
 import io.althing.node.Outcome;
-import io.althing.node.metrics.ApplyHealth;
-import io.althing.node.metrics.DiskState;
+import io.althing.node.condition.ApplyHealth;
+import io.althing.node.condition.DiskState;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpRouter;
@@ -225,12 +225,12 @@ final class HttpPages {
                 return;
             }
             names.retainAll(List.of(only));
-        } else if (!root.equals(LIVE) && member.metrics().warmth.state().isAvoided()) {
+        } else if (!root.equals(LIVE) && member.condition().warmth().state().isAvoided()) {
             names.add(WARM_CHECK);
         }
         names.removeAll(request.parameters().getOrDefault("exclude", List.of()));
         boolean isVerbose = request.parameters().containsKey("verbose");
-        boolean isSick = member.metrics().diskHealth.state != DiskState.OK
+        boolean isSick = member.condition().disk().state != DiskState.OK
                 || !applyFailure().isEmpty();
         if (names.containsAll(READY_CHECKS) && isSick) {
             // Skip the reads, because they may wait for the disk or for apply, and the probe fails anyway.
@@ -277,7 +277,7 @@ final class HttpPages {
                                 .orElse("");
                     case "non_learner" -> member.status().isLearner() ? "this member is a learner" : "";
                     case PRIMARY_CHECK -> member.isPrimary() ? "" : "this cluster is not the primary";
-                    case WARM_CHECK -> member.metrics().warmth.whyAvoided();
+                    case WARM_CHECK -> member.condition().warmth().whyAvoided();
                     default -> "";
                 });
     }
@@ -290,14 +290,14 @@ final class HttpPages {
         if (!member.isCaughtUp()) {
             return "this member has not caught up since its start";
         }
-        DiskState disk = member.metrics().diskHealth.state;
+        DiskState disk = member.condition().disk().state;
         return disk == DiskState.OK ? "" : disk.whyNotReady();
     }
 
     /// Returns why only a restart can help this member, or an empty string.
     /// A member that is held before a fatal command counts as alive, so that it stays up.
     private String whyNotAlive() {
-        ApplyHealth health = member.metrics().applyHealth;
+        ApplyHealth health = member.condition().apply();
         if (health.stuckControllers.get() > 0) {
             return "a controller is stuck: see event=controller_stuck";
         }
@@ -307,7 +307,7 @@ final class HttpPages {
     /// Returns an error text if apply is stuck or held, and otherwise an empty string. A test
     /// read cannot detect this, because such a member still serves reads from its stale state.
     private String applyFailure() {
-        return member.metrics().applyHealth.whyBlocked();
+        return member.condition().apply().whyBlocked();
     }
 
     /// Runs `next` after the member has responded to a local read, so that the probe times out if

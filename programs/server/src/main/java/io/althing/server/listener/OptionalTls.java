@@ -66,7 +66,7 @@ final class OptionalTls implements AutoCloseable {
     /// Returns the options for a self-signed certificate, which is stored in the same files as for
     /// `--auto-tls`.
     private TlsOptions selfSigned() {
-        var folder = config.dataDirectory().resolve("fixtures").resolve("client");
+        var folder = config.storage().directory().resolve("fixtures").resolve("client");
         var files = new TlsOptions.KeyFiles(folder.resolve("cert.pem"), folder.resolve("key.pem"));
         var signing = new TlsOptions.SelfSigning(YEARS, List.of("localhost", "127.0.0.1"));
         return new TlsOptions(files, files, null, signing, TlsOptions.Protocols.DEFAULT);

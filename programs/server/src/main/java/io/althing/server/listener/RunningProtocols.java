@@ -58,7 +58,7 @@ public final class RunningProtocols implements AutoCloseable {
         this.gateway = new JsonGateway(
                 services,
                 protocols().flatMap(protocol -> protocol.jsonRoutes().stream()).toList(),
-                context.member().metrics().memory);
+                context.member().condition().memory());
         this.traffic = new ProtocolTraffic(
                 context.member(),
                 all.stream().collect(Collectors.toMap(RunningProtocol::name, RunningProtocol::protocol)),

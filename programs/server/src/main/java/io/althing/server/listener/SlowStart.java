@@ -1,7 +1,7 @@
 package io.althing.server.listener;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.althing.node.metrics.Warmth;
+import io.althing.node.condition.Warmth;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 

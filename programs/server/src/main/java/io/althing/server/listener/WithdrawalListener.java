@@ -1,7 +1,7 @@
 package io.althing.server.listener;
 
+import io.althing.node.condition.DiskState;
 import io.althing.node.environment.Peer;
-import io.althing.node.metrics.DiskState;
 import io.althing.node.transport.Channels;
 import io.althing.node.transport.NettyChannels;
 import io.althing.platform.metrics.PrometheusText;
@@ -73,7 +73,7 @@ public final class WithdrawalListener implements AutoCloseable {
         } catch (IOException e) {
             logFailure(String.valueOf(e.getMessage()));
         }
-        Stream.concat(config.listenClientUrls().stream(), config.clients().metricsUrls().stream())
+        Stream.concat(config.urls().listenClient().stream(), config.clients().metricsUrls().stream())
                 .map(Peer.Endpoint::of)
                 .filter(endpoint -> !endpoint.isEncrypted() || listener.tls != null)
                 .forEach(listener::listen);

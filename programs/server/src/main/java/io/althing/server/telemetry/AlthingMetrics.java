@@ -2,13 +2,13 @@ package io.althing.server.telemetry;
 
 import io.althing.node.ClockStatus;
 import io.althing.node.Member;
+import io.althing.node.condition.ApplyHealth;
+import io.althing.node.condition.DiskState;
+import io.althing.node.condition.Warmth;
 import io.althing.node.maintenance.DiskSpaceMonitor;
-import io.althing.node.metrics.ApplyHealth;
-import io.althing.node.metrics.DiskState;
 import io.althing.node.metrics.ElectionMetrics;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.metrics.SnapshotTransferMetrics;
-import io.althing.node.metrics.Warmth;
 import io.althing.node.metrics.WriteLatencyMetrics;
 import io.althing.node.transport.NettyPeerNetwork;
 import io.althing.platform.metrics.MetricsSource;
@@ -59,10 +59,10 @@ public final class AlthingMetrics implements MetricsSource {
         NodeMetrics nodeMetrics = member.metrics();
         member(out, member.status(), member.store());
         featureLevels(out, member.store().membership());
-        apply(out, nodeMetrics.applyHealth);
+        apply(out, member.condition().apply());
         diagnosis(out, nodeMetrics);
-        diskState(out, nodeMetrics.diskHealth.state);
-        warmth(out, nodeMetrics.warmth.state());
+        diskState(out, member.condition().disk().state);
+        warmth(out, member.condition().warmth().state());
         clocks(out, member.clockStatus());
         queues(out, nodeMetrics);
         budgets(out, nodeMetrics);
@@ -100,7 +100,7 @@ public final class AlthingMetrics implements MetricsSource {
         out.gauge("althing_caught_up", "1 once this member has caught up after its start, and so serves clients.")
                 .sample(member.isCaughtUp() ? 1 : 0);
         out.gauge("althing_controllers_stuck", "Features whose controllers hang at this member.")
-                .sample(nodeMetrics.applyHealth.stuckControllers.get());
+                .sample(member.condition().apply().stuckControllers.get());
         out.gauge("althing_state_check_enabled", "1 if this member compares the members' states while it leads.")
                 .sample(nodeMetrics.comparesStates ? 1 : 0);
         out.gauge("althing_journal_recent_syncs", "Latest syncs of the journal that are remembered; at most 1,000.")
@@ -187,8 +187,8 @@ public final class AlthingMetrics implements MetricsSource {
                 .sample(usage.pageReads());
     }
 
-    private static void budgets(PrometheusText out, NodeMetrics nodeMetrics) {
-        List<MemoryPool> pools = nodeMetrics.memory.all().stream()
+    private void budgets(PrometheusText out, NodeMetrics nodeMetrics) {
+        List<MemoryPool> pools = member.condition().memory().all().stream()
                 .filter(pool -> pool.share().parent() != null)
                 .toList();
         out.gauge("althing_budget_held_bytes", "Memory that each pool holds.");
@@ -206,7 +206,7 @@ public final class AlthingMetrics implements MetricsSource {
                 out.sample(1, "class", parent.label(), "budget", share.label());
             }
         }
-        List<MemoryPool> classes = nodeMetrics.memory.all().stream()
+        List<MemoryPool> classes = member.condition().memory().all().stream()
                 .filter(pool -> pool.share().parent() == null)
                 .toList();
         out.gauge("althing_budget_class_held_bytes", "Memory that the pools of each class hold together.");
@@ -215,7 +215,7 @@ public final class AlthingMetrics implements MetricsSource {
         out.gauge("althing_budget_class_max_bytes", "Most memory that the pools of each class may hold together.");
         classes.forEach(
                 each -> out.sample(each.bytesMax(), "class", each.share().label()));
-        MemoryPool answers = nodeMetrics.memory.get(HeapShare.ANSWERS);
+        MemoryPool answers = member.condition().memory().get(HeapShare.ANSWERS);
         out.counter("althing_apply_refused_total", "Commands refused because they exceeded a limit of their work.");
         nodeMetrics.budgetRefusals.forEach((limit, count) -> out.sample(count.sum(), "limit", limit.name()));
         out.gauge("althing_answer_bytes", "Memory of responses in flight; --max-ranges-bytes limits it.")

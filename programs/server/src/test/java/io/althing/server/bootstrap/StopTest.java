@@ -112,6 +112,7 @@ class StopTest {
                 real.readers(),
                 real.fatalErrorHandler(),
                 real.metrics(),
+                real.condition(),
                 real.modules());
     }
 }

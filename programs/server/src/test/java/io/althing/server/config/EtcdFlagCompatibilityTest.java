@@ -111,12 +111,12 @@ class EtcdFlagCompatibilityTest {
         for (ServerConfig config :
                 List.of(of(Map.of(), flags), of(variables), of(Map.of(), "--config-file", file.toString()))) {
             assertThat(config.name()).isEqualTo(plain.name());
-            assertThat(config.dataDirectory()).isEqualTo(Path.of("d"));
-            assertThat(config.journalDirectory()).isEqualTo(Path.of("w"));
-            assertThat(config.listenClientUrls()).containsExactly("http://localhost:2379", "http://localhost:2378");
+            assertThat(config.storage().directory()).isEqualTo(Path.of("d"));
+            assertThat(config.storage().journalDirectory()).isEqualTo(Path.of("w"));
+            assertThat(config.urls().listenClient()).containsExactly("http://localhost:2379", "http://localhost:2378");
             assertThat(config.clients().metricsUrls()).containsExactly("http://localhost:2381");
             assertThat(config.clients().callsMax()).isEqualTo(Integer.MAX_VALUE);
-            assertThat(config.compaction()).isEqualTo(new CompactionPolicy.Off());
+            assertThat(config.storage().compaction()).isEqualTo(new CompactionPolicy.Off());
             assertThat(progressInterval(config)).isEqualTo(Duration.ofMinutes(10));
         }
     }
@@ -152,9 +152,9 @@ class EtcdFlagCompatibilityTest {
 
     @Test
     void theCheckBeforeMembersChangeCanBeSwitchedOff() throws Exception {
-        assertThat(of(Map.of()).isReconfigurationStrict()).isTrue();
-        assertThat(of(Map.of(), "--strict-reconfig-check=false").isReconfigurationStrict())
-                .isFalse();
+        assertThat(of(Map.of()).consensus().connectedMin()).isNotNull();
+        assertThat(of(Map.of(), "--strict-reconfig-check=false").consensus().connectedMin())
+                .isNull();
     }
 
     @Test
@@ -224,8 +224,8 @@ class EtcdFlagCompatibilityTest {
     void etcdsChecksForCorruptDataHaveAnEffect(String flags, boolean isInitial, int seconds) throws UsageException {
         ServerConfig config = of(Map.of(), flags.split(" ", -1));
 
-        assertThat(config.checksInitialState()).isEqualTo(isInitial);
-        assertThat(config.stateCheck()).isEqualTo(Duration.ofSeconds(seconds));
+        assertThat(config.stateCheck().checksInitialState()).isEqualTo(isInitial);
+        assertThat(config.stateCheck().interval()).isEqualTo(Duration.ofSeconds(seconds));
     }
 
     @Test
@@ -255,13 +255,16 @@ class EtcdFlagCompatibilityTest {
     @ParameterizedTest
     @CsvSource({"1h,PT1H", "30m,PT30M", "12,PT12H", "1h30m,PT1H30M", "1.5h,PT1H30M", "90000ms,PT1M30S"})
     void aRetentionOfTime(String retention, String expected) throws UsageException {
-        assertThat(of(Map.of(), "--auto-compaction-retention=" + retention).compaction())
+        assertThat(of(Map.of(), "--auto-compaction-retention=" + retention)
+                        .storage()
+                        .compaction())
                 .isEqualTo(new CompactionPolicy.Periodic(Duration.parse(expected)));
     }
 
     @Test
     void aRetentionOfRevisions() throws UsageException {
         assertThat(of(Map.of(), "--auto-compaction-mode=revision", "--auto-compaction-retention=1000")
+                        .storage()
                         .compaction())
                 .isEqualTo(new CompactionPolicy.Revisions(1000));
     }
@@ -303,10 +306,10 @@ class EtcdFlagCompatibilityTest {
             """);
         ServerConfig config = of(Map.of("ETCD_NAME", "ignored"), "--config-file", file.toString());
         assertThat(config.name()).isEqualTo("default");
-        assertThat(config.listenClientUrls()).containsExactly("http://localhost:2379", "http://127.0.0.1:4001");
+        assertThat(config.urls().listenClient()).containsExactly("http://localhost:2379", "http://127.0.0.1:4001");
         assertThat(config.clients().pingMin()).isEqualTo(Duration.ofSeconds(7));
         assertThat(progressInterval(config)).isEqualTo(Duration.ofSeconds(5));
-        assertThat(config.compaction()).isEqualTo(new CompactionPolicy.Periodic(Duration.ofHours(3)));
+        assertThat(config.storage().compaction()).isEqualTo(new CompactionPolicy.Periodic(Duration.ofHours(3)));
         assertThat(config.logs().level()).isEqualTo("debug");
     }
 
@@ -341,7 +344,7 @@ class EtcdFlagCompatibilityTest {
                 auth: {username: ann, password: secret}
             """);
         ClusterDiscoveryOptions discovery =
-                of(Map.of(), "--config-file", file.toString()).discovery();
+                of(Map.of(), "--config-file", file.toString()).initialCluster().discovery();
         assertThat(discovery).isNotNull();
         assertThat(discovery.token()).isEqualTo("t");
         assertThat(discovery.endpoints()).containsExactly("http://10.0.0.1:2379", "http://10.0.0.2:2379");

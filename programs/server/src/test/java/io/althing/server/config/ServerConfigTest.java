@@ -25,12 +25,12 @@ class ServerConfigTest {
     void withoutFlagsItIsWhatEtcdIs() throws UsageException {
         ServerConfig config = ServerConfig.of(List.of());
         assertThat(config.name()).isEqualTo("default");
-        assertThat(config.dataDirectory()).isEqualTo(Path.of("default.etcd"));
-        assertThat(config.listenClientUrls()).containsExactly("http://localhost:2379");
-        assertThat(config.advertiseClientUrls()).containsExactly("http://localhost:2379");
-        assertThat(config.initialCluster()).isEqualTo(Map.of("default", List.of("http://localhost:2380")));
-        assertThat(config.heartbeat()).isEqualTo(Duration.ofMillis(100));
-        assertThat(config.electionTimeout()).isEqualTo(Duration.ofSeconds(1));
+        assertThat(config.storage().directory()).isEqualTo(Path.of("default.etcd"));
+        assertThat(config.urls().listenClient()).containsExactly("http://localhost:2379");
+        assertThat(config.urls().advertiseClient()).containsExactly("http://localhost:2379");
+        assertThat(config.initialCluster().members()).isEqualTo(Map.of("default", List.of("http://localhost:2380")));
+        assertThat(config.consensus().heartbeat()).isEqualTo(Duration.ofMillis(100));
+        assertThat(config.consensus().electionTimeout()).isEqualTo(Duration.ofSeconds(1));
         assertThat(config.requestMaxBytes()).isEqualTo(1_572_864);
         assertThat(config.protocols()).extracting(EnabledProtocol::name).containsExactly("etcd", "native");
         ProtocolSettings etcd = config.protocols().getFirst().settings();
@@ -43,9 +43,10 @@ class ServerConfigTest {
         String data = "--data-dir=" + folder.resolve("not/yet/created");
         long diskBytes = Files.getFileStore(folder).getTotalSpace();
         // Some file systems, such as ZFS, report a size that changes with the use of other volumes.
-        assertThat(of(Map.of(), data).storageQuota().bytesMax()).isBetween(diskBytes / 5, diskBytes / 3);
+        assertThat(of(Map.of(), data).storage().quota().bytesMax()).isBetween(diskBytes / 5, diskBytes / 3);
         assertThat(of(Map.of(), data, "--quota-backend-bytes=5000")
-                        .storageQuota()
+                        .storage()
+                        .quota()
                         .bytesMax())
                 .isEqualTo(5_000);
     }
@@ -53,7 +54,8 @@ class ServerConfigTest {
     @Test
     void featureQuotasAreGivenByName() throws UsageException {
         assertThat(of(Map.of(), "--feature-quota-bytes=redis=1000,messaging=-1")
-                        .storageQuota()
+                        .storage()
+                        .quota()
                         .featureBytes())
                 .isEqualTo(Map.of("redis", 1_000L, "messaging", -1L));
         assertThatThrownBy(() -> of(Map.of(), "--feature-quota-bytes=etcd=5,redis=1G"))
@@ -63,9 +65,10 @@ class ServerConfigTest {
     @Test
     void clientsAreSentToAUnixSocketOnlyIfThereIsNothingElse() throws UsageException {
         assertThat(of(Map.of(), "--listen-client-urls=unix://a:0,http://127.0.0.1:1")
-                        .advertiseClientUrls())
+                        .urls()
+                        .advertiseClient())
                 .containsExactly("http://127.0.0.1:1");
-        assertThat(of(Map.of(), "--listen-client-urls=unix://a:0").advertiseClientUrls())
+        assertThat(of(Map.of(), "--listen-client-urls=unix://a:0").urls().advertiseClient())
                 .containsExactly("unix://a:0");
     }
 
@@ -76,7 +79,7 @@ class ServerConfigTest {
                 "--listen-peer-urls=http://127.0.0.1:1",
                 "--initial-advertise-peer-urls=http://127.0.0.1:1",
                 "--initial-cluster=default=http://localhost:1");
-        assertThat(config.advertisePeerUrls()).containsExactly("http://localhost:1");
+        assertThat(config.urls().advertisePeer()).containsExactly("http://localhost:1");
     }
 
     @Test
@@ -86,7 +89,7 @@ class ServerConfigTest {
         Map<String, String> both = Map.of("ETCD_NAME", "e", "ALTHING_NAME", "a", "ETCD_SNAPSHOT_COUNT", "7");
         assertThat(of(both).name()).isEqualTo("a");
         assertThat(of(both, "--name", "f").name()).isEqualTo("f");
-        assertThat(of(both, "-name=f").snapshotCount()).isEqualTo(7);
+        assertThat(of(both, "-name=f").snapshots().flushEntries()).isEqualTo(7);
     }
 
     @Test
@@ -101,8 +104,8 @@ class ServerConfigTest {
         Path file = Files.writeString(directory.resolve("member.yaml"), "name: f\nelection-timeout: 2000\n");
         ServerConfig config = of(Map.of("ETCD_SNAPSHOT_COUNT", "7"), "--name=g", "--config-file=" + file);
         assertThat(config.name()).isEqualTo("f");
-        assertThat(config.electionTimeout()).isEqualTo(Duration.ofSeconds(2));
-        assertThat(config.snapshotCount()).isEqualTo(10_000);
+        assertThat(config.consensus().electionTimeout()).isEqualTo(Duration.ofSeconds(2));
+        assertThat(config.snapshots().flushEntries()).isEqualTo(10_000);
     }
 
     @Test
@@ -123,7 +126,7 @@ class ServerConfigTest {
                 "--name=b",
                 "--listen-peer-urls=http://127.0.0.1:1,http://127.0.0.1:2",
                 "--initial-cluster=b=http://127.0.0.1:2,a=http://127.0.0.1:3,b=http://127.0.0.1:1"));
-        assertThat(config.initialCluster())
+        assertThat(config.initialCluster().members())
                 .isEqualTo(Map.of(
                         "a", List.of("http://127.0.0.1:3"),
                         "b", List.of("http://127.0.0.1:2", "http://127.0.0.1:1")));

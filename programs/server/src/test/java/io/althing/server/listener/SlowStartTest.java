@@ -2,7 +2,7 @@ package io.althing.server.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.node.metrics.Warmth;
+import io.althing.node.condition.Warmth;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 

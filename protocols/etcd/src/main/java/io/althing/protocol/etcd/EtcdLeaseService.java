@@ -13,11 +13,11 @@ import io.althing.platform.read.CacheFirstReads;
 import io.althing.protocol.etcd.message.EtcdResponses;
 import io.althing.protocol.etcd.message.NewerFields;
 import io.althing.protocol.etcd.message.NewerMethods;
-import io.althing.store.Store;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.data.Bytes;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrantResponse;
@@ -158,7 +158,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
     private void leases(StreamObserver<Empty> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
         UnaryResponses.respondLinearizable(member, call, store -> {
-            for (Store.Lease lease : store.leases()) {
+            for (GrantedLease lease : store.leases()) {
                 RequestErrors.throwIfFailed(store.authorizer().checkLeaseKeys(caller, lease.id()));
             }
             RequestErrors.throwIfFailed(store.authorizer().checkAuthenticated(caller));

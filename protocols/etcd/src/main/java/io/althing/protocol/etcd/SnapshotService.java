@@ -140,7 +140,7 @@ final class SnapshotService implements AutoCloseable {
     }
 
     private void requireSpace(long bytes) throws IOException {
-        String lack = member.metrics().diskHealth.whyNoSpaceForCopy.apply(bytes);
+        String lack = member.condition().disk().whyNoSpaceForCopy.apply(bytes);
         if (!lack.isEmpty()) {
             throw new IOException(lack);
         }

@@ -29,7 +29,8 @@ class JsonGatewayTest {
             new ProtocolContext(member, TestOptions.of(16 << 20, 64 << 20, Duration.ofMillis(300)));
     private final EtcdProtocol etcd = new EtcdProtocol(
             protocols, new EtcdOptions("3.6.14", 1_572_864, 128, 1, Duration.ofMinutes(10), 5000), member.temporary);
-    private final JsonGateway gateway = new JsonGateway(etcd.services(), etcd.jsonRoutes(), member.metrics().memory);
+    private final JsonGateway gateway = new JsonGateway(
+            etcd.services(), etcd.jsonRoutes(), member.condition().memory());
 
     @AfterEach
     void close() {

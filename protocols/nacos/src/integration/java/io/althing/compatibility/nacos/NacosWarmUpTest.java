@@ -2,7 +2,7 @@ package io.althing.compatibility.nacos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.node.metrics.Warmth;
+import io.althing.node.condition.Warmth;
 import io.althing.testkit.TestCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ class NacosWarmUpTest {
     @Test
     void aClientThatKnowsOnlyAMemberThatWarmsUpIsSentAwayOnceAndThenServed() throws Exception {
         try (TestCluster cluster = TestCluster.inJvm(1).withProtocols("nacos").startAll()) {
-            Warmth warmth = cluster.member(0).metrics().warmth;
+            Warmth warmth = cluster.member(0).condition().warmth();
             warmth.set(Warmth.State.WARMING_UP);
 
             ClientVersion.NACOS_3.run(

@@ -77,7 +77,7 @@ class ComposeFileTest {
             assertThat(targets).containsAll(Deployment.defaultPorts()).contains("2379/tcp");
         }
         assertThat(ofHost).doesNotHaveDuplicates().contains("22379/tcp", "18848/tcp", "19848/tcp", "28080/tcp");
-        assertThat(member(services, "m2").advertiseClientUrls()).containsExactly("http://127.0.0.1:22379");
+        assertThat(member(services, "m2").urls().advertiseClient()).containsExactly("http://127.0.0.1:22379");
         assertThat(Deployment.<String>at(services, "m1.environment.ALTHING_APOLLO_SERVICE_ADDRESSES"))
                 .isEqualTo("m1=127.0.0.1:8080,m2=127.0.0.1:18080,m3=127.0.0.1:28080");
     }
@@ -89,7 +89,7 @@ class ComposeFileTest {
             ServerConfig member = member(services, name);
             assertThat(Deployment.listenUrls(member)).isEmpty();
             assertThat(published(services, name)).hasSize(1);
-            assertThat(member.advertiseClientUrls()).containsExactly("http://" + name + ":2379");
+            assertThat(member.urls().advertiseClient()).containsExactly("http://" + name + ":2379");
             assertThat(member.backup()).isNull();
         }
     }
@@ -99,8 +99,8 @@ class ComposeFileTest {
         Object services = services(example().replaceAll("(?m)^#(\\w+=)", "$1"));
         for (String name : MEMBERS) {
             ServerConfig member = member(services, name);
-            assertThat(member.advertisePeerUrls()).containsExactly("https://" + name + ":2380");
-            assertThat(member.listenClientUrls()).containsExactly("https://0.0.0.0:2379");
+            assertThat(member.urls().advertisePeer()).containsExactly("https://" + name + ":2380");
+            assertThat(member.urls().listenClient()).containsExactly("https://0.0.0.0:2379");
             assertThat(member.tls().isCertificateLogin()).isTrue();
             assertThat(Deployment.listenUrls(member))
                     .filteredOn(ListenUrl::isEncrypted)

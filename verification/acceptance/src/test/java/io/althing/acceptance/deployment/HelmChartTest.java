@@ -117,8 +117,8 @@ class HelmChartTest {
         for (int member = 0; member < 3; member++) {
             ServerConfig config = ServerConfig.of(flags(rendered, "althing-" + member));
             assertThat(Deployment.openPorts(config)).isEqualTo(Deployment.defaultPorts());
-            assertThat(config.advertisePeerUrls()).containsExactly("https://althing-" + member + PEERS + ":2380");
-            assertThat(config.advertiseClientUrls()).containsExactly("https://althing-" + member + PEERS + ":2379");
+            assertThat(config.urls().advertisePeer()).containsExactly("https://althing-" + member + PEERS + ":2380");
+            assertThat(config.urls().advertiseClient()).containsExactly("https://althing-" + member + PEERS + ":2379");
         }
         assertThat(ports(rendered, "althing")).containsAll(Deployment.defaultPorts());
         Map<String, String> addresses = at(object(rendered, "ConfigMap", "althing-addresses"), "data");
@@ -163,10 +163,10 @@ class HelmChartTest {
 
         ServerConfig config = ServerConfig.of(flags(rendered, "althing-1"));
 
-        assertThat(config.storageQuota().bytesMax()).isEqualTo(8L << 30);
+        assertThat(config.storage().quota().bytesMax()).isEqualTo(8L << 30);
         assertThat(config.tls().isCertificateLogin()).isTrue();
         assertThat(config.backup().location().bucket()).isEqualTo("backups");
-        assertThat(config.advertiseClientUrls()).containsExactly("https://althing-1.example.com:2379");
+        assertThat(config.urls().advertiseClient()).containsExactly("https://althing-1.example.com:2379");
         assertThat(Deployment.listenUrls(config))
                 .filteredOn(url -> !url.isEncrypted())
                 .extracting(ListenUrl::toString)

@@ -3,6 +3,7 @@ package io.althing.fuzz.operations;
 import com.sun.management.ThreadMXBean;
 import io.althing.platform.feature.Features;
 import io.althing.store.Store;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandCodec;
 import io.althing.store.command.CommandResult;
@@ -70,7 +71,7 @@ final class CheckedStore {
 
     CommandResult apply(byte[] encoded, long timeMillis) {
         List<Command> entry = List.of(CommandCodec.decode(ByteBuffer.wrap(encoded)));
-        Store.Applied before = store.applied();
+        AppliedPosition before = store.applied();
         long index = before.index() + 1;
         long nanos = -THREADS.getCurrentThreadCpuTime();
         long allocated = -THREADS.getCurrentThreadAllocatedBytes();

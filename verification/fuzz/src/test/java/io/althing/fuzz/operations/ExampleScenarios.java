@@ -1,7 +1,7 @@
 package io.althing.fuzz.operations;
 
-import io.althing.store.Store;
 import io.althing.store.command.Command;
+import io.althing.store.command.GrantedLease;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -146,7 +146,7 @@ record ExampleScenarios(GoldenLog log, GoldenLog.Example example) {
         }
         meter.advanceTime(Duration.ofDays(1).toMillis());
         others.forEach(other -> send(meter, "a day later " + nameOf(other), other.request()));
-        List<Long> leases = meter.store.leases().stream().map(Store.Lease::id).toList();
+        List<Long> leases = meter.store.leases().stream().map(GrantedLease::id).toList();
         meter.measure("all leases expire", new Command.ExpireLeases(meter.term(), leases));
     }
 

@@ -10,6 +10,7 @@ import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandCodec;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.engine.MemoryDirectory;
@@ -179,7 +180,7 @@ final class FuzzRun {
     }
 
     private void endLeases() {
-        List<Long> ids = store.leases().stream().map(Store.Lease::id).toList();
+        List<Long> ids = store.leases().stream().map(GrantedLease::id).toList();
         int kind = random.nextInt(8);
         if (kind < 3) {
             send(new Command.RevokeLease(pick(ids)));

@@ -4,7 +4,7 @@ import io.althing.raft.Raft;
 import io.althing.raft.RaftRole;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
-import io.althing.store.Store;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.module.ClusterTime;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -58,7 +58,7 @@ public final class DurationCheck {
                     .computeIfAbsent(status.term(), _ -> new TreeMap<>())
                     .putIfAbsent(status.last().index(), scheduler.nowNanos());
         }
-        Store.Applied applied = member.member().store().applied();
+        AppliedPosition applied = member.member().store().applied();
         TreeMap<Long, Long> appended = appendedNanos.get(applied.term());
         if (applied.index() <= checkedIndex || appended == null) {
             return;

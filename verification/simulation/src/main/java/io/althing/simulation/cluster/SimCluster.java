@@ -99,24 +99,24 @@ public final class SimCluster {
                         ? BootstrapInfo.forNewCluster(initialMembers)
                         : BootstrapInfo.forExistingCluster(initialMembers),
                 List.of("http://127.0.0.1:2"),
-                Path.of("/data"),
-                Path.of("/data/journal"),
-                Duration.ofMillis(simConditions.electionMillis() / 10),
-                Duration.ofMillis(simConditions.electionMillis()),
-                simConditions.flushEntries(),
-                simConditions.catchUpEntries(),
-                new JournalOptions(simConditions.segmentBytes(), recordMaxBytes),
-                StoreOptions.TINY,
+                new MemberOptions.Storage(
+                        Path.of("/data"),
+                        Path.of("/data/journal"),
+                        new JournalOptions(simConditions.segmentBytes(), recordMaxBytes),
+                        StoreOptions.TINY,
+                        StorageQuota.NONE),
+                new MemberOptions.Consensus(
+                        Duration.ofMillis(simConditions.electionMillis() / 10),
+                        Duration.ofMillis(simConditions.electionMillis()),
+                        // Connections break so often here that a longer delay would prevent most changes.
+                        Duration.ZERO,
+                        new MemberOptions.WarmUp(Duration.ofMillis(simConditions.warmUpMillis()), 1)),
+                new MemberOptions.Snapshots(
+                        simConditions.flushEntries(), simConditions.catchUpEntries(), SNAPSHOT_BYTES_PER_SECOND),
+                new MemberOptions.StateCheck(Duration.ofSeconds(5), false),
                 RECORD_BYTES_MAX / 2,
-                SNAPSHOT_BYTES_PER_SECOND,
-                StorageQuota.NONE,
-                Duration.ofSeconds(5),
-                false,
                 featureLevel,
-                List.of(),
-                // Connections break so often here that a longer delay would prevent most changes.
-                Duration.ZERO,
-                new MemberOptions.WarmUp(Duration.ofMillis(simConditions.warmUpMillis()), 1));
+                List.of());
     }
 
     static List<String> urls(MemberId id) {

@@ -6,6 +6,7 @@ import io.althing.node.CorruptDataException;
 import io.althing.node.DiskFailure;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
+import io.althing.node.condition.MemberCondition;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.FatalErrorHandler;
 import io.althing.node.maintenance.DiskSpaceMonitor;
@@ -180,7 +181,8 @@ public final class SimMember {
         wallErrorMillis = scheduler.wallErrorMillis(id.value(), lives);
         Disk mount = disk.mount();
         MemberOptions settings = options.apply(lives);
-        var volumes = new MemberVolumes(mount, settings.directory(), settings.journalDirectory());
+        var volumes = new MemberVolumes(
+                mount, settings.storage().directory(), settings.storage().journalDirectory());
         Environment environment = new Environment(
                 next.clock(),
                 this::wallMillis,
@@ -197,6 +199,7 @@ public final class SimMember {
                 next.executor(20_000),
                 new SimHalt(),
                 new NodeMetrics(Long.MAX_VALUE),
+                new MemberCondition(),
                 Features.stateMachines());
         next.attempt(() -> begin(environment));
         if (isUp() && disk.isLimited()) {

@@ -4,9 +4,9 @@ import io.althing.node.Outcome;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.script.SimConditions;
-import io.althing.store.Store;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.command.KeyCondition;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
@@ -50,7 +50,7 @@ public final class LeaseLockWorkload {
     public void observeGrants(SimMember member) {
         for (Iterator<RecordedLease> each = ungranted.iterator(); each.hasNext(); ) {
             RecordedLease recordedLease = each.next();
-            Store.Lease lease = member.member().store().lease(recordedLease.leaseId);
+            GrantedLease lease = member.member().store().lease(recordedLease.leaseId);
             if (lease != null && lease.ttlSeconds() * SECOND == recordedLease.ttlNanos) {
                 recordedLease.renewed(recorder.nowNanos());
                 each.remove();

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.feature.consul.state.ConsulResponse.Reason;
 import io.althing.feature.consul.state.KvOperation.Verb;
-import io.althing.store.Store;
 import io.althing.store.command.Command;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.data.Bytes;
 import java.time.Duration;
 import java.util.List;
@@ -89,7 +89,7 @@ class SessionTest {
 
         var timer = consul.store.leases().stream()
                 .filter(lease -> lease.id() != next.lease())
-                .map(Store.Lease::id)
+                .map(GrantedLease::id)
                 .toList();
         assertThat(timer).hasSize(1);
         consul.expire(timer.getFirst());

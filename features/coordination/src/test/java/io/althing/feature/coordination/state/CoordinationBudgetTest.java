@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.platform.state.Refusal;
-import io.althing.store.Store;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.command.AuthChange;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -48,7 +48,7 @@ class CoordinationBudgetTest {
         assertThat(fixture.acquire(3, SHARED)).isInstanceOf(CoordinationResponse.Waiting.class);
 
         for (int entries = 0; entries < 10 && fixture.store.leaseCount() > 3; entries++) {
-            Store.Lease timer = fixture.store.leases().getLast();
+            GrantedLease timer = fixture.store.leases().getLast();
             assertThat(timer.ttl()).hasMillis(1);
             fixture.expire(timer.id());
             CoordinationModule.MACHINE.checkInvariants(fixture.store.keys(CoordinationModule.NUMBER));

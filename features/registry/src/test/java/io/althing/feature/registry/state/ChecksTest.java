@@ -15,7 +15,7 @@ import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.feature.registry.state.model.Node;
-import io.althing.store.Store;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.data.WorkBudget;
 import java.time.Duration;
 import java.util.List;
@@ -222,7 +222,7 @@ class ChecksTest {
         registry.done(put(agent, "", Health.PASSING));
         registry.done(report(agent, Health.CRITICAL));
         long first = nodeTimer(agent);
-        assertThat(registry.store.lease(first)).extracting(Store.Lease::ttl).isEqualTo(Duration.ofDays(3));
+        assertThat(registry.store.lease(first)).extracting(GrantedLease::ttl).isEqualTo(Duration.ofDays(3));
 
         registry.done(report(agent, Health.PASSING));
         assertThat(registry.hasLease(first))

@@ -61,8 +61,8 @@ public final class ServiceRoutes {
         var all = member.members();
         var alive = new CompletableFuture<List<Member.MemberView>>();
         member.health(health -> alive.complete(all.stream()
-                .filter(each ->
-                        health.isAlive(each.id()) && !member.metrics().warmth.isPeerAvoided(each.id()))
+                .filter(each -> health.isAlive(each.id())
+                        && !member.condition().warmth().isPeerAvoided(each.id()))
                 .toList()));
         return alive.completeOnTimeout(all, HEALTH_MILLIS_MAX, TimeUnit.MILLISECONDS);
     }

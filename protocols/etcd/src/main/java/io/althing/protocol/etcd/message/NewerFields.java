@@ -8,8 +8,8 @@ import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
 import io.althing.api.v1.SessionNews;
 import io.althing.protocol.etcd.snapshot.SnapshotWriter;
-import io.althing.store.Store;
 import io.althing.store.auth.AuthState;
+import io.althing.store.command.GrantedLease;
 import io.etcd.jetcd.api.AuthUserAddRequest;
 import io.etcd.jetcd.api.AuthUserChangePasswordRequest;
 import io.etcd.jetcd.api.HashKVResponse;
@@ -194,9 +194,9 @@ public final class NewerFields {
     }
 
     /// Returns a message that encodes as etcd's `LeaseLeasesResponse`.
-    public static Empty leases(ResponseHeader header, List<Store.Lease> granted) {
+    public static Empty leases(ResponseHeader header, List<GrantedLease> granted) {
         Field.Builder leases = Field.newBuilder();
-        for (Store.Lease each : granted) {
+        for (GrantedLease each : granted) {
             ByteString lease = UnknownFieldSet.newBuilder()
                     .addField(LEASE_ID, Field.newBuilder().addVarint(each.id()).build())
                     .build()

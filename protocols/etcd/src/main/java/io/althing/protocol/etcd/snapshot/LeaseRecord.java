@@ -4,14 +4,14 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
-import io.althing.store.Store;
+import io.althing.store.command.GrantedLease;
 import java.time.Duration;
 
 /// A lease in a snapshot. It is encoded as etcd's message `leasepb.Lease` with three extra fields,
 /// which etcd ignores.
 ///
 /// @param isOfModule see [io.althing.store.StoreSnapshot#isOfModule]
-record LeaseRecord(Store.Lease lease, boolean isOfModule) {
+record LeaseRecord(GrantedLease lease, boolean isOfModule) {
     private static final int ID = 1;
     private static final int TTL_SECONDS = 2;
 
@@ -42,7 +42,7 @@ record LeaseRecord(Store.Lease lease, boolean isOfModule) {
                 : Duration.ofSeconds(number(fields, TTL_SECONDS));
         var owners = fields.getField(OWNER).getLengthDelimitedList();
         String owner = owners.isEmpty() ? "" : owners.getLast().toStringUtf8();
-        return new LeaseRecord(new Store.Lease(number(fields, ID), ttl, owner), number(fields, IS_OF_MODULE) != 0);
+        return new LeaseRecord(new GrantedLease(number(fields, ID), ttl, owner), number(fields, IS_OF_MODULE) != 0);
     }
 
     private static Field field(long number) {

@@ -5,11 +5,11 @@ import io.althing.format.bolt.BoltBucket;
 import io.althing.format.bolt.BoltCursor;
 import io.althing.format.bolt.BoltFile;
 import io.althing.node.recovery.SnapshotRestore;
-import io.althing.store.Store;
 import io.althing.store.StoreImporter;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserRole;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
@@ -80,7 +80,7 @@ public final class SnapshotReader {
     ///
     /// @throws IOException if the file is damaged or is not an etcd database. The target is then
     ///     unusable
-    public static Store.Applied read(
+    public static AppliedPosition read(
             Path path, StoreImporter target, RestoreOptions restoreOptions, byte[] configuration, ReadProgress progress)
             throws IOException {
         try (var file = BoltFile.open(path)) {
@@ -90,7 +90,7 @@ public final class SnapshotReader {
         }
     }
 
-    private Store.Applied read(RestoreOptions restoreOptions, byte[] configuration) throws IOException {
+    private AppliedPosition read(RestoreOptions restoreOptions, byte[] configuration) throws IOException {
         var modules = modules();
         keys(bucket(path, file, BucketNames.KEY));
         for (var module : modules.entrySet()) {

@@ -1,12 +1,12 @@
 package io.althing.protocol.etcd.snapshot;
 
 import io.althing.format.bolt.BoltWriter;
-import io.althing.store.Store;
 import io.althing.store.StoreSnapshot;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserRole;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberAlarm;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.data.KeyValue;
 import io.althing.store.encoding.KeyspaceId;
 import io.etcd.jetcd.api.AlarmMember;
@@ -182,7 +182,7 @@ public final class SnapshotWriter {
 
     private void leases() throws IOException {
         out.bucket(BucketNames.LEASE);
-        for (Store.Lease lease : storeSnapshot.leases()) {
+        for (GrantedLease lease : storeSnapshot.leases()) {
             out.put(BucketNames.number(lease.id()), new LeaseRecord(lease, storeSnapshot.isOfModule(lease)).encode());
         }
     }

@@ -22,6 +22,7 @@ import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
+import io.althing.store.command.GrantedLease;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
@@ -194,7 +195,7 @@ class SnapshotReaderTest {
                 assertThat(copy.leases())
                         .filteredOn(
                                 lease -> copy.keys(CoordinationModule.NUMBER).hasClientLease(lease.id()))
-                        .extracting(Store.Lease::id)
+                        .extracting(GrantedLease::id)
                         .containsExactly(1L);
                 assertThat(copy.leases()).isEqualTo(original.leases()).hasSize(2);
             }

@@ -77,7 +77,7 @@ public final class DiscoveryRoutes {
     }
 
     private void readiness(KubernetesCall call) {
-        String whyAvoided = member.metrics().warmth.whyAvoided();
+        String whyAvoided = member.condition().warmth().whyAvoided();
         if (call.path().equals("/readyz/primary") && !member.isPrimary()) {
             whyAvoided = "this cluster is not the primary";
         }

@@ -140,7 +140,7 @@ public final class GrpcServices {
         } else if (connection.isOpenedWhileDraining) {
             // A client that was asked to move can pick this member again. This error makes it try the next member.
             respond(call, ErrorResponse.build(NacosException.INVALID_SERVER_STATUS, "the member is stopping"));
-        } else if (isCheck && member.metrics().warmth.sendsAway("nacos", connection.host)) {
+        } else if (isCheck && member.condition().warmth().sendsAway("nacos", connection.host)) {
             respond(call, ErrorResponse.build(NacosException.INVALID_SERVER_STATUS, "the member is warming up"));
         } else if (isCheck) {
             // Clients begin with this request and wait for its response, so delay it until the cluster can serve

@@ -98,7 +98,7 @@ public final class BrokerAddresses {
         var addresses = new ArrayList<String>();
         String nextAlive = own;
         for (Peer peer : peers.reversed()) {
-            if (isAlive.test(peer.id()) && !member.metrics().warmth.isPeerAvoided(peer.id())) {
+            if (isAlive.test(peer.id()) && !member.condition().warmth().isPeerAvoided(peer.id())) {
                 nextAlive = peer.address();
             } else {
                 substitutedMillis = member.clusterClock().millis();

@@ -18,7 +18,7 @@ import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.feature.zookeeper.state.ZooKeeperRequest;
 import io.althing.feature.zookeeper.state.ZooKeeperResponse;
 import io.althing.node.Member;
-import io.althing.node.metrics.Warmth;
+import io.althing.node.condition.Warmth;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
@@ -86,7 +86,7 @@ public final class CoordinatorRegistration implements Controller {
                     }));
             return Controller.next(RENEWAL_MILLIS);
         }
-        if (member.metrics().warmth.state() == Warmth.State.WARMING_UP) {
+        if (member.condition().warmth().state() == Warmth.State.WARMING_UP) {
             // Clients use the other members until this one is warm.
             return Controller.next(RETRY_MILLIS);
         }

@@ -92,7 +92,12 @@ public record TextCommands(
             }
             case "dirs" ->
                 "datadir_size: " + environment.member().store().size().fileBytes() + "\nlogdir_size: "
-                        + environment.member().metrics().journalFileBytes.get() + "\n";
+                        + environment
+                                .member()
+                                .condition()
+                                .disk()
+                                .journalFileBytes
+                                .get() + "\n";
             case "envi" -> environmentText();
             case "gtmk" -> TRACE_MASK;
             case "isro" -> environment.readOnlyMode().isOn() ? "ro" : "rw";

@@ -87,7 +87,7 @@ final class ClientSession {
     void connect(ByteBuf frame) throws IOException {
         var request = ConnectRequest.read(frame);
         // A session that is resumed is never sent away, because it could expire meanwhile.
-        if (request.session() == 0 && environment.member().metrics().warmth.sendsAway("zookeeper", client)) {
+        if (request.session() == 0 && environment.member().condition().warmth().sendsAway("zookeeper", client)) {
             connection.close();
             return;
         }

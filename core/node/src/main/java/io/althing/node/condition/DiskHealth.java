@@ -1,9 +1,13 @@
-package io.althing.node.metrics;
+package io.althing.node.condition;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
 /// What a member currently knows about its disk.
 public final class DiskHealth {
+    /// The size of the journal's files, measured at the start and after each flush of the store.
+    public final AtomicLong journalFileBytes = new AtomicLong();
+
     public volatile DiskState state = DiskState.OK;
 
     /// Whether the reserve of free space is almost used up, while a majority of other voters has

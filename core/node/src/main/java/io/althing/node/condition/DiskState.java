@@ -1,4 +1,4 @@
-package io.althing.node.metrics;
+package io.althing.node.condition;
 
 import java.util.Locale;
 
