@@ -37,7 +37,7 @@ commands_of_checkout() {
   format                                     format the Java code
   screenshots                                renew the screenshots in docs/images; needs Chromium
   outdated                                   list the libraries and Maven plugins that have a newer release
-  bench [--peers etcd,zookeeper] [...]       compare with the replaced systems, or measure a running cluster
+  bench [--load put,messages] [...]          compare with the replaced systems, or measure a running cluster
   bench --against REVISION [...]             compare this build with another one; fails if it is slower
   sim --seeds N | --seed S [--trace]         run simulated clusters with injected faults
   sim gossip [AGENTS ...]                    measure the gossip of simulated agents
@@ -333,7 +333,7 @@ find_databases() {
 transfer_example() {
     find_jdk
     find_databases
-    package_with_program 'the example' "$transfer_jar" examples/transfer api sdk/java verification/testkit verification/chaos
+    package_with_program 'the example' "$transfer_jar" examples/transfer api sdk/java verification/testkit
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx512m -Dslf4j.internal.verbosity=ERROR "-Dalthing.program=$program" -jar "$transfer_jar" "$@"
 }
 

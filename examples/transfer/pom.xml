@@ -19,7 +19,7 @@
     <!-- Starts, kills and restarts members. -->
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-chaos</artifactId>
+      <artifactId>althing-testkit</artifactId>
     </dependency>
     <dependency>
       <groupId>com.zaxxer</groupId>

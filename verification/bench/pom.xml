@@ -75,10 +75,6 @@
       <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
-      <groupId>dnsjava</groupId>
-      <artifactId>dnsjava</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.althing</groupId>
       <artifactId>althing-tasks</artifactId>
     </dependency>

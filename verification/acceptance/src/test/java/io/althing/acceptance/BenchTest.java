@@ -1,131 +1,142 @@
 package io.althing.acceptance;
 
+import static io.althing.bench.harness.LoadSetting.MEMBERS;
+import static io.althing.bench.harness.LoadSetting.OUTSTANDING;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.bench.Trials;
-import io.althing.bench.load.LoadProfile;
-import io.althing.bench.load.RequestMix;
-import io.althing.bench.message.FloodTrial;
+import io.althing.bench.harness.BenchCluster;
+import io.althing.bench.harness.Benchmark;
+import io.althing.bench.harness.Figures;
+import io.althing.bench.harness.LoadSettings;
+import io.althing.bench.harness.MeasuredSystem;
+import io.althing.bench.harness.Turn;
+import io.althing.bench.load.Benchmarks;
+import io.althing.bench.load.MixedLoad;
+import io.althing.bench.overview.OverviewRun;
 import io.althing.bench.system.AlthingSystem;
-import io.althing.bench.system.BenchCluster;
-import io.althing.bench.system.SystemApi;
-import io.althing.bench.system.ZooKeeperSystem;
-import io.althing.bench.trial.Measurement;
-import io.althing.bench.trial.Scale;
-import io.althing.bench.trial.Trial;
-import io.althing.testkit.process.ClusterStart;
+import io.althing.bench.system.PeerSystems;
+import io.althing.testkit.process.ForeignPrograms;
+import io.althing.testkit.process.ToolFlags;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Runs trials at the smallest scale: each must end with results, whose values do not matter. The suite
-/// runs every eighth, and `-Dalthing.effort=2` all.
+/// Runs each load of the benchmark at the smallest size. It must end with figures, whose values do
+/// not matter.
+@Tag("thorough")
 class BenchTest {
-    private static final int REQUESTS_PER_SECOND = 300;
-
-    private static final int FLOOD_REDUCTION = 32;
-    private static final Scale SMALL =
-            new Scale(new LoadProfile(RequestMix.PUT, 4, 16, REQUESTS_PER_SECOND, 64, 200, 0.1, 0.3), 20, 50, 5, 5, 1);
-
-    /// Needs a cluster without keys.
-    private static final String FIRST = "catch-up";
-
-    /// Kill or erase members.
-    private static final List<String> LAST = List.of("outage", "growth", "start", "sizing", "failover", "newcomer");
+    private static final Path CHECKOUT = Path.of("../..");
+    private static final LoadSettings SMALL = LoadSettings.of(
+            "--members 1 --outstanding 2 --connections 2 --keys 20 --watchers 3 --warm-up 0 --seconds 0.1 --settle 0");
+    private static final List<String> REPLICATED = List.of("recovery", "crash", "newcomer", "restart", "restart-sdk");
 
     @TempDir
-    static Path folder;
+    Path folder;
 
-    /// For all trials that need one member.
-    private static BenchCluster single;
-
-    /// For trials that need several members; started by the first of them.
-    private static BenchCluster three;
-
-    @BeforeAll
-    static void start() throws IOException {
-        single = start("single", 1, SystemApi.ALTHING);
+    private static AlthingSystem althing(String heap) {
+        return new AlthingSystem(
+                Path.of(System.getProperty("althing.program")), List.of(heap, "-XX:TieredStopAtLevel=1"));
     }
 
-    @AfterAll
-    static void stop() {
-        single.close();
-        if (three != null) {
-            three.close();
-        }
+    private static LoadSettings small(Benchmark load) {
+        return SMALL.with(OUTSTANDING, Math.min(2, load.defaults().get(OUTSTANDING)));
     }
 
-    private static BenchCluster start(String name, int members, SystemApi systemApi) throws IOException {
-        Path program = Path.of(System.getProperty("althing.program"));
-        ClusterStart start = ClusterStart.ofProcesses();
-        BenchCluster cluster = new AlthingSystem(program, systemApi, List.of("-XX:TieredStopAtLevel=1"))
-                .start(Files.createDirectory(folder.resolve(name)), members);
-        start.end();
-        return cluster;
-    }
-
-    static Stream<String> trials() {
-        List<Trial> all = Trials.all();
-        return all.stream()
-                .filter(trial -> trial.apis().contains(SystemApi.ALTHING))
-                .filter(trial -> Integer.getInteger("althing.effort", 1) > 1 || all.indexOf(trial) % 8 == 2)
-                .map(Trial::label)
-                .sorted(Comparator.comparingInt(label -> label.equals(FIRST) ? -1 : LAST.indexOf(label) + 1));
-    }
-
-    /// The same trial with another system, for the comparison in one table.
-    @Test
-    @Tag("thorough")
-    void theLockTrialMeasuresCuratorOnZooKeeper() throws IOException {
-        Trial trial = Trials.of("hand-over");
-        assertThat(trial.apis()).contains(SystemApi.ALTHING, SystemApi.ETCD, SystemApi.ZOOKEEPER);
-        try (BenchCluster benchCluster =
-                new ZooKeeperSystem().start(Files.createDirectory(folder.resolve("zookeeper")), 1)) {
-            assertThat(trial.run(benchCluster, SMALL))
-                    .extracting(Measurement::name)
-                    .containsExactly("hand-overs/s", "hand-over, p50 ms", "hand-over, p99 ms");
-        }
-    }
-
-    @ParameterizedTest
-    @MethodSource("trials")
-    @Tag("thorough")
-    void aTrialEndsWithMeasurements(String word) throws IOException {
-        Trial trial = Trials.of(word) instanceof FloodTrial ? new FloodTrial(FLOOD_REDUCTION) : Trials.of(word);
-        if (trial.membersMin() > 1 && three == null) {
-            three = start("three", 3, SystemApi.ALTHING);
-        }
-        assertHasFigures(trial.run(trial.membersMin() > 1 ? three : single, SMALL));
-    }
-
-    @Test
-    @Tag("thorough")
-    void trialsOfZooKeepersProtocolEndWithMeasurements() throws IOException {
-        try (BenchCluster own = start("zookeeper-protocol", 1, SystemApi.ZOOKEEPER)) {
-            for (Trial trial : Trials.all()) {
-                if (!trial.apis().contains(SystemApi.ALTHING)) {
-                    assertHasFigures(trial.run(own, SMALL));
-                }
-            }
-        }
-    }
-
-    private static void assertHasFigures(List<Measurement> measurements) {
-        assertThat(measurements)
+    private static void check(Figures figures) {
+        assertThat(figures.all())
                 .isNotEmpty()
-                .allSatisfy(measurement -> assertThat(measurement.value())
-                        .as(measurement.name())
-                        .isFinite()
-                        .isNotNegative());
+                .allMatch(figure -> Double.isFinite(figure.value()) && figure.value() >= 0);
+    }
+
+    /// Returns a test for each load. The loads share one cluster, because a start takes longer than
+    /// most of them.
+    private Stream<DynamicTest> share(MeasuredSystem system, String flags, Stream<Benchmark> loads) throws IOException {
+        List<Benchmark> all = loads.toList();
+        LoadSettings given = LoadSettings.of(flags);
+        List<String> protocols = all.stream()
+                .flatMap(load -> load.protocols().stream())
+                .distinct()
+                .toList();
+        BenchCluster cluster = system.start(folder, (int) given.get(MEMBERS), protocols);
+        return all.stream()
+                .map(load -> DynamicTest.dynamicTest(
+                        load.name(),
+                        () -> check(Turn.run(
+                                cluster,
+                                folder,
+                                load.load(),
+                                load.defaults().with(small(load)).with(given)))))
+                .onClose(cluster.processes()::close);
+    }
+
+    /// The mixed load stands for its parts. The flood comes last, because it turns authentication on.
+    @TestFactory
+    Stream<DynamicTest> loadsOfOneMember() throws IOException {
+        return share(
+                althing("-Xmx512m"),
+                "--members 1",
+                Benchmarks.all().stream()
+                        .filter(load -> !REPLICATED.contains(load.name()) && MixedLoad.rate(load.name()) == 0)
+                        .sorted(Comparator.comparing(load -> load.name().equals("flood"))));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> loadsThatRestartMembers() throws IOException {
+        return share(
+                althing("-Xmx256m"),
+                "--members 3 --times 1 --rate 10 --seconds 1",
+                REPLICATED.stream().map(Benchmarks::named));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> loadsOfEtcd() throws IOException {
+        ForeignPrograms.find("etcd");
+        return share(
+                new PeerSystems(CHECKOUT).named("etcd"),
+                "--members 3 --times 1 --rate 20 --seconds 0.5",
+                Benchmarks.all().stream().filter(load -> load.peers().contains("etcd")));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> loadsOfZooKeeper() throws IOException {
+        return share(
+                new PeerSystems(CHECKOUT).named("zookeeper"),
+                "--members 1",
+                Benchmarks.all().stream().filter(load -> load.peers().contains("zookeeper")));
+    }
+
+    @Test
+    void theOverviewHasAChosenRowAndNamesTheOthers() throws IOException {
+        ForeignPrograms.find("valkey-server");
+        Path page = folder.resolve("overview.md");
+        var flags = List.of("--rows", "redis", "--scale", "0.03", "--report", page.toString());
+
+        OverviewRun.run(new ToolFlags(flags, OverviewRun.FLAGS), althing("-Xmx256m"), CHECKOUT);
+
+        assertThat(page)
+                .content()
+                .contains("| Redis: locks | Althing | ", "× 1 | Althing | ", "etcd: puts (it was not chosen");
+    }
+
+    /// The values alone are larger than the heap. The load reads random items afterwards, also after
+    /// a restart, and fails if one is missing.
+    @ParameterizedTest
+    @ValueSource(strings = {"large-znodes", "large-redis-keys"})
+    void dataThatIsLargerThanTheHeapIsAccepted(String load) throws IOException {
+        var settings = LoadSettings.of("--keys 20000 --value-bytes 4000 --warm-up 0 --seconds 0.5");
+
+        Figures figures = Turn.run(althing("-Xmx64m"), Benchmarks.named(load), settings);
+
+        assertThat(figures.get("reads that blocked an event loop")).isZero();
+        assertThat(figures.get("longest pause of the collector, ms")).isPositive();
     }
 }

@@ -173,11 +173,11 @@ class ArchitectureRulesTest {
                 Map.entry("examples", "client"),
                 Map.entry("example.demo", "client cli"),
                 Map.entry("example.todo", "platform api store"),
-                Map.entry("example.transfer", "client testkit chaos"),
+                Map.entry("example.transfer", "client testkit"),
                 Map.entry(
                         "testkit",
                         "api cli client server platform node raft store feature.coordination feature.kubernetes"),
-                Map.entry("bench", "api client feature.messaging store testkit"),
+                Map.entry("bench", "api client testkit"),
                 Map.entry("simulation", "raft gossip journal store node platform"),
                 Map.entry(
                         "chaos",

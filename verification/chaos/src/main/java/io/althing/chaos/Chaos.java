@@ -91,7 +91,7 @@ public final class Chaos implements AutoCloseable {
                 root,
                 chaosOptions.members(),
                 chaosOptions.upgradeFrom().map(ServerProgram::in).orElse(serverProgram),
-                hostCapabilities.disks(),
+                hostCapabilities.hasDisks,
                 hostCapabilities.clocks(),
                 chaosOptions.electionMillis(),
                 List.of());
@@ -161,10 +161,8 @@ public final class Chaos implements AutoCloseable {
         }
         ChaosResult chaosResult = verdict();
         tell(chaosResult);
-        if (chaosOptions.report().isPresent()) {
-            Files.writeString(chaosOptions.report().get(), ChaosReport.of(chaosResult));
-            out.accept("report: " + chaosOptions.report().get());
-        }
+        Files.writeString(chaosOptions.report(), ChaosReport.of(chaosResult));
+        out.accept("report: " + chaosOptions.report());
         return chaosResult;
     }
 
@@ -310,7 +308,7 @@ public final class Chaos implements AutoCloseable {
     }
 
     private void keepData(MemberProcess memberProcess) throws IOException {
-        Path directory = memberProcess.memberDisk.directory();
+        Path directory = memberProcess.directory();
         if (Files.exists(directory)) {
             HostTools.run(
                     "cp",

@@ -2,9 +2,9 @@ package io.althing.chaos;
 
 import io.althing.chaos.fault.FaultKind;
 import io.althing.chaos.load.LoadKind;
+import io.althing.testkit.process.ToolFlags;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public record ChaosOptions(
         long electionMillis,
         int failovers,
         Optional<Path> upgradeFrom,
-        Optional<Path> report,
+        Path report,
         String command,
         long operations,
         Optional<String> plant) {
@@ -71,105 +71,39 @@ public record ChaosOptions(
 
     private static final int MEMBERS_MIN = 3;
     private static final int MEMBERS_MAX = 7;
-
-    /// Creates the options of a run that has a duration and no planted fault.
-    public ChaosOptions(
-            LoadKind load,
-            double minutes,
-            List<FaultKind> kinds,
-            int members,
-            long seed,
-            long electionMillis,
-            int failovers,
-            Optional<Path> upgradeFrom,
-            Optional<Path> report,
-            String command) {
-        this(
-                load,
-                minutes,
-                kinds,
-                members,
-                seed,
-                electionMillis,
-                failovers,
-                upgradeFrom,
-                report,
-                command,
-                0,
-                Optional.empty());
-    }
-
-    /// Returns the default options.
-    public static ChaosOptions defaults() {
-        return new ChaosOptions(
-                LoadKind.KEYS,
-                5,
-                List.of(FaultKind.values()),
-                MEMBERS_MIN,
-                System.nanoTime() & 0xffffff,
-                1_000,
-                0,
-                Optional.empty(),
-                Optional.of(Path.of("chaos.html")),
-                "./althing chaos");
-    }
+    static final int MINUTES_MAX = 7 * 24 * 60;
+    private static final String FLAGS = "--load --minutes --operations --plant --faults --members --seed"
+            + " --election-timeout --failovers --upgrade-from --report";
 
     /// Parses the arguments.
     ///
     /// @throws IllegalArgumentException if an argument is wrong; the message names it
-    static ChaosOptions parse(List<String> arguments) {
-        ChaosOptions chaosOptions = defaults();
-        LoadKind load = chaosOptions.load;
-        double minutes = chaosOptions.minutes;
-        List<FaultKind> kinds = chaosOptions.kinds;
-        int members = chaosOptions.members;
-        long seed = chaosOptions.seed;
-        long electionMillis = chaosOptions.electionMillis;
-        int failovers = chaosOptions.failovers;
-        Optional<Path> upgradeFrom = chaosOptions.upgradeFrom;
-        Optional<Path> report = chaosOptions.report;
-        long operations = chaosOptions.operations;
-        Optional<String> plant = chaosOptions.plant;
-        StringBuilder command = new StringBuilder("./althing chaos");
-        for (int i = 0; i < arguments.size(); i += 2) {
-            String flag = arguments.get(i);
-            if (i + 1 == arguments.size()) {
-                throw new IllegalArgumentException(flag + " is unknown or needs a value");
-            }
-            String value = arguments.get(i + 1);
-            command.append(withoutPaths(flag, value));
-            switch (flag) {
-                case "--load" -> load = load(value);
-                case "--minutes" -> minutes = number(flag, value, 0, 7 * 24 * 60);
-                case "--operations" -> operations = (long) number(flag, value, 1, 1L << 40);
-                case "--plant" -> plant = Optional.of(value);
-                case "--faults" -> kinds = kinds(value);
-                case "--members" -> members = (int) number(flag, value, MEMBERS_MIN, MEMBERS_MAX);
-                case "--seed" -> seed = (long) number(flag, value, 0, 1L << 50);
-                case "--election-timeout" -> electionMillis = (long) number(flag, value, 100, 60_000);
-                case "--failovers" -> failovers = (int) number(flag, value, 1, 10_000);
-                case "--upgrade-from" -> upgradeFrom = Optional.of(Path.of(value));
-                case "--report" -> report = Optional.of(report(value));
-                default -> throw new IllegalArgumentException("unknown flag " + flag);
-            }
-        }
-        if (operations > 0 && (!load.isJudged() || arguments.contains("--minutes"))) {
+    public static ChaosOptions parse(List<String> arguments) {
+        var flags = new ToolFlags(arguments, FLAGS);
+        LoadKind load = ToolFlags.named(
+                flags.text("--load").orElse("keys"), "load", List.of(LoadKind.values()), LoadKind::label);
+        if (flags.has("--operations") && (!load.isJudged() || flags.has("--minutes"))) {
             throw new IllegalArgumentException(
                     "--operations needs --load etcd, zookeeper, consul or redis, and no --minutes");
         }
+        StringBuilder command = new StringBuilder("./althing chaos");
+        for (int i = 0; i < arguments.size(); i += 2) {
+            command.append(withoutPaths(arguments.get(i), arguments.get(i + 1)));
+        }
+        List<FaultKind> all = List.of(FaultKind.values());
         return new ChaosOptions(
                 load,
-                minutes,
-                kinds,
-                members,
-                seed,
-                electionMillis,
-                failovers,
-                upgradeFrom,
-                report,
+                flags.number("--minutes", 0, MINUTES_MAX, 5),
+                flags.has("--faults") ? flags.choices("--faults", "fault", all, FaultKind::label) : all,
+                (int) flags.number("--members", MEMBERS_MIN, MEMBERS_MAX, MEMBERS_MIN),
+                (long) flags.number("--seed", 0, 1L << 50, (int) (System.nanoTime() & 0xffffff)),
+                (long) flags.number("--election-timeout", 100, 60_000, 1_000),
+                (int) flags.number("--failovers", 1, 10_000, 0),
+                flags.text("--upgrade-from").map(Path::of),
+                report(flags.text("--report").orElse("chaos.html")),
                 command.toString(),
-                operations,
-                plant);
+                (long) flags.number("--operations", 1, 1L << 40, 0),
+                flags.text("--plant"));
     }
 
     /// Returns an option as the report shows it, which must not contain paths of this machine.
@@ -179,19 +113,6 @@ public record ChaosOptions(
             case "--upgrade-from" -> " --upgrade-from …";
             default -> " " + flag + " " + value;
         };
-    }
-
-    static double number(String flag, String value, double least, double most) {
-        try {
-            double number = Double.parseDouble(value);
-            if (number >= least && number <= most) {
-                return number;
-            }
-        } catch (NumberFormatException _) {
-            // The value is not a number. The exception below reports that.
-        }
-        throw new IllegalArgumentException(
-                String.format("%s must be a number from %.0f to %.0f, not %s", flag, least, most, value));
     }
 
     /// Parses the path of the report. It checks now that the folder is writable, so that a long run
@@ -204,23 +125,5 @@ public record ChaosOptions(
                     "cannot write a report to " + value + ": name a file in an" + " existing, writable folder");
         }
         return file;
-    }
-
-    private static LoadKind load(String value) {
-        return LoadKind.of(value)
-                .orElseThrow(() -> new IllegalArgumentException("unknown load " + value + "; known loads: "
-                        + Arrays.stream(LoadKind.values()).map(LoadKind::label).collect(Collectors.joining(", "))));
-    }
-
-    private static List<FaultKind> kinds(String value) {
-        List<FaultKind> kinds = new ArrayList<>();
-        for (String word : value.split(",", -1)) {
-            kinds.add(FaultKind.of(word.strip())
-                    .orElseThrow(() -> new IllegalArgumentException("unknown fault " + word + "; known faults: "
-                            + Arrays.stream(FaultKind.values())
-                                    .map(FaultKind::label)
-                                    .collect(Collectors.joining(", ")))));
-        }
-        return kinds;
     }
 }

@@ -1,7 +1,6 @@
 package io.althing.chaos;
 
 import io.althing.chaos.cluster.ChaosCluster;
-import io.althing.chaos.cluster.MemberClient;
 import io.althing.chaos.cluster.MemberProcess;
 import io.althing.chaos.fault.Fault;
 import io.althing.chaos.fault.FaultFactory;
@@ -9,6 +8,8 @@ import io.althing.chaos.fault.FaultPlan;
 import io.althing.chaos.load.AvailabilityProbe;
 import io.althing.chaos.report.RunTimeline;
 import io.althing.chaos.report.TimeLabels;
+import io.althing.testkit.peer.MemberClient;
+import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /// Starts and ends faults at their planned times, and records them. It checks that clients are
@@ -42,6 +42,7 @@ final class FaultRunner {
         final Fault fault;
         final long beganNanos;
         long endedNanos;
+        String outcome = "";
 
         Running(FaultPlan.PlannedFault plannedFault, Fault fault, long beganNanos) {
             this.plannedFault = plannedFault;
@@ -76,16 +77,17 @@ final class FaultRunner {
         List<Running> running = new ArrayList<>();
         Set<Integer> harmed = new HashSet<>();
         for (FaultPlan.PlannedFault plannedFault : step.faults()) {
-            parkUntil(beganNanos + plannedFault.afterNanos());
+            Polling.pauseUntil(beganNanos + plannedFault.afterNanos());
             faultFactory.make(plannedFault, leaderNow(leader), harmed).ifPresent(fault -> {
-                harmed.addAll(fault.harmed());
+                fault.harmed().forEach(member -> harmed.add(member.number));
                 running.add(new Running(plannedFault, fault, System.nanoTime()));
                 begin(fault);
             });
         }
         for (Running each : running) {
-            parkUntil(each.beganNanos + each.plannedFault.lastsNanos());
-            each.fault.end();
+            Polling.pauseUntil(each.beganNanos + each.plannedFault.lastsNanos());
+            each.outcome = each.fault.outcome().get();
+            each.fault.end().run();
             each.endedNanos = System.nanoTime();
         }
         long healedNanos = System.nanoTime();
@@ -96,7 +98,7 @@ final class FaultRunner {
         if (isPlanned && availabilityProbe.failedWrites() > failed) {
             runTimeline.addFinding(backNanos, "a write of the client that retries failed without a fault");
         }
-        parkUntil(backNanos + step.quietNanos());
+        Polling.pauseUntil(backNanos + step.quietNanos());
     }
 
     /// Returns the current leader, or `before` if there is none. An earlier fault of this step may
@@ -109,15 +111,9 @@ final class FaultRunner {
 
     private static void begin(Fault fault) {
         try {
-            fault.begin();
+            fault.begin().run();
         } catch (IOException e) {
             throw new AssertionError("cannot " + fault.words() + ": " + e.getMessage(), e);
-        }
-    }
-
-    private static void parkUntil(long atNanos) {
-        for (long left = atNanos - System.nanoTime(); left > 0; left = atNanos - System.nanoTime()) {
-            LockSupport.parkNanos(left);
         }
     }
 
@@ -139,10 +135,6 @@ final class FaultRunner {
         }
     }
 
-    private static String words(Fault fault) {
-        return fault.outcome().isEmpty() ? fault.words() : fault.words() + ": " + fault.outcome();
-    }
-
     private void record(List<Running> running, Set<Integer> harmed, long healedNanos, long backNanos, long terms) {
         boolean mustBeServed = harmed.size() <= chaosCluster.minority()
                 && running.stream().allMatch(each -> each.plannedFault.kind().mustKeepService());
@@ -150,7 +142,7 @@ final class FaultRunner {
             long gapNanos = availabilityProbe.pace().longestGapNanos(each.beganNanos, backNanos);
             RunTimeline.FaultRecord faultRecord = new RunTimeline.FaultRecord(
                     each.plannedFault.kind(),
-                    words(each.fault),
+                    each.fault.words() + (each.outcome.isEmpty() ? "" : ": " + each.outcome),
                     runTimeline.seconds(each.beganNanos),
                     runTimeline.seconds(each.endedNanos),
                     gapNanos / 1_000_000,

@@ -1,7 +1,5 @@
 package io.althing.chaos;
 
-import io.althing.chaos.cluster.ChaosCluster;
-import io.althing.chaos.cluster.FolderDisk;
 import io.althing.chaos.cluster.LoopDeviceDisk;
 import io.althing.chaos.cluster.WallClocks;
 import io.althing.chaos.fault.FaultKind;
@@ -14,7 +12,7 @@ import java.util.List;
 /// faults need root, and clock jumps need libfaketime.
 final class HostCapabilities {
     private final Path root;
-    private final boolean hasDisks;
+    final boolean hasDisks;
     private final boolean hasClocks;
 
     /// Selected kinds that this machine supports.
@@ -45,15 +43,6 @@ final class HostCapabilities {
 
     private static boolean needs(List<FaultKind> selected, FaultKind.Needs needs) {
         return selected.stream().anyMatch(kind -> kind.needs() == needs);
-    }
-
-    ChaosCluster.Disks disks() {
-        return member -> {
-            Path place = root.resolve("m" + (member + 1));
-            return hasDisks
-                    ? new LoopDeviceDisk(root.resolve("m" + (member + 1) + ".memory"), place)
-                    : new FolderDisk(place);
-        };
     }
 
     WallClocks clocks() throws IOException {

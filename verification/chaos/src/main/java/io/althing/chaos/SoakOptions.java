@@ -1,5 +1,6 @@
 package io.althing.chaos;
 
+import io.althing.testkit.process.ToolFlags;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,20 +18,9 @@ record SoakOptions(Duration duration, Path chart) {
     static SoakOptions parse(List<String> arguments) {
         List<String> rest = new ArrayList<>(arguments);
         rest.remove(FLAG);
-        double minutes = 60;
-        String chart = "soak.svg";
-        for (int i = 0; i < rest.size(); i += 2) {
-            String flag = rest.get(i);
-            if (i + 1 == rest.size()) {
-                throw new IllegalArgumentException(flag + " is unknown or needs a value");
-            }
-            switch (flag) {
-                case "--minutes" -> minutes = ChaosOptions.number(flag, rest.get(i + 1), 1, 7 * 24 * 60);
-                case "--report" -> chart = rest.get(i + 1);
-                default ->
-                    throw new IllegalArgumentException("--soak accepts only --minutes and --report, not " + flag);
-            }
-        }
+        var flags = new ToolFlags(rest, "--minutes --report");
+        double minutes = flags.number("--minutes", 1, ChaosOptions.MINUTES_MAX, 60);
+        String chart = flags.text("--report").orElse("soak.svg");
         return new SoakOptions(Duration.ofSeconds(Math.round(minutes * 60)), ChaosOptions.report(chart));
     }
 }

@@ -30,7 +30,7 @@ class ChaosOptionsTest {
         assertThat(chaosOptions.kinds()).containsExactly(FaultKind.KILL_LEADER, FaultKind.PAUSE);
         assertThat(chaosOptions.members()).isEqualTo(5);
         assertThat(chaosOptions.seed()).isEqualTo(9);
-        assertThat(chaosOptions.report()).contains(Path.of("r.html").toAbsolutePath());
+        assertThat(chaosOptions.report()).isEqualTo(Path.of("r.html").toAbsolutePath());
         assertThat(chaosOptions.command()).startsWith("./althing chaos --load unfenced-locks --minutes 0.5");
     }
 
@@ -49,7 +49,7 @@ class ChaosOptionsTest {
         assertThat(SoakOptions.parse(List.of("--minutes", "2", "--soak")).duration())
                 .hasMinutes(2);
         assertThatThrownBy(() -> SoakOptions.parse(List.of("--soak", "--members", "5")))
-                .hasMessageContaining("not --members");
+                .hasMessageContaining("unknown flag --members; known flags: --minutes --report");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.althing.testkit;
 
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.ServerCommand;
 import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,6 +32,8 @@ final class ProcessMembers implements ClusterMembers {
     /// The warm-up is off, so that a test that restarts a member under load need not wait for it.
     final Map<String, String> environment = new HashMap<>(Map.of("ALTHING_WARM_UP", "0"));
 
+    ServerCommand command = _ -> forShortTests();
+
     private final ClusterLayout layout;
 
     /// The latest process of each member, which may have ended.
@@ -45,16 +48,19 @@ final class ProcessMembers implements ClusterMembers {
     @Override
     public void start(int member, List<String> flags) {
         try {
-            ChildProgram program = (programFolder == null
-                            ? ServerProgram.ofProperty()
-                            : ServerProgram.in(programFolder))
-                    .forShortRuns()
-                    .with(jvmOptions, plugins)
-                    .serve(layout.log(member), flags);
-            processes.put(member, program.environment(environment).start().process());
+            ChildProgram program = command.of(member).arguments("serve").arguments(flags);
+            processes.put(member, program.logTo(layout.log(member)).start().process());
         } catch (IOException e) {
             throw new UncheckedIOException("member " + member + " cannot start", e);
         }
+    }
+
+    private ChildProgram forShortTests() throws IOException {
+        return (programFolder == null ? ServerProgram.ofProperty() : ServerProgram.in(programFolder))
+                .forShortRuns()
+                .with(jvmOptions, plugins)
+                .command(List.of())
+                .environment(environment);
     }
 
     Process process(int member) {

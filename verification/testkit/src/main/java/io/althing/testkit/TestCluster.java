@@ -6,6 +6,8 @@ import io.althing.node.Member;
 import io.althing.server.AlthingServer;
 import io.althing.testkit.process.ClusterStart;
 import io.althing.testkit.process.FileTrees;
+import io.althing.testkit.process.ServerCommand;
+import io.althing.testkit.process.ServerProcesses;
 import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,7 +46,7 @@ import java.util.stream.Stream;
 /// available only for members in this JVM; for processes these methods throw an
 /// [IllegalStateException]. Only one thread at a time may configure, start and stop members; the
 /// other methods are thread-safe.
-public final class TestCluster implements AutoCloseable {
+public final class TestCluster implements ServerProcesses {
 
     /// How often to try to start a cluster. A start can fail because another process takes a free
     /// port before a member binds it.
@@ -193,6 +195,13 @@ public final class TestCluster implements AutoCloseable {
         return withPlugins(plugins);
     }
 
+    /// Replaces the command of member processes, which by default is tuned for short tests. The
+    /// other methods for their program, JVM options and environment then have no effect.
+    public TestCluster withCommand(ServerCommand command) {
+        processes().command = command;
+        return this;
+    }
+
     /// Sets an environment variable of member processes.
     public TestCluster withEnvironment(String name, String value) {
         processes().environment.put(name, value);
@@ -229,6 +238,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// Waits until a running member has caught up and serves all requests.
+    @Override
     public void awaitServing(int member) {
         members.await("member " + member + " serves", () -> members.isReady(member));
     }
@@ -243,6 +253,7 @@ public final class TestCluster implements AutoCloseable {
         return this;
     }
 
+    @Override
     public int size() {
         return layout.size;
     }
@@ -330,6 +341,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// Returns the latest process of a member, which may have ended.
+    @Override
     public Process process(int member) {
         return processes().process(member);
     }
@@ -485,6 +497,7 @@ public final class TestCluster implements AutoCloseable {
     ///
     /// @return the exit code of a member process, which receives SIGTERM; 0 for a member in this
     ///     JVM
+    @Override
     public int stop(int member) {
         int exitCode = members.stop(member);
         members.check();
@@ -493,6 +506,7 @@ public final class TestCluster implements AutoCloseable {
 
     /// Kills a member process with SIGKILL. A member in this JVM stops without transferring its
     /// leadership, but still closes its files.
+    @Override
     public void kill(int member) {
         members.kill(member);
         members.check();
@@ -500,6 +514,7 @@ public final class TestCluster implements AutoCloseable {
 
     /// Starts a member with its existing data and ports, or starts it for the first time. Has no
     /// effect if the member is running. Use [#awaitServing(int)] to wait until it is ready.
+    @Override
     public void restart(int member) {
         if (!isClosed && !isRunning(member)) {
             members.start(member, flags(member));

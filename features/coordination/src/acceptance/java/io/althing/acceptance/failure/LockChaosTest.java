@@ -34,8 +34,15 @@ class LockChaosTest {
     private final List<String> progress = new ArrayList<>();
 
     private ChaosResult run(LoadKind load, Predicate<ChaosResult> isEnough, FaultKind... kinds) throws Exception {
-        ChaosOptions chaosOptions = new ChaosOptions(
-                load, 1, List.of(kinds), 3, 1, 1_000, 0, Optional.empty(), Optional.empty(), "./althing chaos");
+        ChaosOptions chaosOptions = ChaosOptions.parse(List.of(
+                "--load",
+                load.label(),
+                "--seed",
+                "1",
+                "--faults",
+                String.join(",", List.of(kinds).stream().map(FaultKind::label).toList()),
+                "--report",
+                folder.resolve("chaos.html").toString()));
         Path root = Files.createDirectory(folder.resolve("run"));
         try (Chaos chaos =
                 new Chaos(chaosOptions, root, ServerProgram.ofProperty().forShortRuns(), progress::add)) {

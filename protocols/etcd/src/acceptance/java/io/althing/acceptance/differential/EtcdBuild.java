@@ -2,7 +2,7 @@ package io.althing.acceptance.differential;
 
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import io.althing.bench.system.GoBuild;
+import io.althing.testkit.peer.GoBuild;
 import io.althing.testkit.process.ForeignPrograms;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

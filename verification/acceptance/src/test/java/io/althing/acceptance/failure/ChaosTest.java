@@ -6,7 +6,6 @@ import io.althing.chaos.Chaos;
 import io.althing.chaos.ChaosOptions;
 import io.althing.chaos.fault.FaultKind;
 import io.althing.chaos.fault.FaultPlan;
-import io.althing.chaos.load.LoadKind;
 import io.althing.chaos.report.ChaosResult;
 import io.althing.chaos.report.RunTimeline;
 import io.althing.testkit.process.ServerProgram;
@@ -33,8 +32,13 @@ class ChaosTest {
         Path report = folder.resolve("chaos.html");
         Path root = Files.createDirectory(folder.resolve("run"));
         List<String> progress = new ArrayList<>();
-        ChaosOptions chaosOptions = new ChaosOptions(
-                LoadKind.KEYS, 1, KINDS, 3, 1, 1_000, 0, Optional.empty(), Optional.of(report), "./althing chaos");
+        ChaosOptions chaosOptions = ChaosOptions.parse(List.of(
+                "--seed",
+                "1",
+                "--faults",
+                String.join(",", KINDS.stream().map(FaultKind::label).toList()),
+                "--report",
+                report.toString()));
         try (Chaos chaos =
                 new Chaos(chaosOptions, root, ServerProgram.ofProperty().forShortRuns(), progress::add)) {
             ChaosResult chaosResult = chaos.run(oneAfterTheOther(), each -> each.checks() > CHECKS_MIN);

@@ -6,11 +6,10 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.althing.acceptance.Requests;
 import io.althing.chaos.cluster.ChaosCluster;
-import io.althing.chaos.cluster.FolderDisk;
-import io.althing.chaos.cluster.MemberClient;
 import io.althing.chaos.cluster.MemberProcess;
 import io.althing.chaos.cluster.NetworkConditions;
 import io.althing.chaos.cluster.WallClocks;
+import io.althing.testkit.peer.MemberClient;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;
 import io.etcd.jetcd.api.KVGrpc;
@@ -49,7 +48,7 @@ class SnapshotTransferTest {
                 root,
                 3,
                 ServerProgram.ofProperty().forShortRuns(),
-                member -> new FolderDisk(root.resolve("m" + member)),
+                false,
                 WallClocks.ofMachine(root),
                 2000,
                 List.of(

@@ -33,15 +33,6 @@ final class CommandSyntax {
             "chaos", "io.althing.chaos.ChaosOptions",
             "sim", "io.althing.simulation.command.SimulationOptions");
 
-    /// The benchmark looks for these before it calls its parser.
-    private static final List<List<String>> BENCH_MODES = List.of(
-            List.of("--sdk"),
-            List.of("--messages"),
-            List.of("--locks"),
-            List.of("--transact"),
-            List.of("--redis-failover"),
-            List.of("kubernetes"));
-
     private final Cli cli = Ctl.withoutCluster().cli();
     private final String launcherHelp;
     private final List<String> testClasses;
@@ -98,9 +89,8 @@ final class CommandSyntax {
             } else if (command.equals("chaos") && words.contains("--soak")) {
                 parse("io.althing.chaos.SoakOptions", words);
             } else if (TOOL_PARSERS.containsKey(command)
-                    && words.getFirst().startsWith("-")
-                    && !isMention
-                    && !BENCH_MODES.contains(words)) {
+                    && (command.equals("bench") || words.getFirst().startsWith("-"))
+                    && !isMention) {
                 parse(TOOL_PARSERS.get(command), words);
             } else {
                 checkLauncher(command, words);

@@ -1,4 +1,4 @@
-/// Clients that create load, and the recording of latencies.
+/// Clients that need little CPU time, because they share the processors with the servers.
 @NullMarked
 package io.althing.bench.client;
 

@@ -1,4 +1,4 @@
-/// Generates load and measures latencies, independent of the system under load.
+/// The loads, which [Benchmarks] lists.
 @NullMarked
 package io.althing.bench.load;
 

@@ -1,7 +1,7 @@
 package io.althing.bench.migration;
 
-import io.althing.bench.kubernetes.ConfigMapRequests;
-import io.althing.bench.turn.LeanHttpClient;
+import io.althing.bench.client.LeanHttpClient;
+import io.althing.bench.load.HttpTraffic;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -59,13 +59,13 @@ final class ConfigMapInformer implements AutoCloseable {
 
     private void follow(LeanHttpClient client) throws IOException {
         if (version.isEmpty()) {
-            String list = client.call("GET", ConfigMapRequests.PATH + "?resourceVersion=0", "");
+            String list = client.call("GET", HttpTraffic.CONFIG_MAPS + "?resourceVersion=0", "");
             objects = parse(list);
             lists.incrementAndGet();
             continueAfter(list);
         }
         var text = new StringBuilder();
-        long length = client.begin("GET", ConfigMapRequests.PATH + "?watch=1&resourceVersion=" + version, "");
+        long length = client.begin("GET", HttpTraffic.CONFIG_MAPS + "?watch=1&resourceVersion=" + version, "");
         client.read(length, (bytes, count) -> {
             text.append(new String(bytes, 0, count, StandardCharsets.ISO_8859_1));
             for (int end = text.indexOf("\n"); end >= 0; end = text.indexOf("\n")) {

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -143,14 +144,6 @@ abstract class ConfigurationSystem implements AutoCloseable {
     /// what has gone wrong, or an empty string.
     abstract String notifyClient(boolean inCluster) throws IOException;
 
-    static Path file(String variable, String what) throws IOException {
-        String value = System.getenv(variable);
-        if (value == null || !Files.exists(Path.of(value))) {
-            throw new IOException("set " + variable + " to " + what);
-        }
-        return Path.of(value).toAbsolutePath();
-    }
-
     final String databaseAddress(String scheme, String name) {
         return scheme + "127.0.0.1:" + databasePort + "/" + name;
     }
@@ -213,20 +206,17 @@ abstract class ConfigurationSystem implements AutoCloseable {
                 "MariaDB starts", START_LIMIT, () -> succeeds(() -> sql("DO 0").isEmpty()));
     }
 
-    final void startServer(Path jar, List<String> properties) throws IOException {
-        String jdk = System.getenv().getOrDefault("PEER_JAVA_HOME", System.getProperty("java.home"));
-        List<String> options = new ArrayList<>(List.of("-Xms2g", "-Xmx2g", "-Xmn128m"));
-        options.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        options.addAll(List.of("-Duser.home=" + folder, "-Djava.io.tmpdir=" + folder, "-Dserver.address=127.0.0.1"));
-        options.add("-Dserver.tomcat.max-keep-alive-requests=-1");
-        properties.forEach(property -> options.add("-D" + property));
-        ChildProgram server = ChildProgram.of(Path.of(jdk, "bin", "java"))
-                .arguments(options)
-                .arguments("-jar", jar.toString())
-                // A server at its limit has many busy threads, which would leave the other processes no CPU time.
-                .wrappedIn(List.of("nice", "-n", "8"))
-                .in(folder)
-                .logTo(folder.resolve(jar.getFileName() + ".log"));
+    /// Returns the JVM options of a server with these system properties.
+    static List<String> jvmOptions(String... properties) {
+        return Stream.concat(
+                        Stream.of("-Xms2g", "-Xmx2g", "-Xmn128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
+                        Stream.of(properties).map(property -> "-D" + property))
+                .toList();
+    }
+
+    final void startServer(ChildProgram server) throws IOException {
+        // A server at its limit has many busy threads, which would leave the other processes no CPU time.
+        server.wrappedIn(List.of("nice", "-n", "8")).in(folder).logTo(folder.resolve(label + servers.size() + ".log"));
         servers.add(server.start().process());
     }
 

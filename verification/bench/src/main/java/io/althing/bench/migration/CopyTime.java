@@ -1,11 +1,11 @@
 package io.althing.bench.migration;
 
-import io.althing.bench.message.MessageBacklog;
-import io.althing.bench.system.BenchCluster;
-import io.althing.bench.system.InstalledServers;
-import io.althing.bench.system.RocketMqSystem;
+import io.althing.bench.client.RocketMqMessages;
+import io.althing.bench.system.PeerSystems;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.load.LoadDriver;
 import io.althing.testkit.migration.MigrationRun;
+import io.althing.testkit.peer.PeerServers;
 import io.althing.testkit.redis.RespClient;
 import io.althing.testkit.redis.ValkeyProcess;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /// Measures the one-time copy, `ctl migrate from`, for the systems that have no live migration.
@@ -25,7 +25,7 @@ record CopyTime(Path program, Path folder, int items, Consumer<String> out) {
     private static final String VALUE = "0".repeat(100);
 
     void redis() throws IOException {
-        Path server = InstalledServers.redisProgram();
+        Path server = PeerSystems.redisProgram();
         try (var valkey = ValkeyProcess.start(server, folder.resolve("valkey"));
                 var client = new RespClient(valkey.port());
                 var cluster = MigrationProof.cluster(folder, "redis")) {
@@ -36,24 +36,22 @@ record CopyTime(Path program, Path folder, int items, Consumer<String> out) {
                 }
                 client.call(words.toArray(String[]::new));
             }
-            out.accept(InstalledServers.version(server) + " has " + items + " strings of 100 bytes");
+            out.accept(PeerServers.version(server) + " has " + items + " strings of 100 bytes");
             String target = cluster.protocolAddresses("redis").getFirst();
             measure(cluster, List.of("from", "redis", "--from", "127.0.0.1:" + valkey.port(), "--to", target));
         }
     }
 
-    /// Measures the copy from RocketMQ.
-    ///
-    /// @param peers the folder with the Maven project that names RocketMQ's jars
-    void rocketMq(Path peers) throws IOException {
-        var system = new RocketMqSystem(peers);
-        Optional<String> missing = system.unavailableReason();
-        if (missing.isPresent()) {
-            throw new IOException("RocketMQ cannot run: " + missing.get());
-        }
-        try (BenchCluster broker = system.start(Files.createDirectories(folder.resolve("rocketmq")), 1)) {
-            MessageBacklog.fill(broker, items, MESSAGE_BYTES);
-            out.accept(system.version() + " has " + items + " messages of 1 KiB");
+    void rocketMq() throws IOException {
+        try (PeerServers broker = PeerSystems.rocketMq(Files.createDirectories(folder.resolve("rocketmq")))) {
+            try (var client = new RocketMqMessages(broker.endpoints().getLast())) {
+                LoadDriver.sendAll(items, 100, (_, number) -> {
+                    byte[] body = new byte[MESSAGE_BYTES];
+                    new SplittableRandom(number).nextBytes(body);
+                    return client.send(body);
+                });
+            }
+            out.accept("RocketMQ has " + items + " messages of 1 KiB");
             try (var cluster = MigrationProof.cluster(folder, "rocketmq")) {
                 measure(
                         cluster,

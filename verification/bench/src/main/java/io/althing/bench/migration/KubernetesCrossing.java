@@ -1,25 +1,23 @@
 package io.althing.bench.migration;
 
-import io.althing.bench.kubernetes.ConfigMapRequests;
-import io.althing.bench.system.ApiServerProcesses;
-import io.althing.bench.system.BenchCluster;
-import io.althing.bench.system.EtcdSystem;
-import io.althing.bench.turn.LeanHttpClient;
+import io.althing.bench.client.LeanHttpClient;
+import io.althing.bench.load.HttpTraffic;
+import io.althing.bench.system.PeerSystems;
 import io.althing.testkit.FreePorts;
 import io.althing.testkit.Relay;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.migration.MigrationRun;
+import io.althing.testkit.peer.KeyValueServers;
+import io.althing.testkit.peer.PeerServers;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.RunningProgram;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -39,7 +37,7 @@ final class KubernetesCrossing {
     private final Path folder;
     private final Consumer<String> out;
     private final int port = FreePorts.take(1).getFirst();
-    private final String token = UUID.randomUUID().toString();
+
     private final SSLContext tls = LeanHttpClient.trustingAll();
 
     /// The values of the ConfigMaps, according to the acknowledged writes.
@@ -64,16 +62,16 @@ final class KubernetesCrossing {
     ///
     /// @throws IOException if a client of the API server has seen something wrong
     void run() throws IOException {
-        try (BenchCluster etcd = EtcdSystem.installed().start(Files.createDirectories(folder.resolve("etcd")), 1);
+        try (PeerServers etcd = new KeyValueServers(1).etcd(folder.resolve("etcd"), PeerServers.installed("etcd"));
                 TestCluster cluster = MigrationProof.cluster(folder, "etcd");
                 var proxy = new Relay(URI.create("http://" + etcd.endpoints().getFirst()));
-                RunningProgram server = ApiServerProcesses.kubeApiServer(proxy.endpoint(), port, token, folder)
+                RunningProgram server = PeerSystems.kubeApiServer(proxy.endpoint(), port, folder)
                         .logTo(folder.resolve("kube-apiserver.log"))
                         .start()) {
             Polling.await(
                     "kube-apiserver is ready",
                     LIMIT,
-                    () -> !server.process().isAlive() || succeeds("/readyz") && succeeds(ConfigMapRequests.NAMESPACE));
+                    () -> !server.process().isAlive() || succeeds("/readyz") && succeeds(HttpTraffic.NAMESPACE));
             String source = "http://" + etcd.endpoints().getFirst();
             MigrationRun.Command follower = ctl(cluster, "follow", "etcd", "--from", source);
             try (var informer = new ConfigMapInformer(this::connect)) {
@@ -113,7 +111,7 @@ final class KubernetesCrossing {
     }
 
     private LeanHttpClient connect() throws IOException {
-        return new LeanHttpClient(port, tls, token);
+        return new LeanHttpClient(port, tls, HttpTraffic.KUBERNETES_TOKEN);
     }
 
     private String call(String method, String path, String body) throws IOException {
@@ -195,10 +193,10 @@ final class KubernetesCrossing {
     private long put(String name, String value) throws IOException {
         String response;
         try {
-            response = call("PUT", ConfigMapRequests.PATH + "/" + name, body(name, "", value));
+            response = call("PUT", HttpTraffic.CONFIG_MAPS + "/" + name, body(name, "", value));
         } catch (IOException e) {
             requireNotFound(e);
-            response = call("POST", ConfigMapRequests.PATH, body(name, "", value));
+            response = call("POST", HttpTraffic.CONFIG_MAPS, body(name, "", value));
         }
         acknowledged.put(name, value);
         Matcher version = ConfigMapInformer.VERSION.matcher(response);
@@ -208,7 +206,7 @@ final class KubernetesCrossing {
     /// Returns 0, because the response has no resourceVersion.
     private long delete(String name) throws IOException {
         try {
-            call("DELETE", ConfigMapRequests.PATH + "/" + name, "");
+            call("DELETE", HttpTraffic.CONFIG_MAPS + "/" + name, "");
         } catch (IOException e) {
             requireNotFound(e);
         }
@@ -230,11 +228,11 @@ final class KubernetesCrossing {
         for (var each : informer.objects().entrySet()) {
             String name = each.getKey();
             String value = each.getValue().value();
-            String path = ConfigMapRequests.PATH + "/" + name;
+            String path = HttpTraffic.CONFIG_MAPS + "/" + name;
             call("PUT", path, body(name, each.getValue().version(), value + "0"));
             acknowledged.put(name, value + "0");
         }
-        Map<String, ConfigMapInformer.Entry> listed = ConfigMapInformer.parse(call("GET", ConfigMapRequests.PATH, ""));
+        Map<String, ConfigMapInformer.Entry> listed = ConfigMapInformer.parse(call("GET", HttpTraffic.CONFIG_MAPS, ""));
         if (!isAcknowledged(listed)) {
             throw new IOException("the API server lists " + listed + " instead of " + acknowledged);
         }

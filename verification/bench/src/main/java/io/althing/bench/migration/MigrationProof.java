@@ -7,17 +7,14 @@ import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.RunningProgram;
 import io.althing.testkit.process.ServerProgram;
+import io.althing.testkit.process.ToolFlags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /// Runs a [MigrationRun] with three processes on each side, and prints its figures.
 public final class MigrationProof {
@@ -25,33 +22,18 @@ public final class MigrationProof {
     static final String SMALL_HEAP = "-Xmx256m";
 
     private static final int MEMBERS = 3;
+    private static final List<String> SYSTEMS =
+            List.of("etcd", "zookeeper", "consul", "nacos", "apollo", "kubernetes", "redis", "rocketmq");
 
     private MigrationProof() {}
 
     /// Runs the proof.
     ///
-    /// @param peers the folder with the projects that build or download other systems
     /// @throws IOException if a write was lost or revived, or if a lock had two holders
-    public static void run(List<String> arguments, Path program, Path peers, Consumer<String> out) throws IOException {
-        Map<String, String> flags = new HashMap<>(Map.of("--system", "etcd", "--items", "20000", "--rate", "500"));
-        for (int i = 0; i < arguments.size(); i += 2) {
-            if (i + 1 == arguments.size() || flags.put(arguments.get(i), arguments.get(i + 1)) == null) {
-                throw new IllegalArgumentException(
-                        "migration has the options --system, --items and --rate, each with a value");
-            }
-        }
-        String system = flags.getOrDefault("--system", "");
-        Optional<OldSystem.Kind> kind = Stream.of(OldSystem.Kind.values())
-                .filter(each -> each.label().equals(system))
-                .findFirst();
-        if (kind.isEmpty()
-                && !List.of("nacos", "apollo", "kubernetes", "redis", "rocketmq")
-                        .contains(system)) {
-            throw new IllegalArgumentException(
-                    "--system must be etcd, zookeeper, consul, nacos, apollo, kubernetes, redis or rocketmq");
-        }
-        int items = Math.max(1, Math.ceilDiv(Integer.parseInt(flags.get("--items")), 100)) * 100;
-        int rate = Math.max(1, Integer.parseInt(flags.get("--rate")));
+    public static void run(ToolFlags flags, Path program, Consumer<String> out) throws IOException {
+        String system = ToolFlags.named(flags.text("--system").orElse("etcd"), "system", SYSTEMS, name -> name);
+        int items = Math.ceilDiv((int) flags.number("--items", 1, 1e9, 20_000), 100) * 100;
+        int rate = (int) flags.number("--rate", 1, 1e6, 500);
         Path folder = Files.createTempDirectory("althing-migration");
         long began = System.nanoTime();
         Consumer<String> log =
@@ -61,8 +43,8 @@ public final class MigrationProof {
             case "nacos", "apollo" -> ConfigurationProof.run(system, items, rate, program, folder, log);
             case "kubernetes" -> new KubernetesCrossing(program, folder, log).run();
             case "redis" -> new CopyTime(program, folder, items, log).redis();
-            case "rocketmq" -> new CopyTime(program, folder, items, log).rocketMq(peers);
-            default -> live(kind.orElseThrow(), items, rate, program, folder, log);
+            case "rocketmq" -> new CopyTime(program, folder, items, log).rocketMq();
+            default -> live(OldSystem.Kind.valueOf(system.toUpperCase(Locale.ROOT)), items, rate, program, folder, log);
         }
         FileTrees.delete(folder);
     }

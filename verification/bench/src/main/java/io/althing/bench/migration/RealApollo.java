@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.migration.StoreClient;
+import io.althing.testkit.peer.ApolloServer;
+import io.althing.testkit.peer.PeerJvm;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Files;
@@ -57,25 +59,17 @@ final class RealApollo extends ConfigurationSystem {
 
     @Override
     void start(int items) throws IOException {
-        String schema = Files.readString(file("APOLLO_SCHEMA", "Apollo's file apolloconfigdb.sql"));
+        String schema = Files.readString(PeerJvm.release("APOLLO_SCHEMA", "Apollo's file apolloconfigdb.sql"));
         awaitDatabase();
         sql(schema.substring(0, schema.lastIndexOf(';')));
-        List<Path> jars = List.of(
-                file("APOLLO_JAR", "the jar of apollo-configservice 2.5"),
-                file("APOLLO_ADMIN_JAR", "the jar of apollo-adminservice 2.5"));
-        for (int i = 0; i < jars.size(); i++) {
-            startServer(
-                    jars.get(i),
-                    List.of(
-                            "server.port=" + ports.get(i),
-                            "spring.profiles.active=github,custom-defined-discovery",
-                            "spring.datasource.url="
-                                    + databaseAddress("jdbc:mysql://", "ApolloConfigDB?" + JDBC_OPTIONS),
-                            "spring.datasource.username=bench",
-                            "spring.datasource.password=" + PASSWORD,
-                            "logging.level.com.ctrip=OFF",
-                            "logging.file.name=" + folder.resolve("apollo" + i + ".log")));
-        }
+        List<String> options = jvmOptions(
+                "spring.profiles.active=github,custom-defined-discovery",
+                "spring.datasource.url=" + databaseAddress("jdbc:mysql://", "ApolloConfigDB?" + JDBC_OPTIONS),
+                "spring.datasource.username=bench",
+                "spring.datasource.password=" + PASSWORD,
+                "logging.level.com.ctrip=OFF");
+        startServer(ApolloServer.program(folder, ApolloServer.configJar(), ports.get(0), options));
+        startServer(ApolloServer.program(folder, ApolloServer.adminJar(), ports.get(1), options));
         String names = "CONCAT('app', LPAD(seq DIV 10, 6, '0')), 'default', CONCAT('namespace', LPAD(seq, 6, '0'))";
         String namespaces = " FROM seq_0_to_" + (items / 100 - 1) + ";";
         String apps = " FROM seq_0_to_" + (items - 1) / 1_000 + ";";

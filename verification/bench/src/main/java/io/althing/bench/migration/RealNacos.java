@@ -5,6 +5,7 @@ import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.migration.StoreClient;
 import io.althing.testkit.migration.WriteLoad;
+import io.althing.testkit.peer.NacosServer;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,32 +55,20 @@ final class RealNacos extends ConfigurationSystem {
     /// items are added afterwards, and Nacos copies each one only when it changes.
     @Override
     void start(int items) throws IOException {
-        Path home = file("NACOS_HOME", "the folder of a release of Nacos 3.0");
+        Path home = NacosServer.home();
         hasFewFiles = items <= FILES_WITH_TENANTS_MAX;
         awaitDatabase();
         sql("CREATE DATABASE nacos; USE nacos; " + Files.readString(home.resolve("conf/mysql-schema.sql")));
-        startServer(
-                home.resolve("target/nacos-server.jar"),
-                List.of(
-                        "nacos.standalone=true",
-                        "nacos.deployment.type=server",
-                        "nacos.home=" + folder,
-                        "nacos.server.main.port=" + port,
-                        "nacos.inetutils.ip-address=127.0.0.1",
-                        "nacos.remote.grpc.listen.ip=127.0.0.1",
-                        "nacos.core.auth.server.identity.key=bench",
-                        "nacos.core.auth.server.identity.value=" + PASSWORD,
-                        "nacos.core.auth.plugin.nacos.token.secret.key=" + "bench000".repeat(8),
-                        "spring.config.additional-location=file:" + home.resolve("conf") + "/",
-                        "logging.config=" + Files.writeString(folder.resolve("logback.xml"), LOGGING),
-                        "config_disk_type=rocksdb",
-                        "isManageCapacity=false",
-                        "server.tomcat.accesslog.enabled=false",
-                        "spring.sql.init.platform=mysql",
-                        "db.num=1",
-                        "db.url.0=" + databaseAddress("jdbc:mysql://", "nacos?characterEncoding=utf8&" + JDBC_OPTIONS),
-                        "db.user.0=bench",
-                        "db.password.0=" + PASSWORD));
+        List<String> options = jvmOptions(
+                "logging.config=" + Files.writeString(folder.resolve("logback.xml"), LOGGING),
+                "config_disk_type=rocksdb",
+                "isManageCapacity=false",
+                "spring.sql.init.platform=mysql",
+                "db.num=1",
+                "db.url.0=" + databaseAddress("jdbc:mysql://", "nacos?characterEncoding=utf8&" + JDBC_OPTIONS),
+                "db.user.0=bench",
+                "db.password.0=" + PASSWORD);
+        startServer(NacosServer.program(folder, port, options));
         awaitServers();
         send("POST", url + "/nacos/v3/auth/user/admin", "password=" + PASSWORD).orThrow();
         sql("INSERT INTO nacos.config_info (data_id, group_id, tenant_id, content, md5, type, gmt_modified) SELECT"

@@ -1,278 +1,235 @@
 package io.althing.bench.overview;
 
-import static io.althing.bench.overview.MarkdownCells.figure;
-import static io.althing.bench.overview.MarkdownCells.header;
-import static io.althing.bench.overview.MarkdownCells.line;
-import static io.althing.bench.overview.MarkdownCells.mebibytes;
-import static io.althing.bench.overview.MarkdownCells.plain;
-
-import io.althing.bench.turn.FixedRateFigures;
-import io.althing.bench.turn.TurnFigures;
+import io.althing.bench.harness.BenchReport;
+import io.althing.bench.harness.Figures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 
-/// Renders the saved turns as a Markdown page, with its chart in a file beside it. The page has no
-/// other links, so it can be stored anywhere.
-record OverviewPage(List<ComparedPair> pairs, SavedTurns saved) {
-    @SuppressWarnings("InlineFormatString") // The text is too long to be inline.
-    private static final String BEGINNING = """
-            # Althing beside the systems that it replaces
+/// Saves each turn in a file beside the page, and renders the page, its chart and the READMEs'
+/// table from that file. So a run can be continued, and a single row can be repeated.
+///
+/// A turn has a name such as `etcd.althing`. Each of its figures is a line such as
+/// `etcd.althing.requests/s=11414`.
+final class OverviewPage implements BenchReport {
+    static final String PUBLISHED = "docs/understand/performance/overview.md";
+    static final List<String> READMES = List.of("README.md", "README.zh.md");
 
-            <!-- Written by `./althing bench overview` from %1$s.figures. Do not edit. -->
+    private static final String HEADER =
+            "# The figures of the page beside this file. Written by ./althing bench overview.";
+    private static final int REASON_CHARACTERS_MAX = 300;
 
-            ```sh
-            ./althing bench overview --rows all
-            ```
+    /// The accepted deviation from a fixed rate. A rate that is too high counts too, because the
+    /// system was then still working off earlier requests.
+    private static final double RATE_TOLERANCE = 0.05;
 
-            ![The rate of Althing as a multiple of that of each other system, cold and warm](%1$s.svg)
+    private final Path page;
+    private final String stem;
+    private final String origin;
+    private final SortedMap<String, String> saved = new TreeMap<>();
 
-            The servers and the load ran on one machine. The systems took turns, each with a new cluster, and both
-            systems of a load had the same number of replicas. CPU time and resident memory are the sums of all
-            processes of a system. Compare within a load, and ignore differences of 10 %%.
-
-            """;
-
-    private static final String FULL_SPEED = """
-
-            ## At full speed
-
-            Each client sent its next request as soon as it had a response. Two values in a cell are cold and warm.
-
-            - **Cold** is the first seconds after the cluster began to serve. The client was warm already.
-            - **Warm** is the last seconds at full speed. With few cores, a JVM may still be compiling then.
-              Servers without a JIT compiler have short turns. A server in a JVM never has a shorter turn than Althing.
-
-            """;
-
-    private static final String FIXED_RATE = """
-
-            ## At a fixed rate
-
-            After the full speed, the same warm cluster got requests at a moderate rate. Each request was due at a
-            fixed time, whether or not earlier requests had been answered, and its latency counts from that time.
-            A stall of the server therefore shows in every request that it delays.
-
-            """;
-
-    /// Returns the name of a page's file without its extension.
-    static String stem(Path page) {
-        return String.valueOf(page.getFileName()).replaceFirst("\\.md$", "");
+    /// Reads the saved turns, if there are any.
+    ///
+    /// @param origin says with which code, when and where new turns are measured
+    OverviewPage(Path page, String origin) throws IOException {
+        this.page = page;
+        this.stem = String.valueOf(page.getFileName()).replaceFirst("\\.md$", "");
+        this.origin = origin;
+        Path file = page.resolveSibling(stem + ".figures");
+        for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
+            String[] parts = line.split("=", 2);
+            if (parts.length == 2) {
+                saved.put(parts[0], parts[1]);
+            } else if (!line.isBlank() && !line.startsWith("#")) {
+                throw new IOException(file + " is damaged: correct or delete the line '" + line + "'");
+            }
+        }
     }
 
-    void write(Path file) throws IOException {
-        Files.createDirectories(file.resolveSibling("."));
-        Files.writeString(file.resolveSibling(stem(file) + ".svg"), chart());
-        Files.writeString(file, markdown(stem(file)));
+    @Override
+    public void add(String turn, String system, Figures figures) throws IOException {
+        saved.remove(turn.substring(0, turn.indexOf('.')) + ".failure");
+        saved.put(turn + ".system", system);
+        saved.put(turn + ".origin", origin);
+        figures.all().forEach(figure -> saved.put(turn + "." + figure.name(), Figures.exact(figure.value())));
+        write();
+    }
+
+    void addFailure(String row, String reason) throws IOException {
+        String line = reason.replaceAll("[\\s|`<>\\[\\]]+", " ").strip();
+        saved.put(row + ".failure", line.substring(0, Math.min(line.length(), REASON_CHARACTERS_MAX)));
+        write();
+    }
+
+    void forget(String row) {
+        saved.keySet().removeIf(key -> key.startsWith(row + "."));
+    }
+
+    boolean isFinished(String turn) {
+        return saved.containsKey(turn + ".system");
+    }
+
+    private boolean isFinished(OverviewRow row) {
+        return row.sides().stream().allMatch(side -> isFinished(row.name() + "." + side));
+    }
+
+    double number(String key) {
+        return Double.parseDouble(saved.getOrDefault(key, "NaN"));
+    }
+
+    void write() throws IOException {
+        List<String> lines = new ArrayList<>(List.of(HEADER));
+        saved.forEach((key, value) -> lines.add(key + "=" + value));
+        Files.createDirectories(page.resolveSibling("."));
+        // Replace the file in one step, so that an interrupted run leaves a complete file.
+        Path written = Files.write(page.resolveSibling(stem + ".new"), lines);
+        Files.move(written, page.resolveSibling(stem + ".figures"), StandardCopyOption.ATOMIC_MOVE);
+        Files.writeString(page.resolveSibling(stem + ".svg"), chart());
+        Files.writeString(page, markdown());
     }
 
     String chart() {
-        return RatioChart.svg(rows());
+        return RatioChart.svg(OverviewRow.TRAFFIC.stream()
+                .filter(this::isFinished)
+                .map(row -> new RatioChart.Bars(row.title(), ratio(row, "cold requests/s"), ratio(row, "requests/s")))
+                .toList());
     }
 
-    String markdown(String stem) {
-        return BEGINNING.formatted(stem)
-                + origins()
-                + MixedComparison.of(pairs, saved)
-                        .map(MixedComparison::markdown)
-                        .orElse("")
-                + fullSpeed()
-                + fixedRate()
-                + besideEtcd()
-                + loads()
-                + missing();
+    private double ratio(OverviewRow row, String figure) {
+        return number(row.name() + ".althing." + figure) / ofPeer(row, figure);
     }
 
-    private List<OverviewRow> rows() {
-        return pairs.stream()
-                .flatMap(pair -> OverviewRow.of(pair, saved).stream())
-                .toList();
+    private double ofPeer(OverviewRow row, String figure) {
+        return number(row.name() + ".peer." + figure);
     }
 
-    private String origins() {
-        Map<TurnOrigin, List<String>> origins = saved.origins();
-        var text = new StringBuilder(header(4, "turns", "Althing's revision", "date", "machine"));
-        origins.forEach((origin, turns) -> text.append(line(
-                origins.size() == 1 ? "all" : String.join(", ", turns),
-                origin.revision() + (origin.jvmOptions().isEmpty() ? "" : ", with `" + origin.jvmOptions() + "`"),
-                origin.date(),
-                origin.machine())));
-        return text.toString();
+    @Override
+    public String markdown() throws IOException {
+        return template().render("overview.md");
     }
 
-    private String fullSpeed() {
-        var text = new StringBuilder(FULL_SPEED);
-        text.append(header(
-                2,
-                "load",
-                "system",
-                "requests per second",
-                "p99, ms",
-                "CPU of a request, µs",
-                "memory at the end, MiB",
-                "seconds: cold, warm, all"));
-        for (OverviewRow row : rows()) {
-            text.append(fullSpeed(row.pair().title(), "Althing", row.ours()));
-            text.append(fullSpeed("", row.version(), row.theirs()));
+    /// Returns a README in which the table with the same first line is replaced by the current one.
+    String updatedReadme(Path checkout, String file) throws IOException {
+        String table = template().render(file);
+        String header = table.substring(0, table.indexOf('\n') + 1);
+        Matcher old = Pattern.compile(Pattern.quote(header) + "(?:\\|.*\\n)*")
+                .matcher(Files.readString(checkout.resolve(file)));
+        if (!old.find()) {
+            throw new IOException(file + " has no table for the figures: add one that begins with " + header);
         }
-        return text.toString();
+        return old.replaceFirst(Matcher.quoteReplacement(table));
     }
 
-    private static String fullSpeed(String load, String system, TurnFigures turn) {
-        return line(
-                load,
-                turn.failures() == 0 ? system : system + " (" + turn.failures() + " requests failed)",
-                figure(turn.cold().perSecond()) + " → " + figure(turn.warm().perSecond()),
-                figure(turn.cold().p99Millis()) + " → " + figure(turn.warm().p99Millis()),
-                figure(turn.cold().cpuMicros()) + " → " + figure(turn.warm().cpuMicros()),
-                mebibytes(turn.footprint().endBytes()),
-                plain(turn.cold().seconds()) + ", " + plain(turn.warm().seconds()) + ", " + plain(turn.seconds()));
-    }
-
-    private String fixedRate() {
-        String lines = rows().stream()
-                .filter(row -> !Double.isNaN(row.ours().fixed().duePerSecond()))
-                .map(row -> fixedRate(row.pair().title(), "Althing", row.ours())
-                        + fixedRate("", row.version(), row.theirs()))
-                .collect(Collectors.joining());
-        return lines.isEmpty()
-                ? ""
-                : FIXED_RATE
-                        + header(
-                                2,
-                                "load",
-                                "system",
-                                "due per second",
-                                "reached",
-                                "p50, ms",
-                                "p99, ms",
-                                "CPU without JIT compilers, cores")
-                        + lines;
-    }
-
-    private static String fixedRate(String load, String system, TurnFigures turn) {
-        FixedRateFigures fixed = turn.fixed();
-        return line(
-                load,
-                system,
-                plain(fixed.duePerSecond()),
-                figure(fixed.perSecond()) + (fixed.isReached() ? "" : ", **not the rate**"),
-                figure(fixed.p50Millis()),
-                figure(fixed.p99Millis()),
-                figure(turn.footprint().workingCores()));
-    }
-
-    private String besideEtcd() {
-        String lines = recovery() + rollingRestart();
-        return lines.isEmpty() ? "" : "\n## Beside etcd\n\n" + header(1, "three members", "Althing", "etcd") + lines;
-    }
-
-    private String recovery() {
-        Optional<OperatingFigures> althing =
-                saved.figures(SavedTurns.ours(OverviewRun.RECOVERY), OperatingFigures.class);
-        Optional<OperatingFigures> etcd = saved.figures(SavedTurns.peer(OverviewRun.RECOVERY), OperatingFigures.class);
-        if (althing.isEmpty() || etcd.isEmpty()) {
-            return "";
-        }
-        OperatingFigures ours = althing.get();
-        OperatingFigures theirs = etcd.get();
-        String median = ", median of " + OperatingFigures.TIMES + ", s";
-        return line(
-                        "resident memory of an idle member " + plain(ours.idleSeconds()) + " s after its start, MiB",
-                        mebibytes(ours.idleBytes()),
-                        mebibytes(theirs.idleBytes()))
-                + line(
-                        "pause of puts after `kill -9` of the leader" + median,
-                        figure(ours.failoverSeconds()),
-                        figure(theirs.failoverSeconds()))
-                + line(
-                        "restart of a follower with " + plain((double) ours.keys()) + " keys until a put" + median,
-                        figure(ours.restartSeconds()),
-                        figure(theirs.restartSeconds()));
-    }
-
-    private String rollingRestart() {
-        Optional<RestartFigures> althing = saved.figures(SavedTurns.ours(OverviewRun.RESTART), RestartFigures.class);
-        Optional<RestartFigures> etcd = saved.figures(SavedTurns.peer(OverviewRun.RESTART), RestartFigures.class);
-        if (althing.isEmpty() || etcd.isEmpty()) {
-            return "";
-        }
-        RestartFigures ours = althing.get();
-        RestartFigures theirs = etcd.get();
-        return line(
-                        "rolling restart under " + plain(ours.duePerSecond())
-                                + " puts a second, half of etcd's rate: lowest rate of 10 s",
-                        figure(ours.lowestRate()),
-                        figure(theirs.lowestRate()))
-                + line(
-                        "rolling restart: highest p99 of 10 s, ms",
-                        figure(ours.highestP99Millis()),
-                        figure(theirs.highestP99Millis()))
-                + line(
-                        "rolling restart: failed puts",
-                        Long.toString(ours.failures()),
-                        Long.toString(theirs.failures()));
-    }
-
-    private String loads() {
-        var text = new StringBuilder("\n## Loads and guarantees\n\n");
-        text.append(header(4, "load", "requests", "Althing's data is", "the other's data is"));
-        for (ComparedPair pair : pairs) {
-            text.append(line(
-                    pair.title(),
-                    pair.requests(),
-                    pair.ours().guarantee(),
-                    pair.peer().guarantee()));
-        }
-        return text.toString();
-    }
-
-    private String missing() {
-        String lines = OverviewRun.rows(pairs).stream()
-                .flatMap(row -> whyMissing(row).stream())
-                .map(reason -> "- " + reason + ".\n")
-                .collect(Collectors.joining());
-        return lines.isEmpty() ? "" : "\n## Not measured\n\n" + lines;
-    }
-
-    private Optional<String> whyMissing(String row) {
-        if (saved.isFinished(SavedTurns.ours(row))
-                && (row.equals(OverviewRun.MIXED) || saved.isFinished(SavedTurns.peer(row)))) {
-            return Optional.empty();
-        }
-        String title = pairs.stream()
-                .filter(pair -> pair.name().equals(row))
-                .map(ComparedPair::title)
-                .findFirst()
-                .orElse("The row `" + row + "`");
-        List<String> failures = saved.failures(row);
-        String reason = failures.isEmpty()
-                ? "it was not chosen or has not run yet; --rows " + row + " or --rows all measures it"
-                : String.join("; ", failures);
-        return Optional.of(title + " (" + reason + ")");
-    }
-
-    /// Returns what is wrong with these rows: missing turns, and fixed rates that were not reached.
-    List<String> warnings(List<String> chosen) {
-        List<String> warnings = new ArrayList<>();
-        chosen.forEach(row -> whyMissing(row).ifPresent(reason -> warnings.add("not measured: " + reason)));
-        for (OverviewRow row : rows()) {
-            if (chosen.contains(row.pair().name())
-                    && !(row.ours().fixed().isReached() && row.theirs().fixed().isReached())) {
-                warnings.add("a system did not keep the fixed rate of the row "
-                        + row.pair().name());
+    /// Returns a template with the saved figures, and with the values that follow from them.
+    PageTemplate template() {
+        Map<String, String> values = new HashMap<>(saved);
+        values.put("stem", stem);
+        values.put("origins", origins());
+        values.entrySet()
+                .removeIf(each -> each.getKey().endsWith(".failures")
+                        && !each.getKey().startsWith("restart.")
+                        && each.getValue().equals("0"));
+        for (OverviewRow row : OverviewRow.ALL) {
+            values.put(row.name() + ".title", row.title());
+            values.put(row.name() + ".load", row.load());
+            if (!isFinished(row)) {
+                values.putIfAbsent(row.name() + ".failure", "it was not chosen or has not run yet");
+            }
+            for (String side : row.sides()) {
+                String turn = row.name() + "." + side;
+                values.put(turn + ".warning", missesRate(turn + ".fixed") ? "**not the rate**" : "");
             }
         }
-        MixedComparison.of(pairs, saved)
-                .filter(mixed -> chosen.contains(OverviewRun.MIXED)
-                        && !mixed.missedRates().isEmpty())
-                .ifPresent(mixed -> warnings.add("these systems did not keep their rate of the mixed load: "
-                        + String.join(", ", mixed.missedRates())));
-        return warnings;
+        if (isFinished(OverviewRow.MIXED)) {
+            compareMix(values);
+        }
+        return new PageTemplate(values);
+    }
+
+    private boolean missesRate(String prefix) {
+        return Math.abs(number(prefix + " requests/s") / number(prefix + " due/s") - 1) > RATE_TOLERANCE;
+    }
+
+    /// Returns a line of a table for each origin. The most frequent one does not list its turns.
+    private String origins() {
+        Map<String, List<String>> turns = new TreeMap<>();
+        saved.forEach((key, value) -> {
+            if (key.endsWith(".origin")) {
+                turns.computeIfAbsent(value, _ -> new ArrayList<>()).add(key.replace(".origin", ""));
+            }
+        });
+        List<String> lines = new ArrayList<>();
+        turns.entrySet().stream()
+                .sorted(Comparator.comparingInt(each -> -each.getValue().size()))
+                .forEach(each -> {
+                    String names = lines.isEmpty() ? "all" : "except " + String.join(", ", each.getValue());
+                    lines.add("| " + names + " | " + each.getKey() + " |");
+                });
+        return String.join("\n", lines);
+    }
+
+    /// Compares the mixed load with the sum of the peers that have served the same fixed rates.
+    private void compareMix(Map<String, String> values) {
+        List<OverviewRow> measured = new ArrayList<>();
+        List<String> missing = new ArrayList<>();
+        List<String> behind = new ArrayList<>();
+        double due = 0;
+        for (OverviewRow row :
+                OverviewRow.TRAFFIC.stream().filter(OverviewRow::isInMix).toList()) {
+            due += inMix(row, "due/s");
+            values.put(row.name() + ".mixed p99 ms", Figures.exact(inMix(row, "p99 ms")));
+            if (ofPeer(row, "fixed due/s") == inMix(row, "due/s")) {
+                measured.add(row);
+            } else {
+                missing.add(row.servers());
+            }
+            if (missesRate("mixed.althing." + row.load())) {
+                behind.add("Althing (" + row.name() + ")");
+            }
+            if (missesRate(row.name() + ".peer.fixed")) {
+                behind.add(saved.get(row.name() + ".peer.system"));
+            }
+        }
+        values.put("mixed.due", Figures.exact(due));
+        values.put("mixed.measured", measured.stream().map(OverviewRow::servers).collect(Collectors.joining(", ")));
+        values.put("mixed.missing", String.join(", ", missing));
+        values.put("mixed.behind", String.join(", ", behind));
+        for (String figure : List.of("servers", "start memory MiB", "memory MiB", "cores", "compiler cores")) {
+            values.put(
+                    "mixed.peer." + figure,
+                    Figures.exact(measured.stream()
+                            .mapToDouble(row -> ofPeer(row, figure))
+                            .sum()));
+        }
+        long slower = measured.stream()
+                .filter(row -> inMix(row, "p99 ms") > ofPeer(row, "fixed p99 ms"))
+                .count();
+        values.put("mixed.loads", Integer.toString(measured.size()));
+        values.put("mixed.slowerLoads", Long.toString(slower));
+        putRange(values, "mixed.althing.p99", measured.stream().mapToDouble(row -> inMix(row, "p99 ms")));
+        putRange(values, "mixed.peer.p99", measured.stream().mapToDouble(row -> ofPeer(row, "fixed p99 ms")));
+    }
+
+    private double inMix(OverviewRow row, String figure) {
+        return number("mixed.althing." + row.load() + " " + figure);
+    }
+
+    private static void putRange(Map<String, String> values, String name, DoubleStream numbers) {
+        DoubleSummaryStatistics range = numbers.summaryStatistics();
+        values.put(name + "Min", Figures.exact(range.getMin()));
+        values.put(name + "Max", Figures.exact(range.getMax()));
     }
 }

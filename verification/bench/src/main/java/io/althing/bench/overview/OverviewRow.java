@@ -1,27 +1,83 @@
 package io.althing.bench.overview;
 
-import io.althing.bench.turn.TurnFigures;
-import java.util.Optional;
+import static io.althing.bench.harness.LoadSetting.MEMBERS;
+import static io.althing.bench.harness.LoadSetting.SECONDS;
+import static io.althing.bench.harness.LoadSetting.SETTLE;
+import static io.althing.bench.harness.LoadSetting.THEN_RATE;
+import static io.althing.bench.harness.LoadSetting.WARM_UP;
 
-/// The measured figures of one row, for both Althing and the other system.
+import io.althing.bench.harness.LoadSetting;
+import io.althing.bench.harness.LoadSettings;
+import io.althing.bench.load.Benchmarks;
+import io.althing.bench.load.MixedLoad;
+import io.althing.bench.system.PeerSystems;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// One row of the overview: the same load on Althing and on another system.
 ///
-/// @param version the name and version of the other system
-record OverviewRow(ComparedPair pair, String version, TurnFigures ours, TurnFigures theirs) {
-    /// Returns the row, or empty unless both of its turns have finished.
-    static Optional<OverviewRow> of(ComparedPair pair, SavedTurns saved) {
-        String peer = SavedTurns.peer(pair.name());
-        return saved.figures(SavedTurns.ours(pair.name()), TurnFigures.class)
-                .flatMap(ours -> saved.figures(peer, TurnFigures.class)
-                        .map(theirs -> new OverviewRow(pair, saved.system(peer), ours, theirs)));
+/// The lengths of the turns keep a complete run below half an hour. A peer in a JVM never gets a
+/// shorter turn than Althing, so a short turn can only put Althing at a disadvantage.
+///
+/// @param peer the name of the other system, or an empty string if there is none
+/// @param ourWarmUp the seconds before Althing is measured
+record OverviewRow(String name, String title, String load, String peer, int members, int ourWarmUp, int peerWarmUp) {
+    /// The rows that repeat one request.
+    static final List<OverviewRow> TRAFFIC = List.of(
+            new OverviewRow("etcd", "etcd: puts", "put", PeerSystems.NEWEST_ETCD, 3, 60, 10),
+            new OverviewRow("zookeeper", "ZooKeeper: writes", "znode-write", "zookeeper", 3, 60, 60),
+            new OverviewRow("consul", "Consul: writes of keys", "consul-put", "consul", 3, 40, 10),
+            new OverviewRow("nacos", "Nacos: writes of files", "nacos-publish", "nacos", 1, 15, 45),
+            new OverviewRow("apollo", "Apollo: reads", "apollo-read", "apollo", 1, 15, 35),
+            new OverviewRow("redis", "Redis: locks", "redis-lock", "redis", 1, 25, 10),
+            new OverviewRow("redlock", "Redlock: locks", "redis-lock", "redis", 3, 60, 10),
+            new OverviewRow("kafka", "Kafka: messages", "messages", "kafka", 3, 40, 55),
+            new OverviewRow("seata", "Seata: transactions", "seata", "seata", 1, 35, 40),
+            new OverviewRow("kubernetes", "kube-apiserver: writes", "kubernetes", "kube-apiserver", 1, 20, 10));
+
+    static final OverviewRow MIXED = new OverviewRow("mixed", "All features at once", "mixed", "", 3, 70, 0);
+    static final OverviewRow RECOVERY =
+            new OverviewRow("recovery", "Recovery", "recovery", PeerSystems.NEWEST_ETCD, 3, 10, 10);
+    static final OverviewRow RESTART =
+            new OverviewRow("restart", "Rolling restart", "restart", PeerSystems.NEWEST_ETCD, 3, 45, 8);
+
+    /// The mixed load runs first, because it also warms up the clients of the others.
+    static final List<OverviewRow> ALL = Stream.of(List.of(MIXED), TRAFFIC, List.of(RECOVERY, RESTART))
+            .flatMap(List::stream)
+            .toList();
+
+    // The names of the two turns of a row.
+    static final String OURS = "althing";
+    static final String PEER = "peer";
+
+    /// The peer comes first. If it is missing, Althing's turn would be of no use.
+    List<String> sides() {
+        return peer.isEmpty() ? List.of(OURS) : List.of(PEER, OURS);
     }
 
-    /// Returns Althing's cold rate divided by the other system's. The result is not finite if the
-    /// other system has served nothing.
-    double coldRatio() {
-        return ours.cold().perSecond() / theirs.cold().perSecond();
+    /// Of the two rows with locks, only the replicated one is compared with the mixed load.
+    boolean isInMix() {
+        return !name.equals("redis");
     }
 
-    double warmRatio() {
-        return ours.warm().perSecond() / theirs.warm().perSecond();
+    /// Names the other system's servers, in words that fit into a text of any language.
+    String servers() {
+        String system = peer.equals("redis") ? "Redis" : title.substring(0, title.indexOf(':'));
+        return members + " × " + system + (peer.equals("kube-apiserver") ? " + 1 × etcd" : "");
+    }
+
+    /// Returns the settings of a turn, with all times multiplied by `scale`.
+    LoadSettings settings(String side, double scale) {
+        LoadSettings settings = Benchmarks.named(load)
+                .defaults()
+                .with(MEMBERS, members)
+                .with(WARM_UP, side.equals(OURS) ? ourWarmUp : peerWarmUp);
+        if (TRAFFIC.contains(this)) {
+            settings = settings.with(THEN_RATE, MixedLoad.rate(load)).with(SETTLE, 1.5);
+        }
+        for (LoadSetting time : List.of(WARM_UP, SECONDS, SETTLE)) {
+            settings = settings.with(time, scale * settings.get(time));
+        }
+        return settings;
     }
 }

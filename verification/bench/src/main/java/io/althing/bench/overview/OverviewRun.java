@@ -1,152 +1,125 @@
 package io.althing.bench.overview;
 
-import io.althing.bench.client.NamedFlags;
-import io.althing.bench.overview.ComparedPair.Kind;
+import static io.althing.bench.harness.LoadSetting.RATE;
+import static io.althing.bench.harness.LoadSetting.SECONDS;
+
+import io.althing.bench.harness.Benchmark;
+import io.althing.bench.harness.Figures;
+import io.althing.bench.harness.LoadSettings;
+import io.althing.bench.harness.MeasuredSystem;
+import io.althing.bench.harness.Turn;
+import io.althing.bench.load.Benchmarks;
+import io.althing.bench.report.HostDescription;
 import io.althing.bench.system.AlthingSystem;
-import io.althing.bench.system.SystemApi;
+import io.althing.bench.system.PeerSystems;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.ToolFlags;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.Function;
 
-/// Implements `./althing bench overview`, the default command. It measures one row after the other,
-/// saves each turn when it has finished, and rewrites the page after each row.
+/// Implements `./althing bench overview`. It measures the turns that the page still lacks. A turn
+/// that fails is named on the page, and the run continues.
 public final class OverviewRun {
-    /// The row in which one cluster of Althing serves all loads at once.
-    static final String MIXED = "mixed";
+    public static final String FLAGS = "--rows --scale --report --continue --prepare";
 
-    /// The row with the idle memory, the restart and the failover of Althing and etcd.
-    static final String RECOVERY = "recovery";
-
-    /// The row with a rolling restart of Althing and of etcd.
-    static final String RESTART = "restart";
-
-    /// The rows that do not run by default, because their servers open a port on all interfaces
-    /// without authentication.
-    private static final List<String> EXPOSED_ROWS = List.of("nacos", "seata");
-
-    private static final String ALTHING = "Althing";
-
-    private final List<ComparedPair> pairs;
-    private final OverviewTurns turns;
-    private final TurnLengths lengths;
-    private final TurnOrigin origin;
-    private final SavedTurns saved;
-    private final Consumer<String> out;
-    private final Map<String, Attempted<String>> versions = new HashMap<>();
-    private final Set<String> warmClients = new HashSet<>();
-    private final long startNanos = System.nanoTime();
-
-    OverviewRun(
-            List<ComparedPair> pairs,
-            OverviewTurns turns,
-            TurnLengths lengths,
-            TurnOrigin origin,
-            SavedTurns saved,
-            Consumer<String> out) {
-        this.pairs = pairs;
-        this.turns = turns;
-        this.lengths = lengths;
-        this.origin = origin;
-        this.saved = saved;
-        this.out = out;
+    /// Has the signature of [Turn#run(MeasuredSystem, Benchmark, LoadSettings)].
+    interface Turns {
+        Figures run(MeasuredSystem system, Benchmark benchmark, LoadSettings settings) throws IOException;
     }
 
-    /// Runs the chosen rows, and writes the page.
-    ///
-    /// @param arguments the arguments after the word `overview`
-    /// @param checkout the root of the source tree
-    /// @param machine a description of the machine
-    /// @throws IllegalArgumentException if an argument is wrong
-    public static void run(
-            List<String> arguments,
-            Path program,
-            List<String> jvmOptions,
-            Path checkout,
-            String machine,
-            Consumer<String> out)
-            throws IOException {
-        var definitions = new ComparedPairs(checkout.resolve("verification/bench/peers"));
-        List<ComparedPair> pairs = definitions.all();
-        List<String> known = rows(pairs);
-        NamedFlags flags = flags(arguments, known, checkout);
-        List<String> chosen = flags.text("--rows").equals("none") ? List.of() : flags.choice("--rows", known);
-        var lengths = new TurnLengths(
-                flags.text("--seconds").isEmpty() ? OptionalInt.empty() : OptionalInt.of(flags.number("--seconds")));
-        var althing = new AlthingSystem(program, SystemApi.ALTHING, jvmOptions);
-        ComparedPairs.version(althing);
-        Path page = Path.of(flags.text("--report")).toAbsolutePath().normalize();
-        var saved = new SavedTurns(page);
-        var turns = new ProcessTurns(althing, definitions::etcd);
-        var run = new OverviewRun(pairs, turns, lengths, TurnOrigin.now(checkout, machine, jvmOptions), saved, out);
+    private final Function<String, MeasuredSystem> systems;
+    private final Turns turns;
+    private final OverviewPage page;
+    private final double scale;
+    private final Set<String> warmClients = new HashSet<>();
+
+    OverviewRun(Function<String, MeasuredSystem> systems, Turns turns, OverviewPage page, double scale) {
+        this.systems = systems;
+        this.turns = turns;
+        this.page = page;
+        this.scale = scale;
+    }
+
+    public static void run(ToolFlags flags, AlthingSystem althing, Path checkout) throws IOException {
+        List<OverviewRow> rows = switch (flags.text("--rows").orElse("")) {
+            case "all" -> OverviewRow.ALL;
+            case "none" -> List.of();
+            case "" ->
+                OverviewRow.ALL.stream()
+                        .filter(row -> !PeerSystems.EXPOSED.contains(row.peer()))
+                        .toList();
+            default -> flags.choices("--rows", "row", OverviewRow.ALL, OverviewRow::name);
+        };
+        Path file = flags.text("--report")
+                .map(Path::of)
+                .orElse(checkout.resolve("target/bench/overview.md"))
+                .toAbsolutePath()
+                .normalize();
+        var page = new OverviewPage(file, origin(checkout, althing.jvmOptions()));
+        var peers = new PeerSystems(checkout);
+        var run = new OverviewRun(
+                name -> name.equals(OverviewRow.OURS) ? althing : peers.named(name),
+                Turn::run,
+                page,
+                flags.number("--scale", 0.01, 100, 1));
         if (flags.isYes("--prepare")) {
-            run.prepare(chosen);
+            run.prepare(rows);
             return;
         }
         if (!flags.isYes("--continue")) {
-            // Forget all chosen rows now. Otherwise a continued run would take their old turns for finished ones.
-            for (String row : chosen) {
-                saved.forget(row);
+            // Forget all rows now. Otherwise a continued run would take their old turns for finished ones.
+            rows.forEach(row -> page.forget(row.name()));
+        }
+        page.write();
+        run.measure(rows);
+        if (file.equals(checkout.toAbsolutePath().normalize().resolve(OverviewPage.PUBLISHED))) {
+            for (String readme : OverviewPage.READMES) {
+                Files.writeString(checkout.resolve(readme), page.updatedReadme(checkout, readme));
             }
         }
-        var report = new OverviewPage(pairs, saved);
-        for (String row : known.stream().filter(chosen::contains).toList()) {
-            run.measure(row);
-            report.write(page);
+        page.markdown()
+                .lines()
+                .filter(line -> line.contains("not the rate"))
+                .forEach(line -> System.out.println("warning: " + line));
+        System.out.println("report: " + file);
+    }
+
+    /// Returns the cells for the revision, the date and the machine. Changed documents do not count
+    /// as changes, because the run writes some itself.
+    private static String origin(Path checkout, List<String> jvmOptions) {
+        String revision;
+        try {
+            ChildProgram commit =
+                    ChildProgram.of("git", "rev-parse", "--short=10", "HEAD").in(checkout);
+            ChildProgram changes = ChildProgram.of("git", "status", "--porcelain", "--", ".", ":!docs", ":!*.md")
+                    .in(checkout);
+            revision = commit.run().orThrow().strip()
+                    + (changes.run().orThrow().isBlank() ? "" : " with uncommitted changes");
+        } catch (IOException _) {
+            revision = "unknown";
         }
-        report.write(page);
-        if (page.equals(checkout.toAbsolutePath().normalize().resolve(ReadmeTable.PUBLISHED_PAGE))) {
-            new ReadmeTable(pairs, saved).write(checkout);
-        }
-        report.warnings(chosen).forEach(warning -> run.say("warning: " + warning));
-        run.say("report: " + page);
+        String options = jvmOptions.isEmpty() ? "" : ", with `" + String.join(" ", jvmOptions) + "`";
+        return revision + options + " | " + LocalDate.now(ZoneOffset.UTC) + " | " + HostDescription.described();
     }
 
-    private static NamedFlags flags(List<String> arguments, List<String> rows, Path checkout) {
-        List<String> safeRows =
-                rows.stream().filter(row -> !EXPOSED_ROWS.contains(row)).toList();
-        return new NamedFlags(
-                arguments,
-                Map.ofEntries(
-                        Map.entry("--rows", String.join(",", safeRows)),
-                        Map.entry("--seconds", ""),
-                        Map.entry("--continue", "no"),
-                        Map.entry("--prepare", "no"),
-                        Map.entry(
-                                "--report",
-                                checkout.resolve("target/bench/overview.md").toString())));
-    }
-
-    /// Returns the names of all rows, in the order in which they run. The mixed load is the first,
-    /// because it also warms up the clients of the others.
-    static List<String> rows(List<ComparedPair> pairs) {
-        List<String> rows = new ArrayList<>(List.of(MIXED));
-        pairs.forEach(pair -> rows.add(pair.name()));
-        rows.add(RECOVERY);
-        rows.add(RESTART);
-        return rows;
-    }
-
-    /// Downloads and builds the other systems of these rows, so that the run needs no network.
-    ///
-    /// @throws IOException if a system is missing
-    void prepare(List<String> rows) throws IOException {
+    /// Downloads and builds the other systems, and fails if one is missing.
+    void prepare(List<OverviewRow> rows) throws IOException {
         List<String> missing = new ArrayList<>();
-        for (String row : rows) {
-            if (!row.equals(MIXED)) {
-                Attempted<String> version = version(pair(row));
-                say(row + ": " + (version.value() instanceof String found ? found : version.reason()));
-                if (version.value() == null) {
-                    missing.add(row);
-                }
+        for (OverviewRow row : rows) {
+            try {
+                System.out.println(
+                        row.name() + ": " + system(row, row.sides().getFirst()).prepare());
+            } catch (IOException e) {
+                System.out.println(row.name() + ": " + e.getMessage());
+                missing.add(row.name());
             }
         }
         if (!missing.isEmpty()) {
@@ -154,127 +127,46 @@ public final class OverviewRun {
         }
     }
 
-    /// Returns the pair of a row. Rows that are not a pair themselves compare Althing with etcd.
-    private ComparedPair pair(String row) {
-        return pairs.stream()
-                .filter(pair -> pair.name().equals(row))
-                .findFirst()
-                .orElseGet(pairs::getFirst);
+    private MeasuredSystem system(OverviewRow row, String side) {
+        return systems.apply(side.equals(OverviewRow.PEER) ? row.peer() : side);
     }
 
-    private Attempted<String> version(ComparedPair pair) {
-        return versions.computeIfAbsent(
-                pair.name(), _ -> Attempted.of(pair.peer().version()::find));
-    }
-
-    /// Measures the turns of a row that are not finished yet.
-    void measure(String row) throws IOException {
-        ComparedPair pair = pair(row);
-        switch (row) {
-            case MIXED -> mixed();
-            case RECOVERY -> both(row, () -> turns.recovery(true, lengths), () -> turns.recovery(false, lengths));
-            case RESTART -> restart();
-            default -> {
-                both(row, () -> ours(pair), () -> peer(pair));
-                OverviewRow.of(pair, saved)
-                        .ifPresent(done -> say(pair.title() + ": " + RatioChart.ratio(done.coldRatio()) + " cold, "
-                                + RatioChart.ratio(done.warmRatio()) + " warm"));
+    void measure(List<OverviewRow> rows) throws IOException {
+        for (OverviewRow row : rows) {
+            try {
+                for (String side : row.sides()) {
+                    if (!page.isFinished(row.name() + "." + side)) {
+                        measure(row, side);
+                    }
+                }
+            } catch (IOException e) {
+                System.out.println("warning: " + row.name() + " was not measured: " + e.getMessage());
+                page.addFailure(row.name(), String.valueOf(e.getMessage()));
             }
         }
     }
 
-    private void mixed() throws IOException {
-        List<ComparedPair> loads = ComparedPairs.mixed(pairs);
-        turn(SavedTurns.ours(MIXED), ALTHING, () -> {
-            Record figures = turns.mixed(loads, lengths.mixed());
-            loads.forEach(load -> warmClients.add(client(load)));
-            return figures;
-        });
-        MixedComparison.of(pairs, saved).ifPresent(mixed -> say(MIXED + ": " + mixed.summary()));
-    }
-
-    /// Measures etcd first, because its warm rate sets the load of both systems.
-    private void restart() throws IOException {
-        String peer = SavedTurns.peer(RESTART);
-        if (!saved.isFinished(peer)) {
-            Attempted<String> version = version(pair(RESTART));
-            if (version.value() instanceof String system) {
-                turn(peer, system, () -> turns.etcdRestart(lengths));
-            } else {
-                say(RESTART + ": not measured: " + version.reason());
-                saved.saveFailure(peer, version.reason());
-            }
+    private void measure(OverviewRow row, String side) throws IOException {
+        MeasuredSystem system = system(row, side);
+        String version = system.prepare();
+        System.out.println("==> " + row.name() + " on " + version);
+        Benchmark benchmark = Benchmarks.named(row.load());
+        LoadSettings settings = row.settings(side, scale);
+        // Warm up each client's code on a single server. Only Kafka has another client than Althing.
+        String client = side.equals(OverviewRow.PEER) && row.peer().equals("kafka") ? row.peer() : row.load();
+        if (OverviewRow.TRAFFIC.contains(row) && warmClients.add(client)) {
+            turns.run(
+                    system,
+                    benchmark,
+                    LoadSettings.of("--members 1 --warm-up 0").with(SECONDS, 5 * scale));
         }
-        Optional<RestartFigures> etcd = saved.figures(peer, RestartFigures.class);
-        if (etcd.isPresent()) {
-            turn(
-                    SavedTurns.ours(RESTART),
-                    ALTHING,
-                    () -> turns.ourRestart(etcd.get().duePerSecond(), lengths));
+        if (row.equals(OverviewRow.RESTART)) {
+            // Both systems get half of etcd's warm rate.
+            settings = settings.with(RATE, side.equals(OverviewRow.PEER) ? 0 : page.number("restart.peer.due/s"));
         }
-    }
-
-    private void both(String row, Attempted.Step<Record> ours, Attempted.Step<Record> peer) throws IOException {
-        if (saved.isFinished(SavedTurns.ours(row)) && saved.isFinished(SavedTurns.peer(row))) {
-            return;
+        page.add(row.name() + "." + side, version, turns.run(system, benchmark, settings));
+        if (row.equals(OverviewRow.MIXED)) {
+            OverviewRow.TRAFFIC.forEach(part -> warmClients.add(part.load()));
         }
-        Attempted<String> version = version(pair(row));
-        if (version.value() instanceof String system) {
-            turn(SavedTurns.ours(row), ALTHING, ours);
-            turn(SavedTurns.peer(row), system, peer);
-        } else {
-            say(row + ": not measured: " + version.reason());
-            saved.saveFailure(SavedTurns.peer(row), version.reason());
-        }
-    }
-
-    private void turn(String turn, String system, Attempted.Step<Record> measurement) throws IOException {
-        if (saved.isFinished(turn)) {
-            return;
-        }
-        say(turn + ": measuring " + system);
-        Attempted<Record> attempt = Attempted.of(measurement);
-        if (attempt.value() instanceof Record figures) {
-            saved.save(turn, origin, system, figures);
-        } else {
-            say(turn + ": failed: " + attempt.reason());
-            saved.saveFailure(turn, "the turn of " + system + " failed: " + attempt.reason());
-        }
-    }
-
-    private Record ours(ComparedPair pair) throws IOException {
-        // If both sides use the same client, warm it up on the other system. Most others are faster in their first
-        // seconds, and so give the client more work.
-        warmClient(client(pair), pair, pair.peer().kind() == Kind.JVM_WITH_OWN_CLIENT);
-        return turns.ours(pair, pair.servers(), lengths.ours(pair));
-    }
-
-    private Record peer(ComparedPair pair) throws IOException {
-        warmClient(
-                pair.peer().kind() == Kind.JVM_WITH_OWN_CLIENT ? SavedTurns.peer(pair.name()) : client(pair),
-                pair,
-                false);
-        return turns.peer(pair, pair.servers(), lengths.peer(pair));
-    }
-
-    /// Returns a name for the client that Althing gets in this row. Rows of the same protocol share
-    /// it.
-    private static String client(ComparedPair pair) {
-        return pair.ours().protocol().isEmpty() ? pair.name() : pair.ours().protocol();
-    }
-
-    /// Warms up a client's code in this JVM, with a short load on a single server. The figures and
-    /// failures of that load are ignored.
-    private void warmClient(String client, ComparedPair pair, boolean isOnAlthing) {
-        if (warmClients.add(client)) {
-            Attempted.of(() -> isOnAlthing
-                    ? turns.ours(pair, 1, lengths.clientWarmUp())
-                    : turns.peer(pair, 1, lengths.clientWarmUp()));
-        }
-    }
-
-    private void say(String line) {
-        Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
-        out.accept("==> %d:%02d %s".formatted(elapsed.toMinutes(), elapsed.toSecondsPart(), line));
     }
 }

@@ -24,12 +24,15 @@ final class RatioChart {
     private static final String COLD = "#1c7ed6";
     private static final String WARM = "#e8590c";
 
-    private final List<OverviewRow> rows;
+    /// A ratio is not finite if the other system has served nothing.
+    record Bars(String title, double coldRatio, double warmRatio) {}
+
+    private final List<Bars> rows;
     private final int least;
     private final int most;
     private final StringBuilder svg = new StringBuilder();
 
-    private RatioChart(List<OverviewRow> rows) {
+    private RatioChart(List<Bars> rows) {
         this.rows = rows;
         var range = rows.stream()
                 .flatMapToDouble(row -> DoubleStream.of(row.coldRatio(), row.warmRatio()))
@@ -40,12 +43,12 @@ final class RatioChart {
         most = (int) Math.clamp(Math.ceil(range.getMax()), 1, DOUBLINGS_MAX);
     }
 
-    static String svg(List<OverviewRow> rows) {
+    static String svg(List<Bars> rows) {
         return new RatioChart(rows).draw();
     }
 
     /// Formats a ratio for display, such as `1.25 ×`.
-    static String ratio(double value) {
+    private static String ratio(double value) {
         if (!Double.isFinite(value)) {
             return "no ratio";
         }
@@ -77,7 +80,7 @@ final class RatioChart {
         }
         for (int i = 0; i < rows.size(); i++) {
             int middle = TOP + i * ROW_HEIGHT + ROW_HEIGHT / 2;
-            say("<text x='16' y='%d'>%s</text>", middle + 4, rows.get(i).pair().title());
+            say("<text x='16' y='%d'>%s</text>", middle + 4, rows.get(i).title());
             bar(middle - BAR_HEIGHT - 1, COLD, rows.get(i).coldRatio());
             bar(middle + 1, WARM, rows.get(i).warmRatio());
         }

@@ -1,4 +1,4 @@
-/// Compares Althing with each system that it replaces, in one run, and writes one page with one chart.
+/// The published comparison with all replaced systems, and the table in the READMEs.
 @NullMarked
 package io.althing.bench.overview;
 

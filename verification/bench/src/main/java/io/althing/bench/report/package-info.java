@@ -1,4 +1,4 @@
-/// Reports of results: tables for the terminal, pages with plots for the documentation.
+/// The reports that compare systems or builds in tables.
 @NullMarked
 package io.althing.bench.report;
 

@@ -1,5 +1,4 @@
-/// Starts the systems that are compared, connects to their members, and measures the resources that
-/// they use.
+/// The systems that can be measured.
 @NullMarked
 package io.althing.bench.system;
 

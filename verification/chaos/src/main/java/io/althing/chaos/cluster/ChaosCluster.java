@@ -1,6 +1,7 @@
 package io.althing.chaos.cluster;
 
-import io.althing.testkit.FreePorts;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.peer.MemberClient;
 import io.althing.testkit.process.ClusterStart;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;
@@ -15,9 +16,11 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-/// A cluster whose members are processes on this machine. All traffic between the members passes
-/// through a [NetworkProxy].
+/// A [TestCluster] of processes that can have their own disks and clocks. All traffic between the
+/// members passes through a [NetworkProxy].
 public final class ChaosCluster implements AutoCloseable {
     private static final Duration LEADER_LIMIT = Duration.ofSeconds(60);
     private static final Duration SERVE_LIMIT = Duration.ofSeconds(90);
@@ -27,71 +30,57 @@ public final class ChaosCluster implements AutoCloseable {
     private final WallClocks wallClocks;
     private ServerProgram newest;
 
-    /// Creates the disk of a member.
-    public interface Disks {
-        MemberDisk of(int member) throws IOException;
-    }
-
     /// Creates the members, without starting them.
     ///
     /// @param root the folder for the members' logs
+    /// @param hasDisks whether each member gets a [LoopDeviceDisk]
     /// @param electionMillis the members' election timeout
     /// @param more additional flags for all members
     public ChaosCluster(
             Path root,
             int members,
             ServerProgram serverProgram,
-            Disks disks,
+            boolean hasDisks,
             WallClocks wallClocks,
             long electionMillis,
             List<String> more)
             throws IOException {
         this.wallClocks = wallClocks;
         this.newest = serverProgram;
-        List<Integer> ports = FreePorts.take(2 * members);
-        this.network = new NetworkProxy(ports.subList(0, members));
+        TestCluster cluster = TestCluster.ofProcesses(root, members);
+        this.network = new NetworkProxy(
+                IntStream.range(0, members).mapToObj(cluster::peerPort).toList());
+        List<Map<String, String>> environments = new ArrayList<>();
         try {
             for (int i = 0; i < members; i++) {
-                int clientPort = ports.get(members + i);
-                MemberDisk memberDisk = disks.of(i);
-                memberProcesses.add(new MemberProcess(
-                        i,
-                        memberDisk,
-                        new MemberClient(clientPort),
-                        serverProgram,
-                        root.resolve("m" + (i + 1) + ".log"),
-                        flags(i, memberDisk.directory(), clientPort, ports.get(i), electionMillis, more),
-                        wallClocks.environment(i)));
+                var disk =
+                        hasDisks ? new LoopDeviceDisk(root.resolve("m" + i + ".memory"), cluster.directory(i)) : null;
+                memberProcesses.add(new MemberProcess(cluster, i, disk, serverProgram));
+                member(i).addFlags(more);
+                environments.add(wallClocks.environment(i));
             }
         } catch (IOException e) {
             close();
             throw e;
         }
+        cluster.withFlags(i -> flags(i, electionMillis))
+                .withFlags(i -> member(i).flags)
+                .withCommand(i -> member(i).program.command(List.of()).environment(environments.get(i)));
     }
 
-    private List<String> flags(
-            int member, Path data, int clientPort, int hiddenPort, long electionMillis, List<String> more) {
-        List<String> founders = new ArrayList<>();
-        for (int i = 0; i < network.size(); i++) {
-            founders.add("m" + (i + 1) + "=" + network.url(i));
-        }
-        String clients = "http://127.0.0.1:" + clientPort;
-        List<String> flags = new ArrayList<>(List.of(
-                "--name=m" + (member + 1),
-                "--data-dir=" + data,
-                "--listen-client-urls=" + clients,
-                "--advertise-client-urls=" + clients,
-                "--listen-peer-urls=http://127.0.0.1:" + hiddenPort,
+    private List<String> flags(int member, long electionMillis) {
+        String founders = memberProcesses.stream()
+                .map(each -> each.name() + "=" + network.url(each.number))
+                .collect(Collectors.joining(","));
+        return List.of(
+                "--data-dir=" + member(member).directory(),
                 "--initial-advertise-peer-urls=" + network.url(member),
-                "--initial-cluster=" + String.join(",", founders),
-                "--initial-cluster-token=chaos",
+                "--initial-cluster=" + founders,
                 "--election-timeout=" + electionMillis,
                 "--heartbeat-interval=" + Math.max(1, electionMillis / 10),
                 // These values are small, so that snapshots and compactions of the journal happen often.
                 "--snapshot-count=500",
-                "--snapshot-catchup-entries=300"));
-        flags.addAll(more);
-        return flags;
+                "--snapshot-catchup-entries=300");
     }
 
     /// Sets the program that members run after [#upgrade].
@@ -102,7 +91,7 @@ public final class ChaosCluster implements AutoCloseable {
     /// Makes the member run the program that was set with [#upgradeProgram], from its next start
     /// on.
     public void upgrade(MemberProcess memberProcess) {
-        memberProcess.program(newest);
+        memberProcess.program = newest;
     }
 
     public List<MemberProcess> members() {
@@ -130,14 +119,10 @@ public final class ChaosCluster implements AutoCloseable {
         return wallClocks;
     }
 
-    public void start() throws IOException {
+    public void start() {
         ClusterStart start = ClusterStart.ofProcesses();
-        for (MemberProcess memberProcess : memberProcesses) {
-            memberProcess.start();
-        }
-        for (MemberProcess memberProcess : memberProcesses) {
-            awaitServing(memberProcess);
-        }
+        memberProcesses.forEach(MemberProcess::start);
+        memberProcesses.forEach(this::awaitServing);
         start.end();
     }
 
@@ -211,7 +196,9 @@ public final class ChaosCluster implements AutoCloseable {
         memberProcesses.forEach(memberProcess -> {
             memberProcess.killForGood();
             memberProcess.client.close();
-            memberProcess.memberDisk.close();
+            if (memberProcess.disk != null) {
+                memberProcess.disk.close();
+            }
         });
         network.close();
     }

@@ -1,6 +1,5 @@
 package io.althing.chaos.cluster;
 
-import io.althing.testkit.process.FileTrees;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -12,7 +11,7 @@ import java.nio.file.StandardOpenOption;
 /// A member's disk that can lose power, become full, and fail to sync. It is an ext4 file system on
 /// a loop device, whose image file is in a tmpfs of limited size. When the tmpfs is full, writes to
 /// the page cache still succeed, but syncs fail.
-public final class LoopDeviceDisk implements MemberDisk {
+public final class LoopDeviceDisk implements AutoCloseable {
     private static final long IMAGE_BYTES = 512L << 20;
     private static final long MEMORY_BYTES = 560L << 20;
     private static final int FILL_BYTES = 1 << 20;
@@ -62,8 +61,7 @@ public final class LoopDeviceDisk implements MemberDisk {
 
     /// Returns the member's data directory. It is a subfolder, because the root of the file system
     /// contains `lost+found`.
-    @Override
-    public Path directory() {
+    Path directory() {
         return mount.resolve("data");
     }
 
@@ -123,11 +121,6 @@ public final class LoopDeviceDisk implements MemberDisk {
                 throw full;
             }
         }
-    }
-
-    @Override
-    public void erase() throws IOException {
-        FileTrees.delete(directory());
     }
 
     /// Unmounts the disk and deletes its folders. It continues after errors, to leave as little as

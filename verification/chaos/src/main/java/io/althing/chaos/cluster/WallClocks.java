@@ -51,7 +51,7 @@ public final class WallClocks {
     }
 
     private Path file(int member) {
-        return folder.resolve("clock-m" + (member + 1));
+        return folder.resolve("clock-m" + member);
     }
 
     Map<String, String> environment(int member) throws IOException {

@@ -1,15 +1,15 @@
 package io.althing.chaos.fault;
 
 import io.althing.chaos.cluster.ChaosCluster;
-import io.althing.chaos.cluster.LoopDeviceDisk;
 import io.althing.chaos.cluster.MemberProcess;
 import io.althing.chaos.cluster.NetworkConditions;
 import io.althing.chaos.cluster.WallClocks;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -45,11 +45,11 @@ public final class FaultFactory {
         MemberProcess follower = any(followers, random);
         return Optional.ofNullable(
                 switch (plannedFault.kind()) {
-                    case KILL_LEADER -> isLeaderHarmed ? null : new Crash(List.of(leader));
-                    case KILL_FOLLOWER -> new Crash(List.of(follower));
-                    case KILL_MINORITY -> new Crash(minority(random));
-                    case KILL_ALL -> new Crash(chaosCluster.members());
-                    case PAUSE -> new Pause(mostlyLeader);
+                    case KILL_LEADER -> isLeaderHarmed ? null : MachineFaults.crash(List.of(leader));
+                    case KILL_FOLLOWER -> MachineFaults.crash(List.of(follower));
+                    case KILL_MINORITY -> MachineFaults.crash(minority(random));
+                    case KILL_ALL -> MachineFaults.crash(chaosCluster.members());
+                    case PAUSE -> MachineFaults.pause(mostlyLeader);
                     case ISOLATE -> isolate(mostlyLeader, random);
                     case ONE_WAY -> isLeaderHarmed ? null : oneWay(leader);
                     case DEAF -> deaf(mostlyLeader);
@@ -63,14 +63,14 @@ public final class FaultFactory {
                     case FLIP -> everywhere("flip bits", NetworkConditions.flipping(random.nextDouble(0.002, 0.03)));
                     case TEAR ->
                         everywhere("break connections", NetworkConditions.breaking(random.nextDouble(0.002, 0.02)));
-                    case DISK_FULL -> new FullDisk(mostlyLeader, (LoopDeviceDisk) mostlyLeader.memberDisk);
-                    case SYNC_FAILURE -> new SyncFailure(mostlyLeader, (LoopDeviceDisk) mostlyLeader.memberDisk);
-                    case POWER_LOSS -> new PowerLoss(List.of(mostlyLeader));
-                    case POWER_LOSS_ALL -> new PowerLoss(chaosCluster.members());
+                    case DISK_FULL -> MachineFaults.fullDisk(mostlyLeader);
+                    case SYNC_FAILURE -> MachineFaults.syncFailure(mostlyLeader);
+                    case POWER_LOSS -> MachineFaults.powerLoss(List.of(mostlyLeader));
+                    case POWER_LOSS_ALL -> MachineFaults.powerLoss(chaosCluster.members());
                     case CLOCK -> clockJump(leader, follower, random);
-                    case ROLLING_RESTART -> new OrderlyRestart(chaosCluster);
-                    case HANDOVER -> new LeadershipTransferFault(leader, follower);
-                    case REPLACE -> new MemberReplacement(chaosCluster, any);
+                    case ROLLING_RESTART -> OperatorFaults.rollingRestart(chaosCluster);
+                    case HANDOVER -> OperatorFaults.handOver(leader, follower);
+                    case REPLACE -> OperatorFaults.replacement(chaosCluster, any);
                 });
     }
 
@@ -82,9 +82,9 @@ public final class FaultFactory {
         long seconds = random.nextLong(4 * DAY_SECONDS, 10 * DAY_SECONDS) * (turn % 2 == 0 ? -1 : 1);
         WallClocks clocks = chaosCluster.clocks();
         return switch (turn % 3) {
-            case 0 -> new ClockJump("the leader " + leader.name(), List.of(leader), clocks, seconds);
-            case 1 -> new ClockJump("the follower " + follower.name(), List.of(follower), clocks, seconds);
-            default -> new ClockJump("all members", chaosCluster.members(), clocks, seconds);
+            case 0 -> MachineFaults.clockJump("the leader " + leader.name(), List.of(leader), clocks, seconds);
+            case 1 -> MachineFaults.clockJump("the follower " + follower.name(), List.of(follower), clocks, seconds);
+            default -> MachineFaults.clockJump("all members", chaosCluster.members(), clocks, seconds);
         };
     }
 
@@ -101,73 +101,57 @@ public final class FaultFactory {
     }
 
     private Fault isolate(MemberProcess victim, RandomGenerator random) {
-        NetworkConditions networkConditions = random.nextBoolean() ? NetworkConditions.LOST : NetworkConditions.REFUSED;
-        List<NetworkFault.Direction> directions = new ArrayList<>(from(victim));
-        directions.addAll(to(victim));
-        String how = networkConditions.equals(NetworkConditions.LOST) ? "" : ", with broken connections";
-        return new NetworkFault(
-                "cut " + victim.name() + " off" + how,
-                chaosCluster.network(),
-                directions,
-                networkConditions,
-                Set.of(victim.number));
+        boolean isSilent = random.nextBoolean();
+        return links(
+                "cut " + victim.name() + " off" + (isSilent ? "" : ", with broken connections"),
+                List.of(victim),
+                isSilent ? NetworkConditions.LOST : NetworkConditions.REFUSED,
+                (from, to) -> from == victim || to == victim);
     }
 
     private Fault oneWay(MemberProcess leader) {
-        return new NetworkFault(
-                "lose what the leader " + leader.name() + " sends",
-                chaosCluster.network(),
-                from(leader),
-                NetworkConditions.LOST,
-                Set.of(leader.number));
+        String words = "lose what the leader " + leader.name() + " sends";
+        return links(words, List.of(leader), NetworkConditions.LOST, (from, _) -> from == leader);
     }
 
     private Fault deaf(MemberProcess victim) {
-        return new NetworkFault(
-                "lose what " + victim.name() + " is sent",
-                chaosCluster.network(),
-                to(victim),
-                NetworkConditions.LOST,
-                Set.of(victim.number));
+        String words = "lose what " + victim.name() + " is sent";
+        return links(words, List.of(victim), NetworkConditions.LOST, (_, to) -> to == victim);
     }
 
     private Fault bridge(MemberProcess one, MemberProcess other, RandomGenerator random) {
-        NetworkConditions networkConditions = random.nextBoolean() ? NetworkConditions.LOST : NetworkConditions.REFUSED;
-        return between("cut the link", one, other, networkConditions);
+        return between(
+                "cut the link", one, other, random.nextBoolean() ? NetworkConditions.LOST : NetworkConditions.REFUSED);
     }
 
-    private Fault between(String words, MemberProcess one, MemberProcess other, NetworkConditions networkConditions) {
+    private Fault between(String words, MemberProcess one, MemberProcess other, NetworkConditions conditions) {
         // Count the second member as harmed, because it cannot serve without messages from the leader.
-        return new NetworkFault(
+        return links(
                 words + ": " + one.name() + " and " + other.name(),
-                chaosCluster.network(),
-                List.of(
-                        new NetworkFault.Direction(one.number, other.number),
-                        new NetworkFault.Direction(other.number, one.number)),
-                networkConditions,
-                Set.of(other.number));
+                List.of(other),
+                conditions,
+                (from, to) -> List.of(one, other).containsAll(List.of(from, to)));
     }
 
-    private Fault everywhere(String words, NetworkConditions networkConditions) {
-        List<NetworkFault.Direction> directions = new ArrayList<>();
-        chaosCluster.members().forEach(memberProcess -> directions.addAll(from(memberProcess)));
-        return new NetworkFault(
-                words + " between all members", chaosCluster.network(), directions, networkConditions, Set.of());
+    private Fault everywhere(String words, NetworkConditions conditions) {
+        return links(words + " between all members", List.of(), conditions, (_, _) -> true);
     }
 
-    private List<NetworkFault.Direction> from(MemberProcess memberProcess) {
-        return others(memberProcess)
-                .map(other -> new NetworkFault.Direction(memberProcess.number, other))
-                .toList();
-    }
-
-    private List<NetworkFault.Direction> to(MemberProcess memberProcess) {
-        return others(memberProcess)
-                .map(other -> new NetworkFault.Direction(other, memberProcess.number))
-                .toList();
-    }
-
-    private Stream<Integer> others(MemberProcess memberProcess) {
-        return chaosCluster.members().stream().map(each -> each.number).filter(each -> each != memberProcess.number);
+    /// Creates a fault of the network.
+    ///
+    /// @param isAffected selects the directions by their sender and receiver
+    private Fault links(
+            String words,
+            List<MemberProcess> harmed,
+            NetworkConditions conditions,
+            BiPredicate<MemberProcess, MemberProcess> isAffected) {
+        Consumer<NetworkConditions> set = next -> {
+            for (MemberProcess from : chaosCluster.members()) {
+                chaosCluster.members().stream()
+                        .filter(to -> to != from && isAffected.test(from, to))
+                        .forEach(to -> chaosCluster.network().setConditions(from.number, to.number, next));
+            }
+        };
+        return new Fault(words, harmed, () -> set.accept(conditions), () -> set.accept(NetworkConditions.NORMAL));
     }
 }

@@ -1,8 +1,6 @@
 package io.althing.chaos.fault;
 
-import java.util.Arrays;
 import java.util.Locale;
-import java.util.Optional;
 
 /// All kinds of faults.
 public enum FaultKind {
@@ -58,10 +56,6 @@ public enum FaultKind {
     /// Returns the name that is used on the command line.
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
-    public static Optional<FaultKind> of(String word) {
-        return Arrays.stream(values()).filter(kind -> kind.label().equals(word)).findFirst();
     }
 
     /// Returns whether this fault must not overlap with others. That is the case if the cluster

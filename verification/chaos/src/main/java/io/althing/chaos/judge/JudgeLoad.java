@@ -59,7 +59,7 @@ public final class JudgeLoad implements ClientLoad {
         this.root = root;
         this.out = out;
         this.journals = new MergedJournals(chaosCluster.members().stream()
-                .map(member -> member.memberDisk.directory())
+                .map(member -> member.directory())
                 .toList());
         List<String> addresses = new ArrayList<>();
         for (MemberProcess member : chaosCluster.members()) {

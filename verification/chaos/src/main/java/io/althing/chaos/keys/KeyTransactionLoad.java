@@ -1,7 +1,6 @@
 package io.althing.chaos.keys;
 
 import io.althing.chaos.cluster.ChaosCluster;
-import io.althing.chaos.cluster.FolderDisk;
 import io.althing.chaos.cluster.WallClocks;
 import io.althing.chaos.load.AvailabilityProbe;
 import io.althing.chaos.load.ClientHistory;
@@ -19,7 +18,6 @@ import io.althing.feature.keys.simulation.TransactingClient;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +37,6 @@ import org.jspecify.annotations.Nullable;
 /// isolation levels. It uses both ordinary keys and keys that are sharded across two clusters.
 /// Meanwhile clients die between any two requests, key ranges move between the clusters, and the
 /// second cluster is killed too.
-
 public final class KeyTransactionLoad implements ClientLoad {
     private static final int CLIENTS_PER_WORKLOAD = 2;
     private static final long WORK_NANOS = 60_000_000_000L;
@@ -67,14 +64,7 @@ public final class KeyTransactionLoad implements ClientLoad {
             throws IOException {
         Path folder = Files.createDirectories(root.resolve("second-cluster"));
         this.availabilityProbe = availabilityProbe;
-        this.second = new ChaosCluster(
-                folder,
-                1,
-                program,
-                _ -> new FolderDisk(folder.resolve("data")),
-                WallClocks.ofMachine(folder),
-                1_000,
-                List.of());
+        this.second = new ChaosCluster(folder, 1, program, false, WallClocks.ofMachine(folder), 1_000, List.of());
         this.homeEndpoints =
                 home.members().stream().map(member -> member.client.endpoint()).toList();
         this.althing = Althing.connect(homeEndpoints, AlthingOptions.defaults().lazily());
@@ -83,11 +73,7 @@ public final class KeyTransactionLoad implements ClientLoad {
 
     @Override
     public void start() {
-        try {
-            second.start();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        second.start();
         ShardAdmin admin = althing.shards().admin();
         persist("the map is created", () -> {
             admin.addCluster("home", homeEndpoints);
@@ -153,11 +139,7 @@ public final class KeyTransactionLoad implements ClientLoad {
         LockSupport.parkNanos(own.nextLong(MOVE_NANOS));
         if (own.nextInt(MOVES_PER_KILL) == 0) {
             second.member(0).kill();
-            try {
-                second.member(0).start();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            second.member(0).start();
         }
         String target = own.nextBoolean() ? "home" : "second";
         persist(

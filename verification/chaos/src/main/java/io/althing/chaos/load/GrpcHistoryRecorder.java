@@ -89,14 +89,14 @@ final class GrpcHistoryRecorder {
                 .add(keyEvent));
         byRevision.forEach((revision, happened) -> {
             if (revision < memberWatch.next) {
-                throw new AssertionError("m" + (memberWatch.member + 1) + " reports revision " + revision + " twice");
+                throw new AssertionError("m" + memberWatch.member + " reports revision " + revision + " twice");
             }
             memberWatch.next = revision + 1;
             observed++;
             firstToldNanos.putIfAbsent(revision, System.nanoTime());
             List<KeyEvent> known = revision <= since ? null : history.putIfAbsent(revision, List.copyOf(happened));
             if (known != null && !isSame(known, happened)) {
-                throw new AssertionError("revision " + revision + " is " + happened + " on m" + (memberWatch.member + 1)
+                throw new AssertionError("revision " + revision + " is " + happened + " on m" + memberWatch.member
                         + ", on another member it is " + known);
             }
         });

@@ -1,11 +1,11 @@
 package io.althing.chaos.load;
 
-import io.althing.chaos.cluster.MemberClient;
 import io.althing.platform.concurrent.Background;
 import io.althing.simulation.workload.RecordedCall;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.RangeQuery;
+import io.althing.testkit.peer.MemberClient;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.CompactionResponse;
 import io.etcd.jetcd.api.KVGrpc;

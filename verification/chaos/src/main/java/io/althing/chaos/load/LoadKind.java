@@ -1,8 +1,6 @@
 package io.althing.chaos.load;
 
-import java.util.Arrays;
 import java.util.Locale;
-import java.util.Optional;
 
 /// The client loads that a chaos run can use.
 public enum LoadKind {
@@ -34,9 +32,5 @@ public enum LoadKind {
     /// Returns the name that is used on the command line.
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
-    public static Optional<LoadKind> of(String word) {
-        return Arrays.stream(values()).filter(kind -> kind.label().equals(word)).findFirst();
     }
 }

@@ -1,14 +1,11 @@
 package io.althing.chaos.lock;
 
-import io.althing.chaos.cluster.HostTools;
 import io.althing.testkit.process.ChildProgram;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 
 /// Starts and controls one [LockClient] process, and reads its reports.
@@ -24,19 +21,12 @@ final class LockClientProcess {
     /// @param hears receives its reports, on a background thread
     LockClientProcess(LockClient.LaunchArguments launchArguments, Path log, Consumer<LockClientReport> hears)
             throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx64m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--sun-misc-unsafe-memory-access=allow",
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                LockClient.MAIN,
-                LockClient.COMMAND));
-        command.addAll(launchArguments.arguments());
-        this.process = ChildProgram.of(command).errorsTo(log).startPiped();
+        this.process = ChildProgram.smallJvm(LockClient.MAIN)
+                .jvmOptions("-Xmx64m")
+                .arguments(LockClient.COMMAND)
+                .arguments(launchArguments.arguments())
+                .errorsTo(log)
+                .startPiped();
         this.reader =
                 Thread.ofPlatform().daemon().name("reports-" + process.pid()).start(() -> read(hears));
     }
@@ -90,12 +80,12 @@ final class LockClientProcess {
 
     /// Pauses the process with SIGSTOP.
     void pause() throws IOException {
-        HostTools.run("kill", "-STOP", Long.toString(process.pid()));
+        ChildProgram.signal(process.pid(), "STOP");
     }
 
     /// Resumes the process with SIGCONT.
     void resume() throws IOException {
-        HostTools.run("kill", "-CONT", Long.toString(process.pid()));
+        ChildProgram.signal(process.pid(), "CONT");
     }
 
     /// Kills the process with SIGKILL, and waits until all its reports have been read.

@@ -12,7 +12,6 @@ import io.althing.client.coordination.LockState;
 import io.althing.client.coordination.Locks;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -122,15 +121,11 @@ public final class LockLoad implements ClientLoad {
     }
 
     private LockEvents read(MemberProcess witness) {
-        try {
-            witness.stop();
-            LockEvents lockEvents = LockEvents.read(witness.memberDisk.directory(), readUpTo);
-            witness.start();
-            chaosCluster.awaitServing(witness);
-            return lockEvents;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        witness.stop();
+        LockEvents lockEvents = LockEvents.read(witness.directory(), readUpTo);
+        witness.start();
+        chaosCluster.awaitServing(witness);
+        return lockEvents;
     }
 
     @Override

@@ -113,7 +113,7 @@ final class TimelineChart {
     private void leaders() {
         List<RunTimeline.LeaderPeriod> leaderPeriods = chaosResult.timeline().leaderPeriods();
         for (int member = 0; member < chaosResult.members(); member++) {
-            say("<text x='2' y='%d'>m%d leads</text>", LEADERS_TOP + member * LANE + 11, member + 1);
+            say("<text x='2' y='%d'>m%d leads</text>", LEADERS_TOP + member * LANE + 11, member);
         }
         for (int i = 0; i < leaderPeriods.size(); i++) {
             RunTimeline.LeaderPeriod leaderPeriod = leaderPeriods.get(i);

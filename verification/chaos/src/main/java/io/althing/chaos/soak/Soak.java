@@ -1,11 +1,12 @@
 package io.althing.chaos.soak;
 
-import io.althing.chaos.cluster.MemberClient;
 import io.althing.chaos.soak.Samples.Sample;
 import io.althing.testkit.RestartingCluster;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.peer.MemberClient;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.FileTrees;
+import io.althing.testkit.process.Polling;
 import io.althing.testkit.soak.SoakClient;
 import io.althing.testkit.soak.SoakSession;
 import io.grpc.StatusRuntimeException;
@@ -183,8 +184,7 @@ public final class Soak implements AutoCloseable {
         double seconds = 0;
         for (int number = 1; seconds < duration.toSeconds(); number++) {
             // After a stall, the next sample still covers a useful period.
-            SoakSession.pauseUntil(
-                    Math.max(beganNanos + number * intervalNanos, System.nanoTime() + intervalNanos / 2));
+            Polling.pauseUntil(Math.max(beganNanos + number * intervalNanos, System.nanoTime() + intervalNanos / 2));
             requireProcesses();
             double previous = seconds;
             seconds = (System.nanoTime() - beganNanos) / 1e9;
@@ -228,7 +228,7 @@ public final class Soak implements AutoCloseable {
             // Every second pause hits the leader.
             int paused = (leader + number / 2 % 2) % MEMBERS;
             cluster.pause(paused);
-            SoakSession.pauseUntil(System.nanoTime() + PAUSE.toNanos());
+            Polling.pauseUntil(System.nanoTime() + PAUSE.toNanos());
             cluster.resume(paused);
             return;
         }

@@ -3,6 +3,7 @@ package io.althing.chaos.standby;
 import io.althing.client.error.UnavailableException;
 import io.althing.client.kv.Get;
 import io.althing.client.standby.Standbys;
+import io.althing.testkit.load.LoadDriver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -37,7 +37,6 @@ final class LagMeasurement {
     private final ConcurrentSkipListMap<Long, Long> acknowledged = new ConcurrentSkipListMap<>();
 
     private final AtomicLong writes = new AtomicLong();
-    private volatile boolean isOver;
 
     LagMeasurement(Site primary, Site standby, Consumer<String> out) {
         this.primary = primary;
@@ -48,8 +47,11 @@ final class LagMeasurement {
     /// Returns whether the load was reached, and the lag and the promotion met their targets.
     boolean run() {
         visibleRevision();
-        Thread.ofPlatform().daemon().start(this::write);
-        sample(WARM_UP);
+        // The warm-up has its own load, so that its backlog does not raise the measured rate.
+        try (var _ = startWrites()) {
+            sample(WARM_UP);
+        }
+        LoadDriver load = startWrites();
         long writesBefore = writes.get();
         List<Long> lags = sample(MEASURED);
         long rate = (writes.get() - writesBefore) / MEASURED.toSeconds();
@@ -63,7 +65,7 @@ final class LagMeasurement {
                 lags.getLast()));
 
         primary.killAll();
-        isOver = true;
+        load.close();
         long beganNanos = System.nanoTime();
         Standbys standbys = standby.client().standbys();
         standbys.promote(standbys.status().await().lockWait(), false).await();
@@ -84,23 +86,18 @@ final class LagMeasurement {
         return (System.nanoTime() - beganNanos) / 1_000_000;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // A failed write only lowers the reported rate.
-    private void write() {
-        var inFlight = new Semaphore(IN_FLIGHT_MAX);
-        long dueNanos = System.nanoTime();
-        for (long i = 0; !isOver; i++) {
-            // After a stall, catch up with at most a second of writes.
-            dueNanos = Math.max(dueNanos + 1_000_000_000L / WRITES_PER_SECOND, System.nanoTime() - 1_000_000_000L);
-            LockSupport.parkNanos(dueNanos - System.nanoTime());
-            inFlight.acquireUninterruptibly();
-            primary.client().kv().put("load/" + i % KEYS, VALUE).future().whenComplete((written, failure) -> {
-                inFlight.release();
-                if (failure == null) {
+    /// A failed write only lowers the reported rate.
+    private LoadDriver startWrites() {
+        var sent = new AtomicLong();
+        LoadDriver.Request put = _ -> primary.client()
+                .kv()
+                .put("load/" + sent.getAndIncrement() % KEYS, VALUE)
+                .future()
+                .thenAccept(written -> {
                     writes.incrementAndGet();
                     acknowledged.put(written.revision(), System.nanoTime());
-                }
-            });
-        }
+                });
+        return new LoadDriver(IN_FLIGHT_MAX, WRITES_PER_SECOND, put, (_, _) -> {});
     }
 
     /// Returns the sorted samples in milliseconds. Each is the age of the oldest acknowledged write

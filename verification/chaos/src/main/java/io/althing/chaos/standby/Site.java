@@ -1,5 +1,6 @@
 package io.althing.chaos.standby;
 
+import io.althing.chaos.cluster.SiteLink;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
 import io.althing.client.error.AlthingException;

@@ -4,6 +4,7 @@ import io.althing.client.error.AlthingException;
 import io.althing.client.standby.Standbys;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.ToolFlags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,11 +50,9 @@ public final class StandbyChaos {
     public static boolean run(List<String> arguments, Consumer<String> out) throws IOException {
         var rest = new ArrayList<>(arguments);
         boolean isMeasurement = rest.remove("--measure");
-        int members = number(rest, "--members", "[13]", 3);
-        int rounds = number(rest, "--rounds", "[1-9][0-9]{0,3}", 6);
-        if (!rest.isEmpty()) {
-            throw new IllegalArgumentException("standby does not know " + rest.getFirst());
-        }
+        var flags = new ToolFlags(rest, "--members --rounds");
+        int members = ToolFlags.named(flags.text("--members").orElse("3"), "size", List.of(1, 3), String::valueOf);
+        int rounds = (int) flags.number("--rounds", 1, 9_999, 6);
         Path root = Files.createTempDirectory("althing-standby");
         out.accept("data and logs are in " + root + ", and are deleted if all checks pass");
         boolean isGood;
@@ -75,18 +74,6 @@ public final class StandbyChaos {
             FileTrees.delete(root);
         }
         return isGood;
-    }
-
-    private static int number(List<String> rest, String flag, String pattern, int otherwise) {
-        int at = rest.indexOf(flag);
-        if (at < 0) {
-            return otherwise;
-        }
-        if (at + 1 == rest.size() || !rest.get(at + 1).matches(pattern)) {
-            throw new IllegalArgumentException(flag + " has no valid value");
-        }
-        rest.remove(at);
-        return Integer.parseInt(rest.remove(at));
     }
 
     private boolean run(Site first, Site second, int rounds) {

@@ -3,6 +3,7 @@ package io.althing.chaos.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.althing.chaos.ChaosOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,8 +80,10 @@ class RandomFaultPlanTest {
     @Test
     void kindsAreNamedOnTheCommandLine() {
         for (FaultKind kind : FaultKind.values()) {
-            assertThat(FaultKind.of(kind.label())).contains(kind);
+            assertThat(ChaosOptions.parse(List.of("--faults", kind.label())).kinds())
+                    .containsExactly(kind);
         }
-        assertThat(FaultKind.of("meteor")).isEmpty();
+        assertThatThrownBy(() -> ChaosOptions.parse(List.of("--faults", "meteor")))
+                .hasMessageContaining("unknown fault");
     }
 }

@@ -7,28 +7,21 @@ import io.althing.client.error.CompactedException;
 import io.althing.client.kv.Bytes;
 import io.althing.client.kv.Get;
 import io.althing.client.kv.Keys;
-import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
-import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.peer.KeyValueServers;
+import io.althing.testkit.peer.PeerServers;
 import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;
-import io.althing.testkit.process.RunningProgram;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
 /// A cluster of etcd, ZooKeeper or Consul as processes. etcd and Consul run with authentication, so
 /// that a switch can make them read-only for the application's user.
@@ -51,26 +44,20 @@ public final class OldSystem implements AutoCloseable {
 
     private final Kind kind;
     private final int size;
-    private final List<Integer> ports;
-    private final List<ChildProgram> programs = new ArrayList<>();
-    private final List<RunningProgram> running = new ArrayList<>();
+    private final KeyValueServers launcher;
+    private PeerServers servers;
 
-    private OldSystem(Kind kind, int size) throws IOException {
+    private OldSystem(Kind kind, int size, Path folder) throws IOException {
         this.kind = kind;
         this.size = size;
-        this.ports = FreePorts.take(3 * size);
+        this.launcher = new KeyValueServers(size);
+        this.servers = launch(folder.resolve(kind.label()));
     }
 
     /// Starts the members, and returns when they serve.
     public static OldSystem start(Kind kind, int size, Path folder) throws IOException {
-        var system = new OldSystem(kind, size);
+        var system = new OldSystem(kind, size, folder);
         try {
-            for (int i = 0; i < size; i++) {
-                Path own = Files.createDirectories(folder.resolve(kind.label() + i));
-                system.programs.add(system.program(i, own).logTo(folder.resolve(kind.label() + i + ".log")));
-                system.running.add(system.programs.get(i).start());
-            }
-            Polling.await(kind.label() + " has a leader", () -> system.leader() >= 0);
             system.secure();
             return system;
         } catch (IOException | RuntimeException e) {
@@ -83,82 +70,23 @@ public final class OldSystem implements AutoCloseable {
         return kind;
     }
 
-    private String address(int member, int use) {
-        return "127.0.0.1:" + ports.get(use * size + member);
-    }
-
     private List<String> addresses() {
-        return IntStream.range(0, size).mapToObj(i -> address(i, 0)).toList();
+        return servers.endpoints();
     }
 
-    private String joined(IntFunction<String> part, String separator) {
-        return IntStream.range(0, size).mapToObj(part).collect(Collectors.joining(separator));
-    }
-
-    private ChildProgram program(int i, Path own) throws IOException {
+    private PeerServers launch(Path folder) throws IOException {
+        // With Consul's shortest timeouts, a busy machine causes elections.
+        int multiplier = size == 1 ? 1 : 3;
         return switch (kind) {
-            case ETCD ->
-                ChildProgram.of(
-                        ForeignPrograms.find("etcd"),
-                        "--name=m" + i,
-                        "--data-dir=" + own,
-                        "--bcrypt-cost=4",
-                        "--listen-client-urls=http://" + address(i, 0),
-                        "--advertise-client-urls=http://" + address(i, 0),
-                        "--listen-peer-urls=http://" + address(i, 1),
-                        "--initial-advertise-peer-urls=http://" + address(i, 1),
-                        "--initial-cluster=" + joined(each -> "m" + each + "=http://" + address(each, 1), ","));
-            case ZOOKEEPER -> {
-                Files.writeString(own.resolve("myid"), Integer.toString(i + 1));
-                String servers = size == 1
-                        ? ""
-                        : joined(
-                                each -> "server." + (each + 1) + "=" + address(each, 1) + ":"
-                                        + ports.get(2 * size + each),
-                                "\n");
-                Path file = Files.writeString(own.resolve("zoo.cfg"), """
-                        tickTime=2000
-                        initLimit=60
-                        syncLimit=10
-                        admin.enableServer=false
-                        dataDir=%s
-                        clientPortAddress=127.0.0.1
-                        clientPort=%d
-                        %s
-                        """.formatted(own, ports.get(i), servers));
-                ChildProgram server = ChildProgram.java(QuorumPeerMain.class, file.toString());
-                yield (size == 1 ? server.shortLived() : server).jvmOptions("-Xmx2g");
-            }
+            case ETCD -> launcher.etcd(folder, ForeignPrograms.find("etcd"), "--bcrypt-cost=4");
+            case ZOOKEEPER -> launcher.zooKeeper(folder, "-Xmx2g", "-XX:TieredStopAtLevel=" + (size == 1 ? 1 : 4));
             case CONSUL ->
-                ChildProgram.of(
-                        ForeignPrograms.find("consul"),
-                        "agent",
-                        "-server",
-                        "-node=m" + i,
-                        "-data-dir=" + own,
-                        "-bind=127.0.0.1",
-                        "-log-level=warn",
-                        "-hcl",
-                        """
-                    bootstrap_expect = %d
-                    retry_join = ["%s"]
-                    retry_interval = "1s"
-                    disable_update_check = true
-                    ports { http = %d, server = %d, serf_lan = %d, serf_wan = -1, dns = -1 }
+                launcher.consul(folder, ForeignPrograms.find("consul"), """
                     performance { raft_multiplier = %d }
                     raft_snapshot_threshold = 500000
                     limits { http_max_conns_per_client = 20000 }
                     acl { enabled = true, default_policy = "deny", tokens { master = "%s", agent = "%s" } }
-                    """.formatted(
-                                        size,
-                                        address(0, 2),
-                                        ports.get(i),
-                                        ports.get(size + i),
-                                        ports.get(2 * size + i),
-                                        // With the shortest timeouts, a busy machine causes elections.
-                                        size == 1 ? 1 : 3,
-                                        SECRET,
-                                        SECRET));
+                    """.formatted(multiplier, SECRET, SECRET));
         };
     }
 
@@ -205,75 +133,55 @@ public final class OldSystem implements AutoCloseable {
     }
 
     private int leader() {
-        return IntStream.range(0, size)
-                .filter(i -> succeeds(() -> leads(i)))
-                .findFirst()
-                .orElse(-1);
+        return IntStream.range(0, size).filter(this::leads).findFirst().orElse(-1);
     }
 
-    private boolean leads(int member) throws IOException {
+    private boolean leads(int member) {
         return Stream.of(
-                        "\netcd_server_is_leader 1", "Mode: leader", "Mode: standalone", '"' + address(member, 1) + '"')
+                        "\netcd_server_is_leader 1",
+                        "Mode: leader",
+                        "Mode: standalone",
+                        '"' + launcher.peerAddress(member) + '"')
                 .anyMatch(status(member)::contains);
     }
 
-    private String status(int member) throws IOException {
-        return send(
-                member,
+    private String status(int member) {
+        return KeyValueServers.send(
+                servers.port(member),
                 switch (kind) {
-                    case ETCD -> "GET /metrics HTTP/1.0\r\n\r\n";
-                    case ZOOKEEPER -> "srvr";
-                    case CONSUL -> "GET /v1/status/leader HTTP/1.0\r\n\r\n";
+                    case ETCD -> KeyValueServers.ETCD_STATUS;
+                    case ZOOKEEPER -> KeyValueServers.ZOOKEEPER_STATUS;
+                    case CONSUL -> KeyValueServers.CONSUL_STATUS;
                 });
     }
 
     /// Consul removes a killed server from its voters, and adds it again when it has caught up.
-    private boolean hasAllVoters() throws IOException {
+    private boolean hasAllVoters() {
         String request = "GET /v1/operator/raft/configuration HTTP/1.0\r\nX-Consul-Token: " + SECRET + "\r\n\r\n";
-        return kind != Kind.CONSUL || send(0, request).split("\"Voter\": ?true", -1).length > size;
-    }
-
-    private String send(int member, String request) throws IOException {
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), ports.get(member))) {
-            socket.setSoTimeout(5_000);
-            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        }
+        return kind != Kind.CONSUL
+                || KeyValueServers.send(servers.port(0), request).split("\"Voter\": ?true", -1).length > size;
     }
 
     /// Waits until each member knows a leader.
     public void awaitMembers() {
-        for (int member : IntStream.range(0, size).toArray()) {
-            Polling.await(
-                    "a member of " + kind.label() + " serves again",
-                    Duration.ofMinutes(5),
-                    () -> succeeds(() -> Stream.of("\netcd_server_has_leader 1", "Mode: ", "\"127.0.0.1:")
-                            .anyMatch(status(member)::contains)));
-        }
+        servers.awaitServing();
     }
 
     /// Kills the leader, and starts it again when the others have elected a new one.
     public void killLeader() throws IOException {
-        Polling.await("all members vote", Duration.ofMinutes(10), () -> succeeds(this::hasAllVoters));
+        Polling.await("all members vote", Duration.ofMinutes(10), this::hasAllVoters);
         Polling.await(kind.label() + " has a leader", () -> leader() >= 0);
         int leader = Math.max(0, leader());
-        ChildProgram.kill(running.get(leader).process());
+        servers.kill(leader);
         Polling.await(kind.label() + " has a new leader", () -> size == 1 || leader() >= 0);
-        running.set(leader, programs.get(leader).start());
+        servers.restart(leader);
         Polling.await(kind.label() + " has a leader", () -> leader() >= 0);
     }
 
     /// Kills all members, and starts them again without their data, as after the loss of the disks.
     public void comeBackEmpty(Path folder) throws IOException {
         close();
-        for (int i = 0; i < size; i++) {
-            running.set(
-                    i,
-                    program(i, Files.createTempDirectory(folder, "empty"))
-                            .logTo(folder.resolve("empty" + i + ".log"))
-                            .start());
-        }
-        Polling.await(kind.label() + " has a leader", () -> leader() >= 0);
+        servers = launch(Files.createTempDirectory(folder, "empty"));
         secure();
     }
 
@@ -339,6 +247,6 @@ public final class OldSystem implements AutoCloseable {
 
     @Override
     public void close() {
-        running.forEach(each -> ChildProgram.kill(each.process()));
+        servers.close();
     }
 }

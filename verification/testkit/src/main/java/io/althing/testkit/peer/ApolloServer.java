@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-/// Starts Apollo's services from the jars in `APOLLO_JAR` and `APOLLO_ADMIN_JAR`.
 
+/// Starts Apollo's services from the jars in `APOLLO_JAR` and `APOLLO_ADMIN_JAR`.
 public final class ApolloServer {
     private ApolloServer() {}
 

@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-/// The jars of a server that Maven has downloaded.
 
+/// The jars of a server that Maven has downloaded.
 public record MavenClassPath(String version, String entries) {
     private static final Map<String, MavenClassPath> RESOLVED = new HashMap<>();
 

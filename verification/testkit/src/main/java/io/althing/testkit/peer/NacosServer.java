@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+
 /// Starts the release of Nacos in `NACOS_HOME`, standalone and without its console. Its port for
 /// Raft is open on all interfaces, because Nacos has no setting for that address.
-
 public final class NacosServer {
     private static final String JAR = "target/nacos-server.jar";
 

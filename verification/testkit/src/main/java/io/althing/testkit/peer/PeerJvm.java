@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.jar.JarFile;
-/// Builds the commands for servers that run in a JVM.
 
+/// Builds the commands for servers that run in a JVM.
 public final class PeerJvm {
     private PeerJvm() {}
 

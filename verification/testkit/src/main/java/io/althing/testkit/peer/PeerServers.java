@@ -16,8 +16,8 @@ import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-/// The running servers of another system. Closing this object kills them. Not thread-safe.
 
+/// The running servers of another system. Closing this object kills them. Not thread-safe.
 public final class PeerServers implements ServerProcesses {
     private static final Duration START_LIMIT = Duration.ofMinutes(10);
     private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+\\.\\d+");

@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+
 /// Starts RocketMQ. Server 0 is the name server, and server 1 is the broker.
 ///
 /// @param release the jars, such as `MavenClassPath.of("rocketmq")`
 /// @param brokerSettings lines for `broker.conf`, which override the defaults
-
 public record RocketMqServers(MavenClassPath release, String brokerSettings, List<String> jvmOptions) {
     /// The JVM options from RocketMQ's start scripts that are needed on JDK 25.
     private static final List<String> OPENS = List.of(

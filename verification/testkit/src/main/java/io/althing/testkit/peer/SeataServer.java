@@ -5,9 +5,9 @@ import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+
 /// Starts Seata's coordinator, with a file store that is synced before each response. Its port for
 /// clients is open on all interfaces, because Seata has no setting for that address.
-
 public final class SeataServer {
     private SeataServer() {}
 

@@ -88,6 +88,13 @@ public final class ChildProgram {
                 .arguments(arguments);
     }
 
+    /// Works like [#java], for a client of the SDK that should use little memory and CPU time.
+    public static ChildProgram smallJvm(String mainClass) {
+        return jdk("java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
+                .arguments("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED")
+                .arguments("-cp", System.getProperty("java.class.path"), mainClass);
+    }
+
     /// Appends arguments.
     public ChildProgram arguments(String... more) {
         return arguments(List.of(more));

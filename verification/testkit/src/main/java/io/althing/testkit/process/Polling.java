@@ -17,6 +17,14 @@ public final class Polling {
 
     private Polling() {}
 
+    /// Blocks until [System#nanoTime] has reached a value. This is for loads that keep a schedule.
+    /// A test waits for a condition instead.
+    public static void pauseUntil(long nanos) {
+        while (nanos - System.nanoTime() > 0) {
+            LockSupport.parkNanos(nanos - System.nanoTime());
+        }
+    }
+
     /// Waits until the condition is true. `what` describes the condition in the failure message.
     ///
     /// @throws AssertionError if the condition stays false for 60 s

@@ -114,9 +114,14 @@ public final class ServerProgram {
     /// Returns a program that runs the server with these arguments and a small heap. Standard error
     /// is merged into its output.
     public ChildProgram command(List<String> arguments) throws IOException {
-        return ChildProgram.of(javaCommand(List.of("-Xmx256m")))
-                .arguments(arguments)
-                .environment("MALLOC_ARENA_MAX", "2");
+        return asLaunched(List.of("-Xmx256m")).arguments(arguments);
+    }
+
+    /// Returns the server with the settings of the launcher and these JVM options, without
+    /// arguments.
+    public ChildProgram asLaunched(List<String> jvmOptions) throws IOException {
+        return ChildProgram.of(javaCommand(jvmOptions))
+                .environment("MALLOC_ARENA_MAX", System.getenv().getOrDefault("MALLOC_ARENA_MAX", "2"));
     }
 
     /// Returns whether the ahead-of-time cache exists and is not older than any jar. A stale cache

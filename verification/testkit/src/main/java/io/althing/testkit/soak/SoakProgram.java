@@ -1,5 +1,6 @@
 package io.althing.testkit.soak;
 
+import io.althing.testkit.process.Polling;
 import java.time.Duration;
 import org.opentest4j.TestAbortedException;
 
@@ -34,7 +35,7 @@ public final class SoakProgram {
                 return;
             } catch (Exception | AssertionError | LinkageError e) {
                 session.record("failed", e);
-                SoakSession.pauseUntil(System.nanoTime() + PAUSE.toNanos());
+                Polling.pauseUntil(System.nanoTime() + PAUSE.toNanos());
             }
         }
     }

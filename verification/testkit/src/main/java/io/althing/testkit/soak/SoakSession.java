@@ -4,6 +4,7 @@ import io.althing.client.Althing;
 import io.althing.client.config.ConfigAdmin;
 import io.althing.client.config.ConfigName;
 import io.althing.client.config.ConfigSettings;
+import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -17,7 +18,6 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /// Paces the requests of one [SoakClient] from its connect to its disconnect, and records their
@@ -123,7 +123,7 @@ public final class SoakSession {
             } catch (Exception | AssertionError e) {
                 record("failed", e);
             }
-            pauseUntil(beganNanos + period.toNanos());
+            Polling.pauseUntil(beganNanos + period.toNanos());
         }
     }
 
@@ -144,13 +144,6 @@ public final class SoakSession {
             } else if (isWanted.test(event)) {
                 return;
             }
-        }
-    }
-
-    /// Blocks until [System#nanoTime] has reached the given value.
-    public static void pauseUntil(long nanos) {
-        while (nanos - System.nanoTime() > 0) {
-            LockSupport.parkNanos(nanos - System.nanoTime());
         }
     }
 

@@ -5,7 +5,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -35,23 +34,13 @@ final class ChildProcess {
         if (isClosed) {
             return;
         }
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-Dslf4j.internal.verbosity=ERROR",
+        Process started = ChildProgram.smallJvm("io.althing.example.transfer.Main")
+                .jvmOptions("-Xmx128m", "-Dslf4j.internal.verbosity=ERROR")
                 // Without this option, the body of a response waits until TCP has acknowledged the headers.
-                "-Dsun.net.httpserver.nodelay=true",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.althing.example.transfer.Main"));
-        command.addAll(arguments.get());
-        Process started = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                .start();
+                .jvmOptions("-Dsun.net.httpserver.nodelay=true")
+                .arguments(arguments.get())
+                .errorsTo(log)
+                .startPiped();
         process = started;
         Thread.ofVirtual().start(() -> read(started));
     }

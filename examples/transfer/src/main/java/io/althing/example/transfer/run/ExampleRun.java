@@ -1,9 +1,5 @@
 package io.althing.example.transfer.run;
 
-import io.althing.chaos.cluster.ChaosCluster;
-import io.althing.chaos.cluster.FolderDisk;
-import io.althing.chaos.cluster.MemberProcess;
-import io.althing.chaos.cluster.WallClocks;
 import io.althing.client.Althing;
 import io.althing.client.transaction.TransactionSummary;
 import io.althing.example.transfer.business.Scenario;
@@ -11,6 +7,8 @@ import io.althing.example.transfer.business.Service;
 import io.althing.example.transfer.process.EffectLog.Effects;
 import io.althing.example.transfer.process.EffectLog.Part;
 import io.althing.example.transfer.process.ServiceProcess;
+import io.althing.testkit.MemberPages;
+import io.althing.testkit.TestCluster;
 import io.althing.testkit.database.DatabaseKind;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.Polling;
@@ -26,7 +24,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -44,7 +41,7 @@ public final class ExampleRun implements AutoCloseable {
             List.of(DatabaseKind.POSTGRESQL, DatabaseKind.POSTGRESQL, DatabaseKind.MARIADB);
 
     private static final int MEMBERS = 3;
-    private static final long ELECTION_MILLIS = 1_000;
+
     private static final Duration PROGRESS = Duration.ofSeconds(5);
     private static final Duration STALL_LIMIT = Duration.ofMinutes(3);
     private static final Duration END_LIMIT = Duration.ofMinutes(2);
@@ -54,7 +51,7 @@ public final class ExampleRun implements AutoCloseable {
     private final Scenario scenario;
     private final Consumer<String> out;
     private final Path folder;
-    private final ChaosCluster cluster;
+    private final TestCluster cluster;
     private final Map<Integer, ServiceHost> services = new ConcurrentSkipListMap<>();
     private final Progress progress;
     private final ChildProcess application;
@@ -72,14 +69,10 @@ public final class ExampleRun implements AutoCloseable {
         this.out = out;
         this.folder = Files.createTempDirectory("althing-example");
         this.progress = new Progress(options.transactions());
-        this.cluster = new ChaosCluster(
-                folder,
-                MEMBERS,
-                serverProgram,
-                member -> new FolderDisk(folder.resolve("m" + (member + 1))),
-                WallClocks.ofMachine(folder),
-                ELECTION_MILLIS,
-                List.of("--participant-networks=127.0.0.0/8"));
+        this.cluster = TestCluster.ofProcesses(folder, MEMBERS, "--participant-networks=127.0.0.0/8")
+                // Frequent snapshots let killed members catch up from a snapshot too.
+                .withFlags("--snapshot-count=500", "--snapshot-catchup-entries=300")
+                .withCommand(_ -> serverProgram.command(List.of()));
         this.application =
                 new ChildProcess(folder.resolve("application.log"), this::applicationArguments, progress::finished);
     }
@@ -88,16 +81,10 @@ public final class ExampleRun implements AutoCloseable {
         return List.of(
                 "begin",
                 options.scenario(),
-                String.join(",", endpoints()),
+                String.join(",", cluster.urls()),
                 services.values().stream().map(ServiceHost::url).collect(Collectors.joining(",")),
                 Integer.toString(progress.firstMissing()),
                 Integer.toString(options.transactions()));
-    }
-
-    private List<String> endpoints() {
-        return cluster.members().stream()
-                .map(member -> member.client.endpoint())
-                .toList();
     }
 
     /// Runs the example. Returns whether all balances match, no transaction is open, and each
@@ -149,10 +136,7 @@ public final class ExampleRun implements AutoCloseable {
         List<Service> all = scenario.services();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> started = new ArrayList<>();
-            started.add(threads.submit((Callable<Boolean>) () -> {
-                cluster.start();
-                return true;
-            }));
+            started.add(threads.submit(cluster::startAll));
             for (int i = 0; i < all.size(); i++) {
                 int number = i;
                 started.add(threads.submit(() -> services.put(
@@ -170,8 +154,13 @@ public final class ExampleRun implements AutoCloseable {
 
     private List<Kills.Victim> victims() {
         List<Kills.Victim> victims = new ArrayList<>();
-        for (MemberProcess member : cluster.members()) {
-            victims.add(new Kills.Victim("members", member::kill, member::start, member.client::isHealthy));
+        for (int i = 0; i < MEMBERS; i++) {
+            int member = i;
+            victims.add(new Kills.Victim(
+                    "members",
+                    () -> cluster.kill(member),
+                    () -> cluster.restart(member),
+                    () -> MemberPages.isHealthy(cluster.url(member))));
         }
         for (ServiceHost service : services.values()) {
             victims.add(
@@ -203,7 +192,7 @@ public final class ExampleRun implements AutoCloseable {
 
     private boolean check() throws SQLException {
         List<TransactionSummary> transactions;
-        try (Althing althing = Althing.connect(endpoints().toArray(String[]::new))) {
+        try (Althing althing = cluster.connect()) {
             Polling.await(
                     "all transactions are over",
                     END_LIMIT,

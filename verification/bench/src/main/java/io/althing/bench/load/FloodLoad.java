@@ -1,0 +1,181 @@
+package io.althing.bench.load;
+
+import static io.althing.bench.harness.LoadSetting.MEMBERS;
+import static io.althing.bench.harness.LoadSetting.OUTSTANDING;
+import static io.althing.bench.harness.LoadSetting.SECONDS;
+import static io.althing.bench.harness.LoadSetting.VALUE_BYTES;
+import static io.althing.bench.harness.LoadSetting.WARM_UP;
+
+import io.althing.bench.client.BlockingClients;
+import io.althing.bench.client.GrpcClients;
+import io.althing.bench.harness.LoadMeter;
+import io.althing.bench.harness.LoadWindow;
+import io.althing.bench.harness.Turn;
+import io.althing.client.Althing;
+import io.althing.client.admin.Access;
+import io.althing.client.admin.Permission;
+import io.althing.client.kv.Keys;
+import io.althing.client.messaging.NewMessage;
+import io.althing.client.messaging.TopicSettings;
+import io.althing.testkit.load.LoadDriver.Request;
+import io.althing.testkit.redis.RespClient;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Measures how much one user's floods delay another user's lock, and how two users share the
+/// cluster. `--outstanding` is the size of the floods of small requests.
+final class FloodLoad {
+    private static final String TOPIC = "flood";
+    private static final String PASSWORD = "bench";
+
+    /// This script takes more than half of the allowed steps.
+    private static final String SCRIPT = "for i = 1, 550000 do end return redis.call('incr', KEYS[1])";
+
+    private static final double WARM_UP_STEP_SECONDS = 4;
+
+    private record Flow(Request request, int clients, double perSecond) {}
+
+    private final Turn turn;
+
+    FloodLoad(Turn turn) {
+        this.turn = turn;
+    }
+
+    void run() throws IOException {
+        createUsers();
+        int last = turn.count(MEMBERS) - 1;
+        Althing locker = connect(0, "locker");
+        // gRPC assigns network threads in turn, so the next client never shares the thread of the lock.
+        List<Althing> heavy = IntStream.rangeClosed(0, last)
+                .mapToObj(i -> connect(last - i, "heavy"))
+                .toList();
+        List<Althing> atOneMember = heavy.subList(0, 1);
+        var lock = new Flow(_ -> LockTraffic.sdk(locker, "lock"), 1, 0);
+        Map<String, Flow> floods = new LinkedHashMap<>();
+        floods.put("1 KiB", messages(atOneMember, 1 << 10, 1));
+        floods.put("64 KiB", messages(atOneMember, 64 << 10, 8));
+        floods.put("1 MB", messages(atOneMember, 1_000_000, 32));
+        floods.put("puts", puts(atOneMember, 1));
+        floods.put("scripts", scripts(last));
+        // The JIT compiles code again for each new kind of request, so all kinds take turns.
+        for (int step = 0; (step + 1) * WARM_UP_STEP_SECONDS <= turn.get(WARM_UP); step++) {
+            measure(WARM_UP_STEP_SECONDS - 1, lock, List.copyOf(floods.values()).get(step % floods.size()));
+        }
+        LoadWindow alone = measure(turn.get(SECONDS), lock).getFirst();
+        alone.addTo(turn.figures(), "lock alone: ");
+        for (var each : floods.entrySet()) {
+            compare(each.getKey() + ": ", each.getValue(), lock, alone.millis(99));
+        }
+        List<Althing> light = List.of(connect(last, "light"));
+        share("messages", messages(heavy, 1 << 10, 1), messages(light, 1 << 10, 5));
+        share("puts", puts(heavy, 1), puts(light, 5));
+    }
+
+    private void compare(String name, Flow flood, Flow lock, double aloneMillis) throws IOException {
+        double seconds = turn.get(SECONDS);
+        double capacity = measure(seconds, flood).getFirst().perSecond();
+        List<LoadWindow> both = measure(seconds, lock, flood);
+        LoadWindow besideHalf = measure(seconds, lock, new Flow(flood.request, flood.clients, capacity / 2))
+                .getFirst();
+        both.getFirst().addTo(turn.figures(), name + "lock ");
+        turn.figures()
+                .lower(name + "times the p99 alone", both.getFirst().millis(99) / aloneMillis)
+                .lower(name + "the same at half of the capacity", besideHalf.millis(99) / aloneMillis)
+                .higher(name + "flood alone, requests/s", capacity)
+                .higher(name + "% of that beside the lock", 100 * both.getLast().perSecond() / capacity);
+    }
+
+    private void share(String name, Flow many, Flow few) throws IOException {
+        List<LoadWindow> both = measure(turn.get(SECONDS), many, few);
+        turn.figures()
+                .note(
+                        name + ": times the rate of a user with a fifth of the clients",
+                        both.getFirst().perSecond() / both.getLast().perSecond());
+    }
+
+    private List<LoadWindow> measure(double seconds, Flow... flows) throws IOException {
+        List<LoadMeter> meters = Stream.of(flows)
+                .map(flow -> new LoadMeter(turn, flow.request, flow.clients, flow.perSecond))
+                .toList();
+        Turn.pause(Math.min(1, turn.get(WARM_UP)));
+        List<LoadWindow> windows = LoadMeter.measure(meters, seconds);
+        for (LoadMeter meter : meters) {
+            meter.finish();
+        }
+        return windows;
+    }
+
+    private Flow flood(int divisor, Request request) {
+        return new Flow(request, Math.ceilDiv(turn.count(OUTSTANDING), divisor), 0);
+    }
+
+    /// Uses `publishTo`, because the SDK would batch calls of `publish` into a few requests.
+    private Flow messages(List<Althing> clients, int bytes, int divisor) {
+        byte[] body = new byte[bytes];
+        ThreadLocalRandom.current().nextBytes(body);
+        return flood(
+                divisor,
+                client -> clients.get(client % clients.size())
+                        .topic(TOPIC)
+                        .publishTo(0, List.of(NewMessage.of(body)))
+                        .future());
+    }
+
+    private Flow puts(List<Althing> clients, int divisor) {
+        String value = "v".repeat(turn.count(VALUE_BYTES));
+        return flood(
+                divisor,
+                client -> clients.get(client % clients.size())
+                        .kv()
+                        .put("key/" + turn.randomKey(), value)
+                        .future());
+    }
+
+    private Flow scripts(int member) {
+        var clients = new BlockingClients<>(turn, _ -> {
+            var connection = new RespClient(turn.cluster().port("redis", member));
+            command(connection, "AUTH", "heavy", PASSWORD);
+            return connection;
+        });
+        return flood(500, client -> clients.send(client, redis -> command(redis, "EVAL", SCRIPT, "1", "scripts")));
+    }
+
+    /// Runs a command of Redis, and repeats it while the member lacks capacity.
+    static void command(RespClient connection, String... words) throws IOException {
+        String reply = connection.call(words);
+        while (reply.startsWith("-TRYAGAIN")) {
+            reply = connection.call(words);
+        }
+        if (reply.startsWith("-")) {
+            throw new IOException(words[0] + " has failed: " + reply);
+        }
+    }
+
+    private Althing connect(int member, String user) {
+        return GrpcClients.sdk(turn, member, GrpcClients.options().login(user, PASSWORD));
+    }
+
+    private void createUsers() {
+        Althing admin = GrpcClients.sdk(turn);
+        // Without this limit, the floods would exceed the cluster's quota.
+        admin.messagingAdmin()
+                .create(TopicSettings.of(TOPIC).retentionBytes(128 << 20))
+                .await();
+        Access access = admin.access();
+        for (String user : List.of("root", "locker", "light", "heavy")) {
+            access.addUser(user, PASSWORD).await();
+            access.addRole(user).await();
+            access.grantRole(user, user).await();
+            for (String prefix : List.of("lock", "topic/", "key/", "redis/")) {
+                access.grant(user, new Permission(Permission.Kind.READWRITE, Keys.prefix(prefix)))
+                        .await();
+            }
+        }
+        access.enable().await();
+    }
+}
