@@ -2,10 +2,15 @@ package io.althing.platform;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.transport.Channels;
+import io.althing.platform.concurrent.Background;
+import io.althing.store.data.Limit;
+import io.althing.store.share.FairExecutor;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -17,7 +22,13 @@ import org.jspecify.annotations.Nullable;
 /// The threads for outbound connections to targets that clients specify, such as the targets of
 /// health checks. Threads are created on first use. Thread-safe.
 public final class OutboundThreads implements AutoCloseable {
+    @Limit(
+            of = "host names that a member looks up at the same time",
+            per = Limit.Per.CLUSTER,
+            shared = true,
+            beyond = "the others wait")
     private static final int LOOKUPS_MAX = 64;
+
     private static final long CLOSE_SECONDS = 5;
 
     private final ExecutorService tasks = Executors.newThreadPerTaskExecutor(
@@ -29,6 +40,8 @@ public final class OutboundThreads implements AutoCloseable {
             TimeUnit.MINUTES,
             new LinkedBlockingQueue<>(),
             Thread.ofPlatform().daemon().name("outbound-dns-", 0).factory());
+
+    private final FairExecutor lookupSlots = new FairExecutor(LOOKUPS_MAX);
 
     @GuardedBy("this")
     private @Nullable EventLoopGroup eventLoop;
@@ -43,10 +56,23 @@ public final class OutboundThreads implements AutoCloseable {
         return tasks;
     }
 
-    /// Returns the executor for DNS lookups. It uses platform threads, because a lookup would block
-    /// the carrier of a virtual thread for seconds.
-    public ExecutorService lookups() {
-        return lookups;
+    /// Returns the executor for the DNS lookups of one owner. It uses platform threads, because a
+    /// lookup would block the carrier of a virtual thread for seconds.
+    public Executor lookups(String owner) {
+        return task -> run(lookupSlots, owner, task, lookups);
+    }
+
+    /// Runs a task on a virtual thread, as soon as its owner gets one of the slots.
+    public void run(FairExecutor slots, String owner, Runnable task) {
+        run(slots, owner, task, tasks);
+    }
+
+    private static void run(FairExecutor slots, String owner, Runnable task, ExecutorService threads) {
+        Background.logFailure(slots.submit(
+                owner,
+                () -> threads.isShutdown()
+                        ? CompletableFuture.<Void>completedFuture(null)
+                        : CompletableFuture.runAsync(task, threads)));
     }
 
     /// Returns the single-threaded Netty event loop for outbound channels.

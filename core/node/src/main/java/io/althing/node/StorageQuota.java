@@ -4,6 +4,7 @@ import io.althing.store.StoreUsage;
 import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.data.Limit;
 import io.althing.store.encoding.KeyspaceId;
+import io.althing.store.share.FairShares;
 import java.util.Map;
 
 /// The limits on the data of each feature. A feature that is full refuses growth, and does not
@@ -22,27 +23,28 @@ public record StorageQuota(long bytesMax, Map<String, Long> featureBytes, long s
     @Limit(
             of = "audit log (`--feature-quota-bytes audit=BYTES`)",
             per = Limit.Per.CLUSTER,
+            shared = true,
             unit = Limit.Unit.BYTES,
             beyond = "audited requests of the users who have filled it are refused")
     private static final long AUDIT_BYTES_DEFAULT = 64 << 20;
 
-    @Limit(of = "percentage of a quota up to which users who have not filled it may add data", per = Limit.Per.CLUSTER)
+    @Limit(
+            of = "percentage of a quota up to which users who have not filled it may add data",
+            per = Limit.Per.CLUSTER,
+            shared = true)
     private static final int OTHERS_PERCENT = 105;
+
+    private static final long NEW_TEAM_BYTES_MAX = 1 << 30;
 
     /// Returns whether a user may add to data that all users share. Once the quota is reached, the
     /// users who have filled it are refused, and the others are not.
     ///
-    /// At the quota, a user is refused if it has half of the quota. That share falls evenly to 0 at
-    /// [#OTHERS_PERCENT]. For example, at 104 % users with less than a tenth of the quota go on.
+    /// For example, at 104 % users with less than a tenth of the quota go on.
     ///
     /// @param bytesMax the quota; 0 or less for none
     /// @param ownBytes the user's part of `usedBytes`, or an upper bound for it
     public static boolean hasSpace(long bytesMax, long usedBytes, long ownBytes) {
-        if (bytesMax <= 0 || usedBytes < bytesMax) {
-            return true;
-        }
-        double leftShare = (OTHERS_PERCENT - 100.0 * usedBytes / bytesMax) / (OTHERS_PERCENT - 100);
-        return ownBytes < leftShare * bytesMax / 2;
+        return bytesMax <= 0 || !FairShares.isQuotaReached(bytesMax, OTHERS_PERCENT, usedBytes, ownBytes);
     }
 
     /// Returns whether a user may add to the audit log. In addition to [#hasSpace], a user with less
@@ -51,6 +53,14 @@ public record StorageQuota(long bytesMax, Map<String, Long> featureBytes, long s
     boolean hasAuditSpace(long usedBytes, long ownBytes) {
         long quotaBytes = auditBytesMax();
         return hasSpace(quotaBytes, usedBytes, ownBytes) || ownBytes < quotaBytes / 100 && usedBytes / 2 < quotaBytes;
+    }
+
+    /// Returns the limit `stored-bytes` of a new team. With its old versions, a team can store twice
+    /// its limit, which is then at most half of a default quota.
+    public long newTeamBytes() {
+        return bytesMax <= 0
+                ? NEW_TEAM_BYTES_MAX
+                : Math.clamp(Math.min(bytesMax, sharedBytes) / 8, 1, NEW_TEAM_BYTES_MAX);
     }
 
     /// Returns the quota of the audit log in bytes, or 0 if it has none.

@@ -1,5 +1,6 @@
 package io.althing.node;
 
+import io.althing.node.request.DiskReserveUse;
 import io.althing.store.StoreView;
 import io.althing.store.account.StoredBytesLimit;
 import io.althing.store.auth.UserLimit;
@@ -8,13 +9,16 @@ import io.althing.store.cluster.AuditAction;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.GrowthLimit;
 import io.althing.store.command.KeyOperation;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.data.Limit;
 import io.althing.store.memory.MemoryPool;
+import io.althing.store.share.FairShares;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Checks writes against the quotas before a member proposes them. Each member checks the writes of
@@ -26,20 +30,33 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param leases the memory for leases and timers. Leases that exceeded the heap would stop all
 ///     members, and again after each restart
-public record WriteAdmission(StorageQuota quota, MemoryPool leases, StoreView store, long memberId) {
+public record WriteAdmission(
+        StorageQuota quota, MemoryPool leases, StoreView store, long memberId, DiskReserveUse diskReserve) {
     /// The overhead in bytes that etcd assumes for a key-value pair.
     private static final long PAIR_BYTES = 256;
 
     /// The alarm is cleared when the usage has fallen to this fraction of the quota.
     private static final double CLEARED_BELOW = 0.9;
 
-    @Limit(of = "percentage of a feature's quota up to which existing items may grow a little", per = Limit.Per.CLUSTER)
+    @Limit(
+            of = "percentage of a feature's quota up to which existing items may grow a little",
+            per = Limit.Per.CLUSTER,
+            unshared = "the limit `stored-bytes` stops a team earlier")
     private static final int OVERFULL_PERCENT = 125;
 
     @Limit(
             of = "percentage of a feature's quota up to which sessions, consumer groups and started work may add data",
-            per = Limit.Per.CLUSTER)
+            per = Limit.Per.CLUSTER,
+            shared = true)
     private static final int RESERVE_PERCENT = 110;
+
+    /// In a cluster with teams, the reserve ends here for the owners who have filled the quota.
+    private static final int LARGE_OWNERS_PERCENT = 102;
+
+    /// Creates a check that does not know about earlier writes to full disks.
+    public WriteAdmission(StorageQuota quota, MemoryPool leases, StoreView store, long memberId) {
+        this(quota, leases, store, memberId, new DiskReserveUse());
+    }
 
     /// Returns the commands that must precede a write: one that raises the alarm if its puts would
     /// exceed the quota, or those that clear the alarm if there is space again. Usually the list is
@@ -72,6 +89,17 @@ public record WriteAdmission(StorageQuota quota, MemoryPool leases, StoreView st
     private double shareInUse(long putBytes) {
         long usedBytes = StorageQuota.countedBytes(store.usage().ofClients());
         return quota.bytesMax() <= 0 ? 0 : (double) (usedBytes + putBytes) / quota.bytesMax();
+    }
+
+    /// Returns why a command must not be proposed, or null if it may be.
+    ///
+    /// @param onOverLimit receives the team or user whose limit `stored-bytes` refuses the command
+    public @Nullable Failure refusal(Command command, Consumer<String> onOverLimit) {
+        if (userOverLimit(command) instanceof String user) {
+            onOverLimit.accept(store.auth().payerOf(user));
+            return Failure.STORED_BYTES_LIMIT;
+        }
+        return isAuditLogFull(command) ? Failure.AUDIT_LOG_FULL : null;
     }
 
     /// Returns the user whose write must be refused, because it puts keys while the user has too
@@ -136,7 +164,7 @@ public record WriteAdmission(StorageQuota quota, MemoryPool leases, StoreView st
         // Most writes are within the guaranteed part, and need not look at the other features.
         long bytesMax = usedBytes < guaranteedBytes ? guaranteedBytes : quota.bytesMax(usage, store.usage());
         double percent = bytesMax > 0 ? 100.0 * usedBytes / bytesMax : 0;
-        if (percent > RESERVE_PERCENT) {
+        if (percent > RESERVE_PERCENT || hasUsedItsReserve(user, bytesMax, usedBytes)) {
             boolean isOverfull = percent > OVERFULL_PERCENT && request.takesSpace();
             return isOverfull ? GrowthLimit.FEATURE_OVERFULL : GrowthLimit.RESERVE_FULL;
         }
@@ -152,12 +180,28 @@ public record WriteAdmission(StorageQuota quota, MemoryPool leases, StoreView st
         return store.memoryBytes() > leases.capacityBytes() ? GrowthLimit.LEASES_FULL : GrowthLimit.NONE;
     }
 
+    /// Returns whether a user has used its share of the reserve above a quota, or of the disks'.
+    private boolean hasUsedItsReserve(String user, long bytesMax, long usedBytes) {
+        long account = store.auth().hasTeams() ? accountOf(user) : 0;
+        if (account == 0) {
+            return false;
+        }
+        long ownBytes = store.account(account).storedBytes;
+        return diskReserve.isUsedUp(store, account)
+                || FairShares.isLarge(bytesMax, ownBytes)
+                        && !StorageQuota.hasSpace(bytesMax / 100 * LARGE_OWNERS_PERCENT, usedBytes, ownBytes);
+    }
+
+    private long accountOf(String user) {
+        return user.isEmpty() || !store.auth().isEnabled()
+                ? 0
+                : store.auth().permissions(user).account();
+    }
+
     /// Returns what a user stores in all features. What root stores is not counted, and neither is
     /// anything while authentication is off, so these callers may have stored everything.
     private long storedBytes(String user) {
-        long account = user.isEmpty() || !store.auth().isEnabled()
-                ? 0
-                : store.auth().permissions(user).account();
+        long account = accountOf(user);
         return account == 0 ? Long.MAX_VALUE : store.account(account).storedBytes;
     }
 

@@ -328,4 +328,30 @@ class WriteAdmissionTest {
         compact();
         assertThat(admission.userOverLimit(overwrite)).isNull();
     }
+
+    private GrowthLimit limitOf(String user, WriteAdmission admission) {
+        return ((Command.ModuleRequest) admission
+                        .limited(new Command.Authenticated(user, FIRST.request("put a b")))
+                        .unwrap())
+                .growthLimit();
+    }
+
+    private void addTeamOfAnn() {
+        apply(new AuthChange.PutTeam("shop", true, List.of(), List.of(), List.of()));
+        addUsers();
+        apply(new Command.Authenticated("root", new AuthChange.GrantRole("ann", "shop:writer")));
+    }
+
+    @Test
+    void theTeamThatHasFilledAFeatureGetsOnlyAPartOfItsReserve() {
+        addTeamOfAnn();
+        var admission = new WriteAdmission(new StorageQuota(0, Map.of("first", 100_000L)), leases, store, SELF);
+        apply(new Command.Authenticated("ann", FIRST.request("put x " + "x".repeat(101_000))));
+        assertThat(limitOf("ann", admission)).isEqualTo(GrowthLimit.FEATURE_FULL);
+
+        apply(new Command.Authenticated("ann", FIRST.request("put y " + "x".repeat(1_500))));
+
+        assertThat(limitOf("ann", admission)).isEqualTo(GrowthLimit.RESERVE_FULL);
+        assertThat(limitOf("bob", admission)).isEqualTo(GrowthLimit.NONE);
+    }
 }

@@ -18,6 +18,7 @@ import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.module.ApplySupervisor;
 import io.althing.store.module.StateMachineModules;
+import io.althing.store.share.FairShares;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -115,7 +116,8 @@ final class CommandApplier {
         if (refusal != null) {
             return failed(refusal);
         }
-        answers.begin();
+        String payer = pendingState.auth().payerOf(userOf(command));
+        answers.begin(Team.isOwnRole(payer) && !budget.isOfFirstLevel() ? payer : FairShares.NO_OWNER);
         // Find the team first, because the command may delete what shows the team.
         Team team = command instanceof Command.Audited ? auditedTeam(command.unwrap()) : null;
         var commandResult = execute(command);

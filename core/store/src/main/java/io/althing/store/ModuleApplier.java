@@ -170,7 +170,8 @@ final class ModuleApplier implements ModuleWorkspace.CommandScope, ModulePermiss
         if (isOfFrozenTeam(workspace.module, moduleRequest)) {
             return new CommandResult.Failed(pendingState.revision(), CommandResult.Failure.PERMISSION_DENIED);
         }
-        boolean areDisksFull = moduleRequest.takesSpace()
+        boolean hasUsedItsReserve = moduleRequest.growthLimit() == GrowthLimit.RESERVE_FULL && workspace.hasShares();
+        boolean areDisksFull = (moduleRequest.takesSpace() || hasUsedItsReserve)
                 && !pendingState.alarms().isEmpty()
                 && new FullDisks(pendingState.alarms(), pendingState.membership()).refusesNewData();
         GrowthLimit limit = areDisksFull ? GrowthLimit.FEATURE_FULL : moduleRequest.growthLimit();

@@ -8,6 +8,8 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.WorkBudget;
+import io.althing.store.keyspace.IndexRanges;
+import io.althing.store.keyspace.KeyEntry;
 import io.althing.store.keyspace.LeaseEntry;
 import io.althing.store.keyspace.PendingKeyspace;
 import io.althing.store.module.ClusterTime;
@@ -208,6 +210,30 @@ final class ModuleWorkspace implements Workspace {
     public long accountOf(Bytes key) {
         var entry = keyspace.entry(key);
         return entry == null ? 0 : entry.account;
+    }
+
+    @Override
+    public RangeUse useOf(KeyRange range, int samplesMax) {
+        long account = pendingState.accounts().accountAfter(0);
+        var keys = keyspace.keys();
+        int first = IndexRanges.firstRank(keys, range);
+        int count = count(range);
+        int stride = Math.ceilDiv(count, samplesMax);
+        long bytes = 0;
+        long ownBytes = 0;
+        long ownRows = 0;
+        for (int i = 0; i < count; i += stride) {
+            KeyEntry entry = keys.slice(first + i, 1, _ -> {}).getFirst();
+            budget().lookUp(entry.key().length);
+            long rows = Math.min(stride, count - i);
+            long size = rows * (entry.key().length + entry.valueBytes);
+            bytes += size;
+            if (account != 0 && entry.account == account) {
+                ownBytes += size;
+                ownRows += rows;
+            }
+        }
+        return new RangeUse(bytes, ownBytes, ownRows);
     }
 
     @Override

@@ -68,6 +68,13 @@ record TransactionsScenario(Recording log) {
         write(new RunDue(Recording.LONG.toMillis()));
     }
 
+    /// Needs the team `shop`.
+    void ofATeam() {
+        var begin = begin("shop-message", TransactionKind.MESSAGE, CALL, false, branch("send"));
+        log.write(TransactionsModule.MACHINE.command(
+                CoreScenario.ROOT, new TransactionRequest("root", false, List.of(begin))));
+    }
+
     private void write(TransactionOperation... operations) {
         log.write(TransactionsModule.MACHINE, new TransactionRequest("ada", false, List.of(operations)));
     }

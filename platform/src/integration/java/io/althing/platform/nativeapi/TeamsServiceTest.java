@@ -1,10 +1,12 @@
 package io.althing.platform.nativeapi;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.api.v1.TeamName;
 import io.althing.api.v1.TeamsGrpc;
 import io.althing.platform.SoloMember;
+import io.althing.store.auth.UserLimit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -21,5 +23,19 @@ class TeamsServiceTest {
                 .hasMessageContainingAll("INVALID_ARGUMENT", "the member Prod-2");
 
         var _ = teams.add(TeamName.newBuilder().setName("pro").build());
+    }
+
+    @Test
+    void aNewTeamHasEveryKindOfLimit() {
+        var _ = TeamsGrpc.newBlockingStub(fixture.channel())
+                .add(TeamName.newBuilder().setName("shop").build());
+
+        assertThat(fixture.protocolContext
+                        .member()
+                        .store()
+                        .auth()
+                        .limitsOfPayer("shop:team")
+                        .values())
+                .containsOnlyKeys(UserLimit.values());
     }
 }

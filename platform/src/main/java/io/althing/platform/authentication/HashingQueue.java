@@ -1,8 +1,8 @@
 package io.althing.platform.authentication;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.althing.platform.concurrent.RoundRobinQueue;
 import io.althing.store.data.Limit;
+import io.althing.store.share.RoundRobinQueue;
 import java.util.concurrent.RejectedExecutionException;
 
 /// A bounded queue of password hashing tasks. It serves client addresses in turn, so a flood of
@@ -14,30 +14,29 @@ final class HashingQueue {
             beyond = "try later")
     static final int ADDRESS_WAITING_MAX = 256;
 
-    @Limit(of = "logins that wait for their password to be compared", per = Limit.Per.CLUSTER, beyond = "try later")
+    @Limit(
+            of = "logins that wait for their password to be compared",
+            per = Limit.Per.CLUSTER,
+            shared = true,
+            beyond = "try later")
     static final int WAITING_MAX = 1_024;
 
     @GuardedBy("this")
     private final RoundRobinQueue<Runnable> tasks = new RoundRobinQueue<>();
-
-    @GuardedBy("this")
-    private int waiting;
 
     /// Adds a task for a client address.
     ///
     /// @throws RejectedExecutionException if too many tasks are waiting, in total or for this
     ///     address
     synchronized void add(String address, Runnable task) {
-        if (waiting >= WAITING_MAX || tasks.countOf(address) >= ADDRESS_WAITING_MAX) {
+        if (tasks.isFullFor(address, WAITING_MAX) || tasks.countOf(address) >= ADDRESS_WAITING_MAX) {
             throw new RejectedExecutionException("too many passwords wait to be hashed");
         }
         tasks.add(address, task);
-        waiting++;
     }
 
     /// Removes and returns the next task. The queue must not be empty.
     synchronized Runnable remove() {
-        waiting--;
         return tasks.remove();
     }
 }

@@ -12,6 +12,7 @@ import io.althing.platform.scope.WorkCancelledException;
 import io.althing.platform.scope.WorkScope;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.StoreView;
+import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.command.ModuleResponse;
@@ -77,6 +78,11 @@ public final class ControllerContext implements Executor {
     /// threads; use [#call] to get the result on the scheduler.
     public Member member() {
         return environment.member();
+    }
+
+    /// Returns the owner whose share pays for the work on a name; see [AuthState#ownerOfName].
+    public String ownerOf(String name) {
+        return member().store().auth().ownerOfName(name);
     }
 
     /// Returns the Raft term in which this member is the leader, or 0 for a controller that runs at

@@ -10,7 +10,7 @@ import io.althing.store.command.Command;
 import io.althing.store.data.Limit;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
-import io.althing.store.memory.SharedLimit;
+import io.althing.store.share.FairShares;
 
 /// Enforces the limits on the TTL and the number of leases, for all protocols.
 public final class LeaseRules {
@@ -35,7 +35,7 @@ public final class LeaseRules {
     }
 
     /// Returns whether this member refuses further leases for a caller, by the rule of
-    /// [SharedLimit]. The last sixteenth of the pool is kept for the timers of features. This is
+    /// [FairShares]. The last sixteenth of the pool is kept for the timers of features. This is
     /// checked before a request is proposed and not at apply, because members may have different
     /// heaps.
     public static boolean isFull(Member member, Caller caller) {
@@ -44,7 +44,7 @@ public final class LeaseRules {
         long own = caller.user() instanceof String user
                 ? store.account(User.account(store.auth().payerOf(user))).leases
                 : 0;
-        boolean isFull = SharedLimit.isReached(
+        boolean isFull = FairShares.isReached(
                 pool.capacityBytes() / 16 * 15, store.memoryBytes(), own * PendingAccounts.LEASE_BYTES);
         if (isFull) {
             pool.countRefusal();

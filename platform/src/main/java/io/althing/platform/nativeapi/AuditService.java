@@ -41,6 +41,7 @@ final class AuditService extends AuditGrpc.AuditImplBase {
     @Limit(
             of = "reads of the audit log that wait at one member",
             per = Limit.Per.CLUSTER,
+            shared = true,
             beyond = "try later; the busiest users are refused at 7/8 of the limit")
     private static final int WAITING_MAX = 32;
 

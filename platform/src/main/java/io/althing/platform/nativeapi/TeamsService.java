@@ -24,6 +24,8 @@ import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.Team;
 import io.althing.store.auth.User;
+import io.althing.store.auth.UserLimit;
+import io.althing.store.auth.UserLimits;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
@@ -31,13 +33,21 @@ import io.grpc.stub.StreamObserver;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /// Implements `althing.v1.Teams`.
 final class TeamsService extends TeamsGrpc.TeamsImplBase {
+
+    private static final Map<UserLimit, Long> DEFAULT_LIMITS = Map.of(
+            UserLimit.REQUESTS_PER_SECOND, 10_000L,
+            UserLimit.BYTES_PER_SECOND, 64L << 20,
+            UserLimit.CONNECTIONS, 1_000L,
+            UserLimit.WATCHES, 100_000L);
 
     private final Member member;
     private final UserMeters meters;
@@ -114,6 +124,8 @@ final class TeamsService extends TeamsGrpc.TeamsImplBase {
 
     private CompletableFuture<TeamChange> put(Caller caller, Team team, boolean isNew) {
         return write(caller, team, declarations.command(team, isNew))
+                .thenCompose(
+                        change -> isNew ? setDefaultLimits(caller, team) : CompletableFuture.completedFuture(change))
                 .thenCompose(change -> CompletableFuture.allOf(features.stream()
                                 .map(each -> each.prepareTeam(caller, team))
                                 .toArray(CompletableFuture[]::new))
@@ -129,6 +141,20 @@ final class TeamsService extends TeamsGrpc.TeamsImplBase {
                             }
                             return change;
                         }));
+    }
+
+    private CompletableFuture<TeamChange> setDefaultLimits(Caller caller, Team team) {
+        var limits = new TreeMap<>(DEFAULT_LIMITS);
+        limits.put(UserLimit.STORED_BYTES, member.quota().newTeamBytes());
+        return write(caller, team, new AuthChange.LimitRole(team.ownRole(), new UserLimits(limits)))
+                .exceptionally(failure -> {
+                    throw new RequestException(
+                            ErrorKind.FAILED_PRECONDITION,
+                            "althing: the team " + team.name()
+                                    + " exists, but may have no limits: run `ctl limit set team` and `ctl team update`."
+                                    + " The cause is: "
+                                    + RequestErrors.of(failure).getMessage());
+                });
     }
 
     private CompletableFuture<TeamChange> write(Caller caller, Team team, AuthChange change) {

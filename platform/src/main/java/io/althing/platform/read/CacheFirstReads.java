@@ -42,6 +42,7 @@ public final class CacheFirstReads {
     @Limit(
             of = "reads that have missed the cache and wait for a thread at one member",
             per = Limit.Per.CLUSTER,
+            shared = true,
             beyond = "try later; the busiest users are refused at 7/8 of the limit")
     private static final int WAITING_MAX = 20_000;
 

@@ -2,14 +2,14 @@ package io.althing.platform.read;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.Outcome;
-import io.althing.platform.concurrent.RoundRobinQueue;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.scope.ScopedThreads;
 import io.althing.platform.scope.WorkScope;
 import io.althing.store.auth.Caller;
 import io.althing.store.memory.MemoryLease;
 import io.althing.store.memory.MemoryPool;
-import io.althing.store.memory.SharedLimit;
+import io.althing.store.share.FairSlots;
+import io.althing.store.share.RoundRobinQueue;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -24,26 +24,25 @@ import java.util.function.Supplier;
 /// Each task leases its memory until it has run, because a cancelled request stays in the queue but
 /// no longer counts towards its connection's memory.
 public final class ReadQueue {
-    private record Task(Runnable work, MemoryLease memory, boolean isLimited) {}
+    private record Task(String user, Runnable work, MemoryLease memory, boolean isLimited) {}
 
     private final String name;
     private final ExecutorService threads;
-    private final int waitingMax;
+
     private final MemoryPool memory;
 
     @GuardedBy("this")
     private final RoundRobinQueue<Task> tasks = new RoundRobinQueue<>();
 
-    /// The number of waiting tasks that count towards `waitingMax`.
-    @GuardedBy("this")
-    private int waiting;
+    /// The waiting tasks that count towards the limit.
+    private final FairSlots waiting;
 
     /// @param threads the workers. They get one task for each entry of the queue, and that task
     ///     runs whichever entry is next
     ReadQueue(String name, ExecutorService threads, int waitingMax, MemoryPool memory) {
         this.name = name;
         this.threads = threads;
-        this.waitingMax = waitingMax;
+        this.waiting = new FairSlots(waitingMax);
         this.memory = memory;
     }
 
@@ -101,7 +100,7 @@ public final class ReadQueue {
     /// @throws RejectedExecutionException after [#close]
     synchronized boolean offer(Caller caller, Runnable work, long bytes, boolean isLimited) {
         String user = memory.payerOf(Objects.requireNonNullElse(caller.user(), ""));
-        if (isLimited && SharedLimit.isReached(waitingMax, waiting, user.isEmpty() ? 0 : tasks.countOf(user))) {
+        if (isLimited && waiting.isFullFor(user)) {
             return false;
         }
         MemoryLease lease = memory.open(user);
@@ -113,8 +112,8 @@ public final class ReadQueue {
         // Submit to the executor first, because it may throw. The worker cannot take the task before this lock is
         // released.
         threads.execute(this::runNext);
-        tasks.add(user, new Task(work, lease, isLimited));
-        waiting += isLimited ? 1 : 0;
+        tasks.add(user, new Task(user, work, lease, isLimited));
+        waiting.add(user, isLimited ? 1 : 0);
         return true;
     }
 
@@ -129,7 +128,7 @@ public final class ReadQueue {
 
     private synchronized Task remove() {
         Task task = tasks.remove();
-        waiting -= task.isLimited ? 1 : 0;
+        waiting.add(task.user, task.isLimited ? -1 : 0);
         return task;
     }
 

@@ -29,6 +29,7 @@ public final class StateReaders implements AutoCloseable {
     @Limit(
             of = "reads of features' state that wait for a thread at one member",
             per = Limit.Per.CLUSTER,
+            shared = true,
             beyond = "try later; the busiest users are refused at 7/8 of the limit")
     static final int WAITING_MAX = 20_000;
 

@@ -66,6 +66,7 @@ public final class SearchService extends SearchGrpc.SearchImplBase {
     @Limit(
             of = "searches that wait at one member",
             per = Limit.Per.CLUSTER,
+            shared = true,
             beyond = "try later; the busiest users are refused at 7/8 of the limit")
     private static final int WAITING_MAX = 32;
 

@@ -38,7 +38,10 @@ import java.util.function.Supplier;
 /// No method blocks.
 final class SignIns implements IdTokens, AutoCloseable {
     /// Clients without a login can start this work, and it may wait for the provider.
-    @Limit(of = "sign-ins in progress at a member", per = Limit.Per.CLUSTER)
+    @Limit(
+            of = "sign-ins in progress at a member",
+            per = Limit.Per.CLUSTER,
+            unshared = "the clients have not logged in, and one address gets an eighth")
     private static final int RUNNING_MAX = 128;
 
     @Limit(of = "sign-ins in progress from one address at a member", per = Limit.Per.CONNECTION)

@@ -5,6 +5,7 @@ import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
+import io.althing.store.share.FairShares;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -28,6 +29,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param range the range of stored keys, which is also what to watch for changes of this slice
 public record Slice<K, V>(Table<K, V> table, KeyRange range) {
+    /// With this many samples, the share of a small owner is still eight samples.
+    private static final int SAMPLES_MAX = 256;
+
+    /// How many of the oldest rows of a bounded list are compared by owner, besides those to drop.
+    private static final int COMPARED_MAX = 1_000;
+
     /// Returns the part of this slice that starts at the rows with these key parts (inclusive).
     public Slice<K, V> from(Object... parts) {
         return beginAt(table.prefix(parts));
@@ -84,6 +91,28 @@ public record Slice<K, V>(Table<K, V> table, KeyRange range) {
 
     public boolean isEmpty(KeyspaceView keys) {
         return count(keys) == 0;
+    }
+
+    /// Returns whether this slice has `max` rows, or whether the team or user of the current request
+    /// has reached its share of that number.
+    public boolean isFull(Workspace keys, int max) {
+        int count = count(keys);
+        // The own rows are counted only if they can matter.
+        return FairShares.isReached(max, count, count) && FairShares.isReached(max, count, ownRows(keys));
+    }
+
+    /// Estimates how many rows are charged to the team or user of the current request. Returns 0 if
+    /// the cluster [has no shares][Workspace#hasShares].
+    public long ownRows(Workspace keys) {
+        return keys.hasShares() ? keys.useOf(range, SAMPLES_MAX).ownRows() : 0;
+    }
+
+    /// Chooses `count` rows to drop from a bounded list whose oldest row comes first: those of the
+    /// owners who have the most among the oldest rows.
+    public List<K> surplus(Workspace keys, int count, Function<K, ?> ownerOf) {
+        return count > 0 && keys.hasShares()
+                ? FairShares.surplus(keys(keys, count + COMPARED_MAX), count, ownerOf)
+                : keys(keys, count);
     }
 
     /// Returns the first `limit` rows, with their values loaded.

@@ -200,6 +200,11 @@ public final class Subspace {
         }
 
         @Override
+        public RangeUse useOf(KeyRange range, int samplesMax) {
+            return workspace.useOf(outer(range), samplesMax);
+        }
+
+        @Override
         public boolean isAccountFull(long account) {
             return workspace.isAccountFull(account);
         }

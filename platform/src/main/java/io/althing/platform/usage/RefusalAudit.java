@@ -31,7 +31,8 @@ public final class RefusalAudit {
     @Limit(
             of = "audit records for all refused requests at a member, in 10 s",
             per = Limit.Per.CLUSTER,
-            beyond = "only counted in the next record")
+            beyond = "only counted in the next record",
+            unshared = "one team or user gets at most a tenth")
     private static final int ALL_RECORDS_MAX = 200;
 
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -29,7 +29,8 @@ public final class UserMeters {
     @Limit(
             of = "users in a member's report of use",
             per = Limit.Per.CLUSTER,
-            beyond = "those with the fewest requests are left out")
+            beyond = "those with the fewest requests are left out",
+            unshared = "it only shortens a report for operators")
     private static final int REPORTED_MAX = 256;
 
     final Supplier<AuthState> auth;

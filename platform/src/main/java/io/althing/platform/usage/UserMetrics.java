@@ -21,7 +21,8 @@ public final class UserMetrics implements MetricsSource {
     @Limit(
             of = "users with a label of their own in the metrics of a member",
             per = Limit.Per.CLUSTER,
-            beyond = "added up as `(other)`")
+            beyond = "added up as `(other)`",
+            unshared = "it only shortens a report for operators")
     private static final int NAMED_MAX = 100;
 
     private static final String OTHERS = "(other)";

@@ -36,7 +36,8 @@ final class AgentHttpApi implements HttpHandler {
             of = "bodies that an agent is receiving or sending",
             per = Limit.Per.CLUSTER,
             unit = Limit.Unit.BYTES,
-            beyond = "status 429")
+            beyond = "status 429",
+            unshared = "teams share the machines of nodes and agents")
     private static final int HELD_BYTES_MAX = 64 << 20;
 
     private static final Duration FIRST_RESPONSE_TIMEOUT = Duration.ofSeconds(10);

@@ -37,7 +37,8 @@ public final class AgentProcess implements AutoCloseable {
     @Limit(
             of = "connections to the HTTP port of an agent",
             per = Limit.Per.CLUSTER,
-            beyond = "the connection is closed")
+            beyond = "the connection is closed",
+            unshared = "teams share the machines of nodes and agents")
     private static final int HTTP_CONNECTIONS_MAX = 4_096;
 
     static {

@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 /// The entry point of the console's Lab at one member. It accepts WebSocket connections from
 /// browser pages, and limits how many simulations exist and run at a time. Thread-safe.
 public final class Lab {
-    @Limit(of = "simulated clusters of the console's Lab", per = Limit.Per.CLUSTER, beyond = "refused for now")
+    @Limit(
+            of = "simulated clusters of the console's Lab",
+            per = Limit.Per.CLUSTER,
+            beyond = "refused for now",
+            unshared = "the Lab is only for learning, and no application depends on it")
     static final int CLUSTERS_MAX = 16;
 
     /// The maximum size of a request. A script with the maximum number of user actions and a login

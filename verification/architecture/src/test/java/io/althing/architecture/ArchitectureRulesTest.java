@@ -71,6 +71,7 @@ class ArchitectureRulesTest {
         "io.althing.store.keyspace..",
         "io.althing.store.module..",
         "io.althing.store.query..",
+        "io.althing.store.share..",
         "io.althing.store.site..",
         "io.althing.store.tree..",
         "io.althing.platform.encoding",

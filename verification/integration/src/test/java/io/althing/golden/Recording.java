@@ -51,6 +51,7 @@ final class Recording {
             new MigrationScenario(recording).run();
             core.cluster();
             core.authentication();
+            new TransactionsScenario(recording).ofATeam();
             new UsersScenario(recording).run();
             cluster.stop(0);
         }

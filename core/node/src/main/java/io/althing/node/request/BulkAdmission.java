@@ -3,6 +3,7 @@ package io.althing.node.request;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
 import io.althing.store.memory.MemoryPools;
+import io.althing.store.share.FairQueue;
 import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 

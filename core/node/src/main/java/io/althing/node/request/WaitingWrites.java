@@ -10,6 +10,7 @@ import static io.althing.node.request.WriteThresholds.USER_BULK_COST_MAX;
 import io.althing.node.Outcome;
 import io.althing.store.memory.MemoryPool;
 import io.althing.store.module.WorkClass;
+import io.althing.store.share.FairQueue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -8,7 +8,6 @@ import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.metrics.WriteLatencyMetrics;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
-import io.althing.store.data.Limit;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
 import io.althing.store.memory.MemoryPools;
@@ -42,13 +41,6 @@ public final class WriteQueue {
     /// How long a command that is held or not urgent (see [io.althing.node.Member#writeDeferred])
     /// waits for other commands, to share a log entry with them.
     public static final long DEFER_NANOS = 5_000_000L;
-
-    @Limit(
-            of = "writes that wait at a member, each counted with 1 KiB more; at most a tenth of the heap",
-            per = Limit.Per.CLUSTER,
-            unit = Limit.Unit.BYTES,
-            beyond = "try later: from 3/4 of it for one connection, from 7/8 for one user")
-    private static final long WAITING_BYTES_MAX = 128L << 20;
 
     /// If a batch was applied within this time, the log counts as advancing. Waiting requests then
     /// suffer from overload, not from a missing leader.
@@ -106,7 +98,8 @@ public final class WriteQueue {
         this.nodeMetrics = nodeMetrics;
         nodeMetrics.queue("writes", waiting::get);
         nodeMetrics.queue("batches", open::size);
-        this.memory = pools.get(HeapShare.WRITES).limit(WAITING_BYTES_MAX, WAITING_BYTES_MAX);
+        this.memory =
+                pools.get(HeapShare.WRITES).limit(WriteThresholds.WAITING_BYTES_MAX, WriteThresholds.WAITING_BYTES_MAX);
         memory.measure(waitingBytes::get);
         this.queued = new WaitingWrites(memory);
         this.batchSender = batchSender;

@@ -6,6 +6,14 @@ import io.althing.store.module.WorkClass;
 /// The numbers in the rules of [WritePolicy], in the order of its steps.
 final class WriteThresholds {
     @Limit(
+            of = "writes that wait at a member, each counted with 1 KiB more; at most a tenth of the heap",
+            per = Limit.Per.CLUSTER,
+            shared = true,
+            unit = Limit.Unit.BYTES,
+            beyond = "try later: from 3/4 of it for one connection, from 7/8 for one user")
+    static final long WAITING_BYTES_MAX = 128L << 20;
+
+    @Limit(
             of = "size of a command that has the priority of locks and sessions",
             per = Limit.Per.REQUEST,
             unit = Limit.Unit.BYTES,
@@ -84,6 +92,7 @@ final class WriteThresholds {
     @Limit(
             of = "messages and large values in the log that are not applied yet, each counted with 2 KiB more",
             per = Limit.Per.CLUSTER,
+            shared = true,
             unit = Limit.Unit.BYTES,
             beyond = "further ones wait for their turn; from half of it while several users write")
     static final long IN_FLIGHT_COST_MAX = 384 << 10;

@@ -22,6 +22,7 @@ import io.althing.node.membership.MemberReplacements;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.recovery.DataDirectory;
 import io.althing.node.request.CollectedResults;
+import io.althing.node.request.DiskReserveUse;
 import io.althing.node.request.ReadService;
 import io.althing.node.request.WriteAuthorization;
 import io.althing.node.standby.MemberStandby;
@@ -51,6 +52,7 @@ import java.util.function.Consumer;
 /// A running member: handles the requests of protocols and operators. [MemberStartup] starts it.
 public final class RunningMember implements Member, AutoCloseable {
     private final MemberOptions options;
+    private final DiskReserveUse diskReserve = new DiskReserveUse();
     private final Environment environment;
     private final DataDirectory directory;
     private final Journal journal;
@@ -146,11 +148,9 @@ public final class RunningMember implements Member, AutoCloseable {
     /// Submits commands to the write queue. Commands that raise or clear the quota alarm go first
     /// in the same request, so that they are applied before the write.
     private void enqueue(List<Command> commands, boolean isDeferred, List<Consumer<Outcome<CommandResult>>> replies) {
-        var admission = new WriteAdmission(
-                options.storage().quota(),
-                memory(HeapShare.LEASES),
-                store(),
-                options.self().value());
+        long self = options.self().value();
+        var admission =
+                new WriteAdmission(options.storage().quota(), memory(HeapShare.LEASES), store(), self, diskReserve);
         if (isDisconnected) {
             replies.forEach(reply -> reply.accept(new Outcome.Unavailable<>(Outcome.Reason.STOPPED, true)));
             return;
@@ -161,11 +161,8 @@ public final class RunningMember implements Member, AutoCloseable {
         }
         List<Command> all = new ArrayList<>(commands.size());
         for (Command command : commands) {
-            var failure = admission.isAuditLogFull(command) ? CommandResult.Failure.AUDIT_LOG_FULL : null;
-            if (admission.userOverLimit(command) instanceof String user) {
-                metrics().refusedPutsByUser.merge(store().auth().payerOf(user), 1L, Long::sum);
-                failure = CommandResult.Failure.STORED_BYTES_LIMIT;
-            }
+            var failure = admission.refusal(
+                    command, payer -> metrics().refusedPutsByUser.merge(payer, 1L, Long::sum));
             if (failure != null) {
                 var refused = new CommandResult.Failed(store().revision(), failure);
                 replies.forEach(reply -> reply.accept(new Outcome.Answered<>(refused)));

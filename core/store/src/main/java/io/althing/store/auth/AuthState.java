@@ -1,6 +1,7 @@
 package io.althing.store.auth;
 
 import io.althing.store.data.Bytes;
+import io.althing.store.share.FairShares;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -192,6 +193,18 @@ public final class AuthState {
     /// is [Team#ownRole] for a member of a team, and otherwise the given name.
     public String payerOf(String user) {
         return hasTeams && users.containsKey(user) ? permissions(user).payer() : user;
+    }
+
+    /// Returns the owner whose share pays for the work on a name such as `shop` or `shop-orders`.
+    /// That is the name of a team, or [FairShares#NO_OWNER].
+    public String ownerOfName(String name) {
+        return hasTeams && teams().ofName(name) instanceof Team team ? team.name() : FairShares.NO_OWNER;
+    }
+
+    /// Returns the owner whose share pays for the work on a row with this [User#account]. In a
+    /// cluster without teams, that is always [FairShares#NO_OWNER].
+    public String ownerOfAccount(long account) {
+        return hasTeams && account != 0 ? Long.toHexString(account) : FairShares.NO_OWNER;
     }
 
     /// Returns the names of all teams and of all users who pay for themselves; see [#payerOf].

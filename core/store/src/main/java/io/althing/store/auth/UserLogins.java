@@ -30,7 +30,10 @@ public record UserLogins(List<AccessToken> tokens, String subject, long signedIn
             harmless = "its client must sign in again")
     public static final int SESSIONS_MAX = 32;
 
-    @Limit(of = "users from single sign-on", per = Limit.Per.CLUSTER)
+    @Limit(
+            of = "users from single sign-on",
+            per = Limit.Per.CLUSTER,
+            unshared = "only persons whom the provider knows can add a user")
     public static final int PROVIDER_USERS_MAX = 5_000;
 
     @Limit(

@@ -21,6 +21,13 @@ public @interface Limit {
     /// Says whose use the limit counts.
     Per per();
 
+    /// Whether the code applies this limit through [io.althing.store.share], so that one owner
+    /// cannot lock out the others. A limit of the cluster needs either this or [#unshared].
+    boolean shared() default false;
+
+    /// Says why a limit of the cluster has no fair shares.
+    String unshared() default "";
+
     /// The unit of the constant. It is not needed if the constant is a duration.
     Unit unit() default Unit.COUNT;
 

@@ -73,6 +73,12 @@ public record PublishedKeyspaceView(
     }
 
     @Override
+    public long accountOf(Bytes key) {
+        budget.lookUp(key.length());
+        return readIndex(() -> state.keys().get(key.array()) instanceof KeyEntry entry ? entry.account : 0L);
+    }
+
+    @Override
     public @Nullable KeyValue version(Bytes key, long modRevision) {
         KeyValue pair = versionReader.pair(key, modRevision);
         budget.load(pair == null ? 0 : pair.value().length(), true);

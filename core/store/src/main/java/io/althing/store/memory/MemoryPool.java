@@ -1,6 +1,7 @@
 package io.althing.store.memory;
 
 import io.althing.store.auth.Caller;
+import io.althing.store.share.FairShares;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -148,8 +149,8 @@ public final class MemoryPool {
     /// Returns how much more fits into the pool if a lease and its user then hold the given
     /// amounts. The result is negative if the pool holds too much.
     long freeBytes(long leaseBytes, long userBytes) {
-        long smallBytes = bytesMax / SMALL_PART;
-        int eighths = leaseBytes > smallBytes ? FOR_LARGE_LEASES : userBytes > smallBytes ? FOR_LARGE_USERS : FOR_ALL;
+        int forUser = FairShares.isLarge(bytesMax, userBytes) ? FOR_LARGE_USERS : FOR_ALL;
+        int eighths = FairShares.isLarge(bytesMax, leaseBytes) ? FOR_LARGE_LEASES : forUser;
         return capacityBytes(eighths) - heldBytes();
     }
 

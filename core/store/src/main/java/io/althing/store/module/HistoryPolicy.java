@@ -19,7 +19,8 @@ public record HistoryPolicy(Duration retention, long bytesMax) {
             per = Limit.Per.CLUSTER,
             unit = Limit.Unit.BYTES,
             beyond = "the oldest are compacted",
-            harmless = "a reader of a compacted version is told so")
+            harmless = "a reader of a compacted version is told so",
+            unshared = "the history of a feature ends at one revision for all teams")
     private static final long DEFAULT_BYTES_MAX = 64 << 20;
 
     public static final HistoryPolicy DEFAULT = new HistoryPolicy(DEFAULT_RETENTION, DEFAULT_BYTES_MAX);

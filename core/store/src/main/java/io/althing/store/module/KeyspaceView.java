@@ -53,6 +53,11 @@ public interface KeyspaceView {
                 .sum();
     }
 
+    /// Returns the account of the user that a key is charged to; 0 for none.
+    default long accountOf(Bytes key) {
+        return 0;
+    }
+
     /// Whether this lease exists.
     boolean hasLease(long id);
 

@@ -3,6 +3,7 @@ package io.althing.store.module;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserRole;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.LostWrites;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -107,8 +108,18 @@ public interface Workspace extends KeyspaceView {
         throw new IllegalStateException("only the workspace of a whole state machine has the clients' keys");
     }
 
-    /// Returns the account of the user that a key is charged to; 0 for none.
-    long accountOf(Bytes key);
+    /// Returns whether the limits on rows are shared between owners. A cluster without teams keeps
+    /// its whole capacity for any user.
+    default boolean hasShares() {
+        return featureLevel() >= FeatureLevel.SECOND && auth().hasTeams();
+    }
+
+    /// The size of a range, and the part that is charged to the team or user of the current request.
+    record RangeUse(long bytes, long ownBytes, long ownRows) {}
+
+    /// Measures a range without loading its values. If the range has more than `samplesMax` keys,
+    /// the result is estimated from that many evenly spaced keys, equally on all members.
+    RangeUse useOf(KeyRange range, int samplesMax);
 
     /// Returns whether the user of an account from [#accountOf] has used up the limit
     /// `stored-bytes`. Check this before a controller creates new data for a user.

@@ -32,7 +32,8 @@ public final class WatchHub {
     @Limit(
             of = "different watched ranges that contain one key, at a member",
             per = Limit.Per.CLUSTER,
-            beyond = "a change of the key cancels the narrowest watches, those of prefixes last")
+            beyond = "a change of the key cancels the narrowest watches, those of prefixes last",
+            unshared = "a watch of a range needs the permission for all its keys")
     static final int OVERLAPPING_MAX = 128;
 
     static final long RELEASE_EVERY_BYTES = 16 << 20;

@@ -113,7 +113,10 @@ public final class KubernetesFeature implements Feature {
                 local -> StandardRules.of(
                         context.member(),
                         local,
-                        new HttpsTransport(context.outboundThreads(), settings.get(HttpsTransport.NETWORKS)),
+                        new HttpsTransport(
+                                context.outboundThreads(),
+                                settings.get(HttpsTransport.NETWORKS),
+                                namespace -> context.member().store().auth().ownerOfName(namespace)),
                         ignored));
         context.provide(ObjectApis.class, service);
         var reconcilers = new ReconcilerMetrics();

@@ -4,6 +4,7 @@ import io.althing.feature.tasks.service.nativeapi.ProcessReports;
 import io.althing.feature.tasks.service.nativeapi.TasksService;
 import io.althing.feature.tasks.state.TaskModule;
 import io.althing.feature.tasks.state.TaskOperation;
+import io.althing.feature.tasks.state.TaskPools;
 import io.althing.feature.tasks.state.TaskTables;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerSpec;
@@ -57,7 +58,9 @@ public final class TasksFeature implements Feature {
     @Override
     public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
         StateAccess<TaskOperation> state = context.access(TaskModule.MACHINE);
-        var reports = new ProcessReports(System::nanoTime);
+        var reports = new ProcessReports(
+                System::nanoTime,
+                pool -> TaskPools.ownerOf(context.member().store().auth(), pool));
         return new RunningFeature() {
             @Override
             public List<BindableService> nativeServices() {

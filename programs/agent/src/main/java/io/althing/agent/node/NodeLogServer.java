@@ -27,10 +27,18 @@ import java.util.concurrent.locks.LockSupport;
 /// Serves container logs and sessions to the members, which authenticate with the node's log key.
 /// [LogCipher] describes the protocol.
 final class NodeLogServer implements AutoCloseable {
-    @Limit(of = "logs that one node sends at a time", per = Limit.Per.CLUSTER, beyond = "the connection is closed")
+    @Limit(
+            of = "logs that one node sends at a time",
+            per = Limit.Per.CLUSTER,
+            beyond = "the connection is closed",
+            unshared = "teams share the machines of nodes and agents")
     private static final int CONNECTIONS_MAX = 256;
 
-    @Limit(of = "sessions of exec and port-forward on one node", per = Limit.Per.CLUSTER, beyond = "refused")
+    @Limit(
+            of = "sessions of exec and port-forward on one node",
+            per = Limit.Per.CLUSTER,
+            beyond = "refused",
+            unshared = "teams share the machines of nodes and agents")
     private static final int SESSIONS_MAX = 64;
 
     private static final long REQUEST_SECONDS = 5;

@@ -28,7 +28,8 @@ final class PodNames {
     @Limit(
             of = "Services of the type ExternalName that one node resolves for its pods",
             per = Limit.Per.CLUSTER,
-            beyond = "further names do not resolve")
+            beyond = "further names do not resolve",
+            unshared = "teams share the machines of nodes and agents")
     private static final int EXTERNAL_NAMES_MAX = 256;
 
     private static final Duration EXTERNAL_LIFE = Duration.ofSeconds(30);

@@ -78,7 +78,8 @@ public final class TeamCommands {
                         + (password.isEmpty() ? "" : ", with the password " + password));
             }
             if (values.isEmpty()) {
-                commonOptions.printNote("the team has no limits: set them with `ctl limit set team " + name + "`");
+                commonOptions.printNote(
+                        "the team has default limits: change them with `ctl limit set team " + name + "`");
             }
             if (!althing.access().status().await().isEnabled()) {
                 commonOptions.printNote("authentication is off, so nothing separates the teams: run `ctl auth enable`");

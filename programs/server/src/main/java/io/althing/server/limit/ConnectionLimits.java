@@ -32,7 +32,11 @@ public final class ConnectionLimits {
 
     /// The metrics ports have their own connection limit, so that clients cannot lock out
     /// monitoring systems.
-    @Limit(of = "connections to the metrics ports", per = Limit.Per.CLUSTER, beyond = "the connection is closed")
+    @Limit(
+            of = "connections to the metrics ports",
+            per = Limit.Per.CLUSTER,
+            beyond = "the connection is closed",
+            unshared = "the clients have not logged in, and one address gets half")
     private static final int MONITORS_MAX = 512;
 
     private static final AttributeKey<Integer> ROUNDS = AttributeKey.valueOf(ConnectionLimits.class, "rounds");

@@ -36,7 +36,8 @@ public final class ProtocolTraffic implements MetricsSource {
     @Limit(
             of = "clients of a protocol that one member lists",
             per = Limit.Per.CLUSTER,
-            beyond = "those with the fewest connections are left out")
+            beyond = "those with the fewest connections are left out",
+            unshared = "it only shortens a report for operators")
     private static final int CLIENTS_MAX = 100;
 
     private static final int LEADER_CHANGES_MAX = 8;

@@ -25,7 +25,11 @@ import java.util.concurrent.TimeUnit;
 /// The running DNS protocol of one member. It answers queries on a dedicated thread, because anyone
 /// can send queries and a flood must not delay the clients of other protocols.
 final class DnsProtocol implements Protocol {
-    @Limit(of = "queries that wait at one member", per = Limit.Per.CLUSTER, beyond = "further queries fail")
+    @Limit(
+            of = "queries that wait at one member",
+            per = Limit.Per.CLUSTER,
+            beyond = "further queries fail",
+            unshared = "DNS has no login")
     private static final int WAITING_QUERIES_MAX = 1024;
 
     private static final int MESSAGE_BYTES_MAX = 65_535;

@@ -40,7 +40,11 @@ final class SnapshotService implements AutoCloseable {
 
     /// The most snapshots in progress at once. Each takes as much disk space as the data, and twice
     /// as much while it is encrypted.
-    @Limit(of = "snapshots that one member sends at the same time", per = Limit.Per.CLUSTER, beyond = "refused for now")
+    @Limit(
+            of = "snapshots that one member sends at the same time",
+            per = Limit.Per.CLUSTER,
+            beyond = "refused for now",
+            unshared = "only root can request them")
     private static final int OPEN_MAX = 4;
 
     private final Member member;

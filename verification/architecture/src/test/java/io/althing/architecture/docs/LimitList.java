@@ -29,7 +29,8 @@ public final class LimitList {
             rows.add(row(field));
         }
         rows.addAll(settings());
-        return new GeneratedList("| area | limit of | value | beyond it |\n|---|---|--:|---|", List.copyOf(rows), "");
+        return new GeneratedList(
+                "| area | limit of | value | counted per | beyond it |\n|---|---|--:|---|---|", List.copyOf(rows), "");
     }
 
     /// Returns the constants that have a [Limit].
@@ -67,11 +68,14 @@ public final class LimitList {
                 ? limit.of()
                 : limit.of() + " (`--" + limit.flag().replaceFirst("^--", "") + "`)";
         String beyond = limit.harmless().isEmpty() ? limit.beyond() : limit.beyond() + "; " + limit.harmless();
-        return row(area, of, value(field.get(null), limit.unit()), beyond);
+        String per = limit.per().name().toLowerCase(Locale.ROOT)
+                + (limit.shared() ? ", with fair shares" : "")
+                + (limit.unshared().isEmpty() ? "" : ", without shares: " + limit.unshared());
+        return row(area, of, value(field.get(null), limit.unit()), per, beyond);
     }
 
-    private static Row row(String area, String of, String value, String beyond) {
-        return Row.of(area, area, of, value, beyond);
+    private static Row row(String area, String of, String value, String per, String beyond) {
+        return Row.of(area, area, of, value, per, beyond);
     }
 
     private static List<Row> settings() {
@@ -89,7 +93,11 @@ public final class LimitList {
     private static void addSetting(List<Row> rows, String area, String flag, String value, String help) {
         if (help.matches("(most|maximum|longest) .*") && !help.contains("per second")) {
             rows.add(row(
-                    area, help + " (`--" + flag + "`)", value, help.startsWith("longest") ? "shortened" : "refused"));
+                    area,
+                    help + " (`--" + flag + "`)",
+                    value,
+                    "see the flag",
+                    help.startsWith("longest") ? "shortened" : "refused"));
         }
     }
 

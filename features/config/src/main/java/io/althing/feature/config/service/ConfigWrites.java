@@ -44,6 +44,7 @@ final class ConfigWrites {
     @Limit(
             of = "changes and files that wait for their check at one member",
             per = Limit.Per.CLUSTER,
+            shared = true,
             beyond = "try later")
     private static final int WAITING_MAX = 20_000;
 

@@ -44,6 +44,7 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
     @Limit(
             of = "events that are kept",
             per = Limit.Per.CLUSTER,
+            shared = true,
             beyond = "the oldest one is deleted",
             harmless = "as in Consul, their delivery is not guaranteed")
     static final int EVENTS_MAX = 256;
@@ -179,7 +180,10 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
                 request.nodeFilter(),
                 request.serviceFilter(),
                 request.tagFilter());
-        EVENTS.all().delete(keys, Math.max(0, EVENTS.all().count(keys) + 1 - EVENTS_MAX));
+        int excess = Math.max(0, EVENTS.all().count(keys) + 1 - EVENTS_MAX);
+        EVENTS.all()
+                .surplus(keys, excess, key -> keys.accountOf(EVENTS.bytesOf(key)))
+                .forEach(key -> EVENTS.delete(keys, key));
         EVENTS.put(keys, keys.nextRevision(), event);
         return event;
     }

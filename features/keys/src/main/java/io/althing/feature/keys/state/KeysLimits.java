@@ -25,10 +25,10 @@ public final class KeysLimits {
     @Limit(of = "locks of a pessimistic transaction", per = Limit.Per.OWNER)
     public static final int LOCKS_MAX = 1_000;
 
-    @Limit(of = "ranges in the map of sharded keys", per = Limit.Per.CLUSTER)
+    @Limit(of = "ranges in the map of sharded keys", per = Limit.Per.CLUSTER, unshared = "only root can add them")
     public static final int RANGES_MAX = 256;
 
-    @Limit(of = "clusters in the map of sharded keys", per = Limit.Per.CLUSTER)
+    @Limit(of = "clusters in the map of sharded keys", per = Limit.Per.CLUSTER, unshared = "only root can add them")
     public static final int CLUSTERS_MAX = 64;
 
     @Limit(
@@ -44,7 +44,8 @@ public final class KeysLimits {
     @Limit(
             of = "percentage of the storage quota in use, for a prewrite of deletions",
             per = Limit.Per.CLUSTER,
-            beyond = "it is refused")
+            beyond = "it is refused",
+            unshared = "the limit `stored-bytes` stops a team earlier")
     public static final int PREWRITE_QUOTA_PERCENT_MAX = 125;
 
     /// The percentage of the storage quota above which commits and rollbacks are refused. They need
@@ -52,7 +53,8 @@ public final class KeysLimits {
     @Limit(
             of = "percentage of the storage quota in use, for the end of a transaction",
             per = Limit.Per.CLUSTER,
-            beyond = "try later")
+            beyond = "try later",
+            unshared = "the limit `stored-bytes` stops a team earlier")
     public static final int OUTCOME_QUOTA_PERCENT_MAX = 150;
 
     /// A rollback of an unknown transaction and a commit without changes store an outcome, but need
@@ -60,6 +62,7 @@ public final class KeysLimits {
     @Limit(
             of = "percentage of the storage quota in use, for an empty commit or the rollback of an unknown id",
             per = Limit.Per.CLUSTER,
+            shared = true,
             beyond = "the users who have filled it are refused")
     public static final int EMPTY_QUOTA_PERCENT_MAX = 90;
 

@@ -12,17 +12,29 @@ import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.platform.controller.ControllerContext;
+import io.althing.store.data.Limit;
+import io.althing.store.share.FairExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// Wraps an [ObjectApi] so that a write completes, on the controllers' thread, only when this
 /// member's state contains it. So a reconciler never acts on a state that lacks its own last write.
 final class CachedWrites implements ObjectApi {
+    /// A write is prepared on the controllers' thread, where the work of other teams waits behind it.
+    @Limit(
+            of = "writes of Kubernetes' controllers in the namespaces of teams at the same time",
+            per = Limit.Per.CLUSTER,
+            shared = true,
+            beyond = "the others wait")
+    private static final int TEAM_WRITES_MAX = 16;
+
     private record Waiter(BooleanSupplier isCached, Runnable complete) {}
 
+    private final FairExecutor teamWrites = new FairExecutor(TEAM_WRITES_MAX);
     private final ObjectApi api;
     private final ControllerContext platform;
     private final StoredObjects stored;
@@ -64,6 +76,11 @@ final class CachedWrites implements ObjectApi {
         return whenCached(write, written -> revision >= Metadata.revision(written.object()));
     }
 
+    private <T> CompletableFuture<T> inTurn(String namespace, Supplier<CompletableFuture<T>> write) {
+        String owner = platform.ownerOf(namespace);
+        return owner.isEmpty() ? write.get() : teamWrites.submit(owner, () -> platform.await(write.get()));
+    }
+
     @Override
     public List<Resource> resources() {
         return api.resources();
@@ -76,10 +93,11 @@ final class CachedWrites implements ObjectApi {
 
     @Override
     public CompletableFuture<Written> create(ApiResource type, ObjectNode object, WriteOptions options) {
+        var created = inTurn(Metadata.namespace(object), () -> api.create(type, object, options));
         // The response to a binding or an eviction may have no revision, so read the pod to get one.
         return options.subresource().isEmpty()
-                ? whenCached(api.create(type, object, options))
-                : platform.await(api.create(type, object, options))
+                ? whenCached(created)
+                : platform.await(created)
                         .thenCompose(written -> whenCached(
                                         api.get(type, Metadata.namespace(object), Metadata.name(object), ""),
                                         pod -> revision >= Metadata.revision(pod))
@@ -88,7 +106,7 @@ final class CachedWrites implements ObjectApi {
 
     @Override
     public CompletableFuture<Written> update(ApiResource type, ObjectNode object, WriteOptions options) {
-        return whenCached(api.update(type, object, options));
+        return whenCached(inTurn(Metadata.namespace(object), () -> api.update(type, object, options)));
     }
 
     @Override
@@ -99,14 +117,14 @@ final class CachedWrites implements ObjectApi {
             PatchType patchType,
             JsonNode patch,
             WriteOptions options) {
-        return whenCached(api.patch(type, namespace, name, patchType, patch, options));
+        return whenCached(inTurn(namespace, () -> api.patch(type, namespace, name, patchType, patch, options)));
     }
 
     @Override
     public CompletableFuture<Deleted> delete(
             ApiResource type, String namespace, String name, JsonNode deleteOptions, WriteOptions options) {
         return whenCached(
-                api.delete(type, namespace, name, deleteOptions, options),
+                inTurn(namespace, () -> api.delete(type, namespace, name, deleteOptions, options)),
                 deleted -> revision >= Metadata.revision(deleted.object())
                         && !(deleted.isGone() && stored.keyOfUid(Metadata.uid(deleted.object())) != null));
     }

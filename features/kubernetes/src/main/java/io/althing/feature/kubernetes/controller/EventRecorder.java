@@ -9,14 +9,23 @@ import io.althing.feature.kubernetes.api.WriteOptions;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.Timestamps;
 import io.althing.platform.controller.ControllerContext;
+import io.althing.store.data.Limit;
+import io.althing.store.share.RoundRobinQueue;
 import java.util.LinkedHashMap;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// Writes the Events of controllers, one at a time and with a rate limit. A repeated event
 /// increases the count of the existing Event.
 final class EventRecorder {
+    @Limit(
+            of = "Events of Kubernetes' controllers that wait to be written",
+            per = Limit.Per.CLUSTER,
+            shared = true,
+            beyond = "further ones are dropped")
     private static final int WAITING_MAX = 1_000;
+
     private static final int REMEMBERED_MAX = 4_096;
     private static final int MESSAGE_LENGTH_MAX = 1_024;
     private static final int NAME_PREFIX_MAX = 230;
@@ -38,6 +47,7 @@ final class EventRecorder {
     private final LinkedHashMap<String, Long> refilledMillis = new LinkedHashMap<>();
 
     private final LinkedHashMap<String, ObjectNode> waiting = new LinkedHashMap<>();
+    private final RoundRobinQueue<String> turns = new RoundRobinQueue<>();
     private long sequence;
     private boolean isWriting;
 
@@ -62,12 +72,15 @@ final class EventRecorder {
         event.put("count", event.path("count").asLong() + 1).put("lastTimestamp", Timestamps.seconds(nowMillis));
         remember(known, identity, event);
         long refilled = Math.max(nowMillis, refilledMillis.getOrDefault(source, 0L)) + PERIOD_MILLIS;
-        if (refilled - nowMillis > BURST * PERIOD_MILLIS || waiting.size() >= WAITING_MAX) {
+        String owner = platform.ownerOf(Metadata.namespace(object));
+        if (refilled - nowMillis > BURST * PERIOD_MILLIS || turns.isFullFor(owner, WAITING_MAX)) {
             metrics.droppedEvents.increment();
             return;
         }
         remember(refilledMillis, source, refilled);
-        waiting.put(identity, event);
+        if (waiting.put(identity, event) == null) {
+            turns.add(owner, identity);
+        }
         writeNext();
     }
 
@@ -105,7 +118,8 @@ final class EventRecorder {
             return;
         }
         isWriting = true;
-        ObjectNode event = waiting.pollFirstEntry().getValue().deepCopy();
+        ObjectNode event =
+                Objects.requireNonNull(waiting.remove(turns.remove())).deepCopy();
         WriteOptions options = WriteOptions.by("althing-events");
         ObjectNode repetition = event.deepCopy().retain("count", "lastTimestamp");
         var written = event.path("count").asLong() == 1

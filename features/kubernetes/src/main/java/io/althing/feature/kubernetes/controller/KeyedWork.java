@@ -1,29 +1,46 @@
 package io.althing.feature.kubernetes.controller;
 
 import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.store.data.Limit;
+import io.althing.store.share.FairSlots;
+import io.althing.store.share.RoundRobinQueue;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The work queue of one reconciler. A key is queued at most once, and is not handed out again
 /// while it is being reconciled. A key that fails is retried with exponential back-off.
 ///
+/// The teams that own the namespaces of the keys take turns, and have shares of all limits.
 /// A queue needs a limit, unless a quota limits the number of its objects: see [#limit].
 final class KeyedWork {
+    @Limit(
+            of = "objects that one Kubernetes controller reconciles at the same time",
+            per = Limit.Per.CLUSTER,
+            shared = true,
+            beyond = "the others wait")
     private static final int RUNNING_MAX = 16;
+
     private static final long FIRST_BACK_OFF_MILLIS = 10;
     private static final long BACK_OFF_MILLIS_MAX = 30_000;
 
-    private record Delayed(long dueMillis, ObjectKey key) {}
+    private record Delayed(long dueMillis, ObjectKey key, String owner) {}
 
-    private final LinkedHashSet<ObjectKey> ready = new LinkedHashSet<>();
+    private final UnaryOperator<String> ownerOfNamespace;
+    private final RoundRobinQueue<ObjectKey> ready = new RoundRobinQueue<>();
+    private final FairSlots runningSlots = new FairSlots(RUNNING_MAX);
+    private final FairSlots delayedSlots = new FairSlots(Long.MAX_VALUE);
+
+    /// The owners of the keys that are ready or running.
+    private final Map<ObjectKey, String> owners = new HashMap<>();
 
     /// The keys that are being reconciled. The value is true if the key was added again in the
     /// meantime.
@@ -45,6 +62,10 @@ final class KeyedWork {
 
     private long nextSweepMillis = Long.MAX_VALUE;
 
+    KeyedWork(UnaryOperator<String> ownerOfNamespace) {
+        this.ownerOfNamespace = ownerOfNamespace;
+    }
+
     /// Limits the number of keys that are ready, and of those that are delayed. A key that does not
     /// fit is dropped, and a later *sweep* finds it again. A sweep is a lazy stream of all keys
     /// that may need work. The queue consumes it only as fast as the keys are reconciled.
@@ -60,19 +81,23 @@ final class KeyedWork {
 
     /// Adds a key, and returns false if it had to be left to a sweep.
     boolean add(ObjectKey key) {
-        if (running.replace(key, true) != null || ready.contains(key)) {
+        if (running.replace(key, true) != null || owners.containsKey(key)) {
             return true;
         } else if (restsUntilMillis.get(key) instanceof Long untilMillis) {
             addAt(key, untilMillis);
             return true;
-        } else if (ready.size() >= keysMax) {
+        }
+        String owner = ownerOfNamespace.apply(key.namespace());
+        if (ready.isFullFor(owner, keysMax)) {
             if (!delayOf.containsKey(key)) {
                 failures.remove(key);
             }
             sweepAgain();
             return false;
         }
-        return ready.add(key);
+        owners.put(key, owner);
+        ready.add(owner, key);
+        return true;
     }
 
     /// Fills at most half of the queue from the sweep, so that new changes still fit.
@@ -105,13 +130,18 @@ final class KeyedWork {
         Delayed old = delayOf.get(key);
         if (old == null || dueMillis < old.dueMillis) {
             cancelDelay(key);
-            var delay = new Delayed(dueMillis, key);
+            var delay = new Delayed(dueMillis, key, ownerOfNamespace.apply(key.namespace()));
+            delayedSlots.add(delay.owner, 1);
             delayOf.put(key, delay);
             delayed.add(delay);
         }
         if (delayOf.size() > keysMax) {
-            // Drop the key that is due last. The sweep comes somewhat later, so that it serves many keys.
-            Delayed last = delayed.last();
+            // Drop the largest owner's last key. The sweep comes somewhat later, so that it serves many keys.
+            String largest = delayedSlots.largestOwner();
+            Delayed last = delayed.reversed().stream()
+                    .filter(each -> each.owner.equals(largest))
+                    .findFirst()
+                    .orElseThrow();
             cancelDelay(last.key);
             failures.remove(last.key);
             nextSweepMillis = Math.min(nextSweepMillis, last.dueMillis + BACK_OFF_MILLIS_MAX);
@@ -122,6 +152,7 @@ final class KeyedWork {
         Delayed old = delayOf.remove(key);
         if (old != null) {
             delayed.remove(old);
+            delayedSlots.release(old.owner);
         }
     }
 
@@ -136,10 +167,12 @@ final class KeyedWork {
             add(key);
         }
         continueSweep(nowMillis);
-        if (!canStart()) {
+        String owner = ready.nextOwner(runningSlots);
+        if (owner == null) {
             return null;
         }
-        ObjectKey key = ready.removeFirst();
+        ObjectKey key = ready.removeFirst(owner);
+        runningSlots.add(owner, 1);
         cancelDelay(key);
         running.put(key, false);
         return key;
@@ -148,6 +181,7 @@ final class KeyedWork {
     /// Marks the reconcile of a key as finished, and schedules a retry if it failed. Returns the
     /// number of consecutive failures.
     int end(ObjectKey key, boolean hasFailed, long nowMillis) {
+        runningSlots.release(Objects.requireNonNull(owners.remove(key)));
         if (Boolean.TRUE.equals(running.remove(key))) {
             add(key);
         }
@@ -176,16 +210,12 @@ final class KeyedWork {
     /// Returns the time at which [#take] should be called next: 0 for now, and [Long#MAX_VALUE] if
     /// nothing is scheduled.
     long dueMillis() {
-        if (canStart() || sweep != null && needsKeysFromSweep()) {
+        if (ready.nextOwner(runningSlots) != null || sweep != null && needsKeysFromSweep()) {
             return 0;
         }
         return Math.min(
                 delayed.isEmpty() ? Long.MAX_VALUE : delayed.first().dueMillis,
                 sweep == null ? nextSweepMillis : Long.MAX_VALUE);
-    }
-
-    private boolean canStart() {
-        return !ready.isEmpty() && running.size() < RUNNING_MAX;
     }
 
     int waiting() {

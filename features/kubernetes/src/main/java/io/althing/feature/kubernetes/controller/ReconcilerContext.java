@@ -27,7 +27,7 @@ public final class ReconcilerContext {
     /// A shorter rest is not worth its delay.
     private static final long REST_MILLIS_MIN = 20;
 
-    final KeyedWork work = new KeyedWork();
+    final KeyedWork work;
     private final String name;
     private final ControllerContext platform;
     private final StoredObjects stored;
@@ -36,6 +36,7 @@ public final class ReconcilerContext {
 
     ReconcilerContext(
             String name, ControllerContext platform, StoredObjects stored, ObjectApi api, EventRecorder events) {
+        this.work = new KeyedWork(platform::ownerOf);
         this.name = name;
         this.platform = platform;
         this.stored = stored;

@@ -134,7 +134,7 @@ public final class Authorization {
     private boolean allowsByRoles(UserInfo user, AccessRequest request) {
         return allowsEverything(user)
                 || allowsByKey(user, request)
-                || allowsByRules(boundRules(user, request.namespace()), request);
+                || new PolicyRules(boundRules(user, request.namespace())).allows(request);
     }
 
     /// Checks that a user may perform an action.
@@ -148,15 +148,11 @@ public final class Authorization {
 
     /// Returns up to ten of the wanted permissions that the user does not have.
     List<AccessRequest> missing(UserInfo user, String namespace, List<AccessRequest> wanted) {
-        List<JsonNode> rules = boundRules(user, namespace);
+        var rules = new PolicyRules(boundRules(user, namespace));
         return wanted.stream()
-                .filter(each -> !allowsByRules(rules, each) && !allowsByKey(user, each))
+                .filter(each -> !rules.allows(each) && !allowsByKey(user, each))
                 .limit(10)
                 .toList();
-    }
-
-    private static boolean allowsByRules(List<JsonNode> rules, AccessRequest request) {
-        return rules.stream().anyMatch(rule -> PolicyRules.allows(rule, request));
     }
 
     private boolean allowsByKey(UserInfo user, AccessRequest request) {

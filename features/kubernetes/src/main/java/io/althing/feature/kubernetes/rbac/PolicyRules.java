@@ -4,9 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.platform.scope.WorkScope;
 import io.althing.store.data.Limit;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -17,16 +21,41 @@ final class PolicyRules {
             per = Limit.Per.REQUEST)
     private static final int COMBINATIONS_MAX = 20_000;
 
-    private PolicyRules() {}
+    @Limit(of = "comparisons of a role's permissions with the rules of the user who writes it", per = Limit.Per.REQUEST)
+    private static final int COMPARISONS_MAX = 2_000_000;
 
-    static boolean allows(JsonNode rule, AccessRequest request) {
+    private final List<JsonNode> rules;
+
+    /// The lists of the rules as sets, so that many requests do not each search a long list.
+    private final IdentityHashMap<JsonNode, Set<String>> sets = new IdentityHashMap<>();
+
+    private long comparisons;
+
+    /// Prepares rules for the checks of one request to the API. An instance is not thread-safe.
+    PolicyRules(List<JsonNode> rules) {
+        this.rules = rules;
+    }
+
+    boolean allows(AccessRequest request) {
+        if (comparisons > COMPARISONS_MAX) {
+            throw ApiStatusException.badRequest("checking the role against your own rules takes more than "
+                    + COMPARISONS_MAX + " comparisons: split it into several roles");
+        }
+        return rules.stream().anyMatch(rule -> allows(rule, request));
+    }
+
+    private boolean allows(JsonNode rule, AccessRequest request) {
+        int steps =
+                1 + (request.path().isEmpty() ? 0 : rule.path("nonResourceURLs").size());
+        comparisons += steps;
+        WorkScope.steps(steps);
         if (!has(rule.path("verbs"), request.verb())) {
             return false;
         }
         if (!request.path().isEmpty()) {
-            return ObjectJson.texts(rule.path("nonResourceURLs")).stream()
+            return setOf(rule.path("nonResourceURLs")).stream()
                     .anyMatch(url -> url.endsWith("*")
-                            ? request.path().startsWith(url.substring(0, url.length() - 1))
+                            ? request.path().regionMatches(0, url, 0, url.length() - 1)
                             : url.equals(request.path()));
         }
         JsonNode resources = rule.path("resources");
@@ -34,20 +63,20 @@ final class PolicyRules {
         return has(rule.path("apiGroups"), request.group())
                 && (has(resources, request.resource())
                         || !request.subresource().isEmpty() && has(resources, "*/" + request.subresource()))
-                && (names.isEmpty() || ObjectJson.texts(names).contains(request.name()));
+                && (names.isEmpty() || setOf(names).contains(request.name()));
     }
 
     static Stream<JsonNode> elements(JsonNode array) {
         return StreamSupport.stream(array.spliterator(), false);
     }
 
-    private static boolean has(JsonNode values, String wanted) {
-        for (JsonNode value : values) {
-            if (value.asText().equals("*") || value.asText().equals(wanted)) {
-                return true;
-            }
-        }
-        return false;
+    private boolean has(JsonNode values, String wanted) {
+        Set<String> set = setOf(values);
+        return set.contains("*") || set.contains(wanted);
+    }
+
+    private Set<String> setOf(JsonNode values) {
+        return sets.computeIfAbsent(values, list -> new HashSet<>(ObjectJson.texts(list)));
     }
 
     /// Expands rules into the individual permissions that they grant.

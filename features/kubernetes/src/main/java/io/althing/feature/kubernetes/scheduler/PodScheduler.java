@@ -53,7 +53,7 @@ public final class PodScheduler implements ObjectReconciler {
         this.context = context;
         // Each queued pod can have a key in the work queue, so leave space there.
         int podsMax = context.platform().provided(ControllerSettings.class).queueKeysMax() / 2;
-        queue = new SchedulingQueue(context.stored(), this::namespace, podsMax);
+        queue = new SchedulingQueue(context.stored(), this::namespace, context.platform()::ownerOf, podsMax);
         context.limitQueue(() -> {
             queue.sweepAgain();
             return Stream.concat(Stream.of(DECISIONS), queue.decided().stream());

@@ -12,6 +12,8 @@ import io.althing.feature.kubernetes.object.ObjectTags;
 import io.althing.platform.program.ProgramException;
 import io.althing.platform.program.Steps;
 import io.althing.store.data.Limit;
+import io.althing.store.share.FairSlots;
+import io.althing.store.share.RoundRobinQueue;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -21,12 +23,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses nodes for the pending pods one at a time, ordered by priority and then by age. A pod
 /// counts against its node as soon as it is chosen, so the next decision need not wait for the
-/// binding.
+/// binding. Teams take turns, so that order holds only among the pods of one team.
 ///
 /// The queue is bounded, and holds no pod objects. The pods that do not fit into it are found again
 /// by a *sweep* over the store's index of unbound pods. A change only says which pod to look at:
@@ -43,10 +46,11 @@ final class SchedulingQueue {
 
     private final ObjectLookup objects;
     private final Function<String, JsonNode> namespaces;
-    private final int entriesMax;
+    private final UnaryOperator<String> ownerOfNamespace;
+    private final FairSlots slots;
     private final NodeLoads loads;
     private final Map<ObjectKey, Entry> unbound = new TreeMap<>();
-    private final NavigableSet<Entry> waiting = new TreeSet<>(ORDER);
+    private final RoundRobinQueue<Entry> waiting = new RoundRobinQueue<>(() -> new TreeSet<>(ORDER));
 
     /// The pods that fit on no node. They are retried after a change that may let them fit.
     private final Set<Entry> unfit = new TreeSet<>(ORDER);
@@ -65,6 +69,7 @@ final class SchedulingQueue {
 
     private static final class Entry {
         final ObjectKey key;
+        final String owner;
         final String uid;
         final long priority;
         final long creationMillis;
@@ -72,7 +77,8 @@ final class SchedulingQueue {
         @Nullable
         Placement placement;
 
-        Entry(ObjectKey key, ObjectNode pod) {
+        Entry(ObjectKey key, String owner, ObjectNode pod) {
+            this.owner = owner;
             this.key = key;
             uid = Metadata.uid(pod);
             priority = pod.at("/spec/priority").asLong();
@@ -82,10 +88,15 @@ final class SchedulingQueue {
 
     /// @param namespaces returns the Namespace object for a name, or a missing node for an unknown
     ///     name
-    SchedulingQueue(ObjectLookup objects, Function<String, JsonNode> namespaces, int entriesMax) {
+    SchedulingQueue(
+            ObjectLookup objects,
+            Function<String, JsonNode> namespaces,
+            UnaryOperator<String> ownerOfNamespace,
+            int entriesMax) {
         this.objects = objects;
         this.namespaces = namespaces;
-        this.entriesMax = entriesMax;
+        this.ownerOfNamespace = ownerOfNamespace;
+        this.slots = new FairSlots(entriesMax);
         this.loads = new NodeLoads(objects);
     }
 
@@ -153,25 +164,27 @@ final class SchedulingQueue {
             }
         }
         if (pod != null && isPending(pod)) {
-            admit(new Entry(key, pod));
+            admit(new Entry(key, ownerOfNamespace.apply(key.namespace()), pod));
         }
         return pod;
     }
 
     private void admit(Entry entry) {
-        if (!hasSpace()) {
+        if (slots.isFullFor(entry.owner, explained.size())) {
             sweepAgain();
             return;
-        } else if (unbound.size() >= entriesMax) {
+        }
+        while (!slots.tryAcquire(entry.owner)) {
             leaveQueue(explained.last().key);
             hasDroppedUnfit = true;
         }
         unbound.put(entry.key, entry);
-        waiting.add(entry);
+        waiting.add(entry.owner, entry);
     }
 
+    /// Returns whether the next pod of a sweep fits for every owner.
     private boolean hasSpace() {
-        return unbound.size() < entriesMax || !explained.isEmpty();
+        return !slots.isFullForAny(explained.size());
     }
 
     /// Starts a sweep as soon as the current one, if there is one, has ended.
@@ -225,7 +238,8 @@ final class SchedulingQueue {
     private void leaveQueue(ObjectKey key) {
         Entry entry = unbound.remove(key);
         if (entry != null) {
-            waiting.remove(entry);
+            slots.release(entry.owner);
+            waiting.remove(entry.owner, entry);
             unfit.remove(entry);
             explained.remove(entry);
         }
@@ -242,7 +256,7 @@ final class SchedulingQueue {
     }
 
     void retry() {
-        waiting.addAll(unfit);
+        unfit.forEach(entry -> waiting.add(entry.owner, entry));
         unfit.clear();
         explained.clear();
         needsSweep |= hasDroppedUnfit;
@@ -252,14 +266,14 @@ final class SchedulingQueue {
     }
 
     boolean hasWaiting() {
-        return !waiting.isEmpty();
+        return waiting.size() > 0;
     }
 
     /// Makes the decision for the first waiting pod, and returns the pod's key. Returns null if
     /// that pod has meanwhile left the queue.
     @Nullable
     ObjectKey decideNext() {
-        Entry entry = waiting.first();
+        Entry entry = waiting.next();
         ObjectNode pod = refresh(entry.key);
         if (pod == null || !entry.equals(unbound.get(entry.key))) {
             return null;
@@ -274,7 +288,7 @@ final class SchedulingQueue {
                     "choosing a node takes more than " + STEPS_MAX
                             + " steps: use fewer terms of affinity, constraints and tolerations");
         }
-        waiting.remove(entry);
+        waiting.remove(entry.owner, entry);
         entry.placement = placement;
         if (placement.node().isEmpty()) {
             unfit.add(entry);

@@ -54,6 +54,7 @@ public final class ObjectService implements ObjectApis, ObjectFaults, MetricsSou
     @Limit(
             of = "requests to the Kubernetes API that wait for a thread at one member",
             per = Limit.Per.CLUSTER,
+            shared = true,
             beyond = "429 Too Many Requests; the busiest users are refused at 7/8 of the limit")
     private static final int WAITING_MAX = 2_000;
 

@@ -44,7 +44,8 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
             per = Limit.Per.CLUSTER,
             unit = Limit.Unit.BYTES,
             beyond = "the oldest are compacted",
-            harmless = "a reader of a compacted version gets status 410")
+            harmless = "a reader of a compacted version gets status 410",
+            unshared = "the history of a feature ends at one revision for all teams")
     private static final long HISTORY_BYTES_MAX = 1 << 30;
 
     public static final ObjectState MACHINE = new ObjectState();
@@ -53,7 +54,8 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
             of = "deleted Kubernetes objects whose history is kept",
             per = Limit.Per.CLUSTER,
             beyond = "the oldest is forgotten, and lists that began before its deletion expire",
-            harmless = "their clients list again")
+            harmless = "their clients list again",
+            unshared = "the history of a feature ends at one revision for all teams")
     static final int DELETIONS_MAX = 20_000;
 
     private static final int EXPIRIES_PER_OPERATION = 200;

@@ -8,6 +8,7 @@ import io.althing.platform.TargetNetworks;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.store.data.Limit;
+import io.althing.store.share.FairSlots;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -43,8 +44,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -60,19 +61,25 @@ public final class HttpsTransport implements WebhookTransport {
     @Limit(of = "response of a webhook", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES, beyond = "the call fails")
     private static final int RESPONSE_BYTES_MAX = 8 << 20;
 
-    @Limit(of = "calls of webhooks that a member has open", per = Limit.Per.CLUSTER, beyond = "the call fails")
+    @Limit(
+            of = "calls of webhooks that a member has open",
+            per = Limit.Per.CLUSTER,
+            shared = true,
+            beyond = "the call fails")
     private static final int CALLS_MAX = 256;
 
     private static final int IDLE_SECONDS = 40;
 
     private final OutboundThreads threads;
     private final TargetNetworks networks;
-    private final Semaphore calls = new Semaphore(CALLS_MAX);
+    private final UnaryOperator<String> ownerOfNamespace;
+    private final FairSlots calls = new FairSlots(CALLS_MAX);
 
     /// The idle connections, oldest first. Only the event loop may use this list.
     private final List<Link> idle = new ArrayList<>();
 
-    public HttpsTransport(OutboundThreads threads, TargetNetworks networks) {
+    public HttpsTransport(OutboundThreads threads, TargetNetworks networks, UnaryOperator<String> ownerOfNamespace) {
+        this.ownerOfNamespace = ownerOfNamespace;
         this.threads = threads;
         this.networks = networks;
     }
@@ -80,9 +87,10 @@ public final class HttpsTransport implements WebhookTransport {
     @Override
     public CompletableFuture<byte[]> send(Target target, Post request, Duration timeout) {
         var loop = threads.eventLoop();
-        if (!calls.tryAcquire()) {
-            return CompletableFuture.failedFuture(
-                    new IOException("this member has " + CALLS_MAX + " open calls of webhooks already"));
+        String owner = ownerOfNamespace.apply(request.namespace());
+        if (!calls.tryAcquire(owner)) {
+            return CompletableFuture.failedFuture(new IOException(
+                    "this member has " + CALLS_MAX + " open calls of webhooks, or your team has its share"));
         }
         var response = new CompletableFuture<byte[]>();
         var deadline = loop.schedule(
@@ -105,13 +113,13 @@ public final class HttpsTransport implements WebhookTransport {
         return response.whenCompleteAsync(
                 (_, _) -> {
                     deadline.cancel(false);
-                    calls.release();
+                    calls.release(owner);
                 },
                 threads.tasks());
     }
 
     private void connect(Target target, Post request, CompletableFuture<byte[]> response) {
-        threads.lookups().execute(() -> {
+        threads.lookups(ownerOfNamespace.apply(request.namespace())).execute(() -> {
             try {
                 if (!response.isDone()) {
                     connect(

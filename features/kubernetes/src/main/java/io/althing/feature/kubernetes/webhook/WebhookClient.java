@@ -49,10 +49,13 @@ public final class WebhookClient {
         ObjectNode review = ObjectJson.object().put("kind", kind).put("apiVersion", apiVersion);
         review.set("request", request.put("uid", uid));
         URI url = urlOf(config, timeoutSeconds);
+        String namespace = request.path("namespace")
+                .asText(request.at("/objects/0/metadata/namespace").asText());
         return completedFuture(config)
                 .thenCompose(_ -> transport.send(
                         target(config, url),
-                        new WebhookTransport.Post(url.getRawPath() + "?" + url.getRawQuery(), ObjectJson.bytes(review)),
+                        new WebhookTransport.Post(
+                                url.getRawPath() + "?" + url.getRawQuery(), ObjectJson.bytes(review), namespace),
                         Duration.ofSeconds(timeoutSeconds)))
                 .exceptionally(failure -> {
                     throw failed("Post \"" + url + "\": " + causeOf(failure));

@@ -20,7 +20,8 @@ public interface WebhookTransport {
     /// A POST request with a JSON body.
     ///
     /// @param path the path, including the query string
-    record Post(String path, byte[] json) {}
+    /// @param namespace the namespace of the reviewed object, whose team pays for the call
+    record Post(String path, byte[] json, String namespace) {}
 
     /// Sends a request, and returns the body of a successful response. The future completes on a
     /// thread on which callbacks may compute. The message of a failure names its cause.

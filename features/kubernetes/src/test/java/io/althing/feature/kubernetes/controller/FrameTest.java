@@ -31,7 +31,7 @@ class FrameTest {
 
     @Test
     void aKeyThatIsAddedWhileItRunsRunsOnceMore() {
-        var work = new KeyedWork();
+        var work = new KeyedWork(_ -> "");
         work.add(KEY);
         assertThat(work.take(0)).isEqualTo(KEY);
         work.add(KEY);
@@ -45,7 +45,7 @@ class FrameTest {
 
     @Test
     void theDelayAfterFailuresDoublesUpToHalfAMinute() {
-        var work = new KeyedWork();
+        var work = new KeyedWork(_ -> "");
         work.add(KEY);
         List<Long> delays = new ArrayList<>();
         for (long now = 0; delays.size() < 80; now = work.dueMillis()) {
@@ -58,7 +58,7 @@ class FrameTest {
 
     @Test
     void anExpensiveFailureIsRetriedLateUnlessTheObjectChanges() {
-        var work = new KeyedWork();
+        var work = new KeyedWork(_ -> "");
         work.add(KEY);
         assertThat(work.take(0)).isEqualTo(KEY);
         work.end(KEY, true, 0);
@@ -70,7 +70,7 @@ class FrameTest {
 
     @Test
     void aRestingKeyWaitsEvenIfItChangesAndDelaysNoOther() {
-        var work = new KeyedWork();
+        var work = new KeyedWork(_ -> "");
         var other = PODS.key("shop", "other");
         work.add(KEY);
         assertThat(work.take(0)).isEqualTo(KEY);
@@ -94,7 +94,7 @@ class FrameTest {
         var all =
                 IntStream.range(0, 100).mapToObj(i -> PODS.key("shop", "p" + i)).toList();
         var open = new TreeSet<>(all);
-        var work = new KeyedWork();
+        var work = new KeyedWork(_ -> "");
         work.limit(4, () -> List.copyOf(open).stream());
         all.forEach(work::add);
         var failedOnce = new HashSet<ObjectKey>();
@@ -113,7 +113,7 @@ class FrameTest {
 
     @Test
     void aFullQueueKeepsTheDelaysThatEndFirst() {
-        var work = new KeyedWork();
+        var work = new KeyedWork(_ -> "");
         work.limit(4, Stream::empty);
         IntStream.range(0, 10).forEach(i -> work.addAt(PODS.key("shop", "p" + i), 1_000_000));
         work.addAt(KEY, 5);
@@ -187,5 +187,20 @@ class FrameTest {
                 """.getBytes(StandardCharsets.UTF_8);
         assertThat(ObjectFeed.keptFields(json, false).toString())
                 .isEqualTo("{\"kind\":\"Widget\",\"metadata\":{\"name\":\"a\"}}");
+    }
+
+    @Test
+    void aTeamThatFillsTheQueueDelaysNoKeyOfAnother() {
+        var work = new KeyedWork(namespace -> namespace);
+        work.limit(64, Stream::empty);
+        var late = PODS.key("bank", "late");
+        work.addAt(late, 9);
+        for (int i = 0; i < 200; i++) {
+            work.add(PODS.key("shop", "p" + i));
+            work.addAt(PODS.key("shop", "delayed" + i), 5);
+            work.take(0);
+        }
+
+        assertThat(work.take(9)).isEqualTo(late);
     }
 }

@@ -2,8 +2,11 @@ package io.althing.feature.kubernetes.rbac;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.althing.feature.kubernetes.api.LocalObjects;
 import io.althing.feature.kubernetes.builtin.BuiltinResources;
 import io.althing.feature.kubernetes.object.ApiResource;
@@ -23,6 +26,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class AuthorizationTest implements LocalObjects {
@@ -179,5 +184,43 @@ class AuthorizationTest implements LocalObjects {
 
         assertThat(authorization.allows(account, AccessRequest.of("get", ApiResource.PODS, "shop", "a")))
                 .isFalse();
+    }
+
+    @Test
+    void theCheckForEscalationReadsEachResourceNameOnce() {
+        var reads = new AtomicInteger();
+        ObjectNode rule = PolicyRules.rule("get", "", "pods");
+        var names = rule.putArray("resourceNames");
+        IntStream.range(1, 19_000).forEach(i -> names.add("pod-" + i));
+        names.add(new TextNode("last") {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            public String asText() {
+                reads.incrementAndGet();
+                return super.asText();
+            }
+        });
+        List<AccessRequest> wanted = PolicyRules.permissions(List.of(rule), "shop");
+        reads.set(0);
+
+        assertThat(missingWith(List.of(rule), wanted)).isEmpty();
+        assertThat(reads).hasValue(1);
+    }
+
+    @Test
+    void theCheckForEscalationIsBoundedForManyRules() {
+        List<JsonNode> rules = IntStream.range(0, 4_000)
+                .<JsonNode>mapToObj(i -> PolicyRules.rule("get", "", "kind" + i))
+                .toList();
+
+        assertThatThrownBy(() -> missingWith(rules, PolicyRules.permissions(rules, "shop")))
+                .hasMessageContaining("split it into several roles");
+    }
+
+    private List<AccessRequest> missingWith(List<JsonNode> rules, List<AccessRequest> wanted) {
+        add(Authorization.CLUSTER_ROLES, "", "large", "").putArray("rules").addAll(rules);
+        bindInShop("large");
+        return authorization.missing(authorization.userOf(Caller.of("ann")), "shop", wanted);
     }
 }

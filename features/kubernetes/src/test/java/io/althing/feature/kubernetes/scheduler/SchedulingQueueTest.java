@@ -29,7 +29,7 @@ class SchedulingQueueTest {
 
     private final ExampleStore store = new ExampleStore();
     private SchedulingQueue queue =
-            new SchedulingQueue(store, name -> yaml("{metadata: {labels: {team: %s}}}", name), 100);
+            new SchedulingQueue(store, name -> yaml("{metadata: {labels: {team: %s}}}", name), _ -> "", 100);
 
     @Test
     void eachNodeGivesTheReasonOfItsFirstFilter() {
@@ -209,7 +209,7 @@ class SchedulingQueueTest {
 
     @Test
     void podsThatFitNowhereDoNotBlockAFullQueue() {
-        queue = new SchedulingQueue(store, _ -> ObjectJson.object(), 2);
+        queue = new SchedulingQueue(store, _ -> ObjectJson.object(), _ -> "", 2);
         zones("x");
         IntStream.range(0, 5).forEach(i -> put("big-" + i, "{priority: 9, nodeSelector: {zone: 'y'}}"));
         put("small", "{}");
@@ -412,5 +412,17 @@ class SchedulingQueueTest {
     private static ObjectNode yaml(String template, String... values) {
         String text = "---\n" + template.formatted((Object[]) values);
         return (ObjectNode) RequestBodies.yaml(text.getBytes(StandardCharsets.UTF_8), _ -> {});
+    }
+
+    @Test
+    void theUrgentPodsOfOneTeamLeaveSpaceAndTurnsForAnother() {
+        queue = new SchedulingQueue(store, _ -> ObjectJson.object(), namespace -> namespace, 32);
+        zones("x");
+        IntStream.range(0, 50).forEach(i -> put("web-" + i, "{priority: 9}"));
+        ObjectNode other = pod("other", "{}");
+        other.withObjectProperty("metadata").put("namespace", "bank");
+        put(other);
+
+        assertThat(decideAll()).startsWith("web-0 n0", "other n0");
     }
 }

@@ -17,10 +17,13 @@ import io.althing.feature.kubernetes.service.storage.ObjectCodec;
 import io.althing.feature.kubernetes.state.ObjectTables;
 import io.althing.platform.read.ReadQueue;
 import io.althing.platform.scope.WorkScope;
+import io.althing.store.command.AuthChange;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
 import io.althing.store.memory.MemoryPools;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -193,5 +196,22 @@ class MemoryLimitsTest {
         byte[] json = ObjectJson.bytes(object);
         assertThat(ObjectMemory.of(json) - json.length).isEqualTo(1_500);
         assertThat(ObjectMemory.withoutManagedFields(json) - json.length).isEqualTo(1_000);
+    }
+
+    @Test
+    void allNamespacesOfATeamTakeAtMostHalfOfThePool() {
+        List.of("shop", "shop-eu", "bank")
+                .forEach(name -> solo.api
+                        .create(ApiResource.NAMESPACES, ApiResource.NAMESPACES.newObject("", name), OPTIONS)
+                        .join());
+        var added = new CompletableFuture<Object>();
+        solo.member.write(new AuthChange.PutTeam("shop", true, List.of(), List.of(), List.of()), added::complete);
+        added.join();
+        ObjectApi api = withHeap(48 << 20);
+        api.create(ROLES, role("shop", "first", 30_000), OPTIONS).join();
+
+        assertThat(failureOf(api.create(ROLES, role("shop-eu", "second", 30_000), OPTIONS)))
+                .hasMessageContaining("exceeded quota");
+        api.create(ROLES, role("bank", "first", 30_000), OPTIONS).join();
     }
 }

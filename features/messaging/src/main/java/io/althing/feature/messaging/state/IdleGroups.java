@@ -44,6 +44,7 @@ final class IdleGroups {
         if (MessagingTables.GROUPS.contains(keys, group.name())) {
             markUsed(group.name());
         } else {
+            TopicWriter.requireSpaceForGroup(keys);
             MessagingTables.GROUPS.put(keys, group.name(), group);
             track(group.name());
         }

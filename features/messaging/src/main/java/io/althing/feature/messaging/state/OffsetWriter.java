@@ -105,6 +105,7 @@ final class OffsetWriter {
         createGroup(commit.group());
         var subscription = reader.subscription(topic.name(), commit.group());
         if (subscription == null) {
+            TopicWriter.requireSpaceForSubscription(keys, topic);
             subscription = new StoredSubscription(
                     "", writer.number(), Collections.nCopies(topic.queues(), StoredSubscription.NO_OFFSET), 0);
         }

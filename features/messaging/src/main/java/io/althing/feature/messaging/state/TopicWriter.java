@@ -19,7 +19,9 @@ import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.QueueState;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.platform.state.Refusal;
 import io.althing.store.auth.User;
+import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,6 +29,15 @@ import java.util.List;
 
 /// Creates, updates and deletes topics and groups.
 final class TopicWriter {
+    @Limit(
+            of = "consumer groups that subscribe to one topic, in a cluster with teams",
+            per = Limit.Per.CLUSTER,
+            shared = true)
+    static final int SUBSCRIPTIONS_MAX = 2_000;
+
+    @Limit(of = "consumer groups of one team or user, in a cluster with teams", per = Limit.Per.OWNER)
+    static final int GROUPS_MAX = 10_000;
+
     private final Workspace keys;
     private final MessagingReader reader;
 
@@ -148,6 +159,9 @@ final class TopicWriter {
         if (isNew && existing != null && !existing.equals(group)) {
             throw MessagingRefusal.exists(group.name());
         }
+        if (existing == null) {
+            requireSpaceForGroup(keys);
+        }
         if (!group.equals(existing)) {
             GROUPS.put(keys, group.name(), group);
         }
@@ -190,9 +204,27 @@ final class TopicWriter {
             return existing;
         }
         keys.useQuotaReserve();
+        requireSpaceForSubscription(keys, topic);
         var created = new StoredSubscription("", generation, Collections.nCopies(topic.queues(), 0L), 0);
         SUBSCRIPTIONS.put(keys, new SubscriptionKey(topic.name(), group.name()), created);
         return created;
+    }
+
+    static void requireSpaceForSubscription(Workspace keys, Topic topic) {
+        if (keys.hasShares() && SUBSCRIPTIONS.where(topic.name()).isFull(keys, SUBSCRIPTIONS_MAX)) {
+            throw Refusal.Kind.RESOURCE_EXHAUSTED.because(
+                    "at most " + SUBSCRIPTIONS_MAX + " groups can subscribe to the topic " + topic.name()
+                            + ", and your share of them is in use: delete unused groups");
+        }
+    }
+
+    static void requireSpaceForGroup(Workspace keys) {
+        if (keys.hasShares()
+                && GROUPS.all().count(keys) >= GROUPS_MAX
+                && GROUPS.all().ownRows(keys) >= GROUPS_MAX) {
+            throw Refusal.Kind.RESOURCE_EXHAUSTED.because("your team or user has about " + GROUPS_MAX
+                    + " consumer groups, which is the limit: delete unused groups");
+        }
     }
 
     void unsubscribe(String topic, String group) {

@@ -18,15 +18,18 @@ public record RegistryRequest(List<RegistryOperation> operations) {
     public static final int OPERATIONS_MAX = 1_000;
 
     /// The maximum number of services whose names differ only in case.
-    @Limit(of = "services whose names differ only in case", per = Limit.Per.CLUSTER)
+    @Limit(
+            of = "services whose names differ only in case",
+            per = Limit.Per.CLUSTER,
+            unshared = "the names of two teams differ in more than case")
     public static final int SPELLINGS_MAX = 16;
 
     /// A change of a node's health rewrites all its instances in one command.
-    @Limit(of = "instances on one node", per = Limit.Per.CLUSTER)
+    @Limit(of = "instances on one node", per = Limit.Per.CLUSTER, shared = true)
     public static final int INSTANCES_PER_NODE_MAX = 100_000;
 
     /// Every member holds these checks in memory, to divide them among the members.
-    @Limit(of = "health checks that the members run", per = Limit.Per.CLUSTER)
+    @Limit(of = "health checks that the members run", per = Limit.Per.CLUSTER, shared = true)
     public static final int CHECKS_TO_RUN_MAX = 100_000;
 
     public RegistryRequest {

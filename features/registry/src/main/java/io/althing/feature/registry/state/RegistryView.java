@@ -251,6 +251,12 @@ public final class RegistryView {
                 .toList();
     }
 
+    /// Returns the account that a check is charged to; 0 for none.
+    public long accountOf(CheckId id) {
+        var row = RegistryTables.findCheck(id, keys);
+        return row == null ? 0 : keys.accountOf(CHECKS.bytesOf(row.key()));
+    }
+
     public boolean hasChecksToRun() {
         return CHECKS_TO_RUN.all().first(keys) != null;
     }

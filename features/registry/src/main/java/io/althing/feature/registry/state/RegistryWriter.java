@@ -180,9 +180,11 @@ final class RegistryWriter {
         if (spellings.size() >= RegistryRequest.SPELLINGS_MAX && !spellings.contains(service)) {
             throw Reason.TOO_MANY_SPELLINGS.about(service);
         }
-        if (view.instanceCountOn(id.node()) >= RegistryRequest.INSTANCES_PER_NODE_MAX && view.instance(id) == null) {
-            throw Refusal.Kind.RESOURCE_EXHAUSTED.because("the node " + id.node() + " has "
-                    + RegistryRequest.INSTANCES_PER_NODE_MAX + " instances, which is the limit: use another node");
+        if (RegistryTables.INSTANCE_NAMES.where(id.node()).isFull(keys, RegistryRequest.INSTANCES_PER_NODE_MAX)
+                && view.instance(id) == null) {
+            throw Refusal.Kind.RESOURCE_EXHAUSTED.because(
+                    "the node " + id.node() + " has " + RegistryRequest.INSTANCES_PER_NODE_MAX
+                            + " instances, which is the limit, or your team has its share of them: use another node");
         }
         changes.putInstance(put.instance(), put.state(), put.lease(), node);
     }
@@ -194,10 +196,14 @@ final class RegistryWriter {
             requireInstance(new InstanceId(id.node(), check.instance()));
         }
         checkRevision(() -> view.check(id), ifRevision, id.name());
+        var toRun = RegistryTables.CHECKS_TO_RUN.all();
+        // Counting is charged to the request, so a cluster without shares counts only once.
+        int before = keys.hasShares() ? toRun.count(keys) : 0;
         changes.putCheck(check);
-        if (RegistryTables.CHECKS_TO_RUN.all().count(keys) > RegistryRequest.CHECKS_TO_RUN_MAX) {
+        if (toRun.isFull(keys, RegistryRequest.CHECKS_TO_RUN_MAX + 1) && (before == 0 || toRun.count(keys) > before)) {
             throw Refusal.Kind.RESOURCE_EXHAUSTED.because("the members run " + RegistryRequest.CHECKS_TO_RUN_MAX
-                    + " health checks, which is the limit: let agents run the checks, or use a TTL");
+                    + " health checks, which is the limit, or your team has its share of them:"
+                    + " let agents run the checks, or use a TTL");
         }
     }
 

@@ -176,7 +176,7 @@ final class SimulatedTargets implements CheckProbes {
     }
 
     @Override
-    public void run(CheckDefinition definition, Consumer<CheckResult> reply) {
+    public void run(String owner, CheckDefinition definition, Consumer<CheckResult> reply) {
         var result = new CheckResult(healthOf(definition), "TCP connect " + definition.target());
         scheduler.after(
                 random.nextLong(random.nextInt(10) == 0 ? 1_000 * MILLI : 20 * MILLI), () -> reply.accept(result));

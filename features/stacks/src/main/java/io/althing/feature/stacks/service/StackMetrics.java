@@ -22,7 +22,11 @@ public record StackMetrics(
         long interrupted,
         long plans,
         List<Check> checks) {
-    @Limit(of = "stacks that the metrics look at", per = Limit.Per.CLUSTER, beyond = "the later names are only counted")
+    @Limit(
+            of = "stacks that the metrics look at",
+            per = Limit.Per.CLUSTER,
+            beyond = "the later names are only counted",
+            unshared = "it only shortens a report for operators")
     private static final int STACKS_MAX = 1_000;
 
     /// The result of the latest drift check of one stack.

@@ -18,6 +18,7 @@ import io.althing.platform.state.Row;
 import io.althing.store.module.Workspace;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -144,12 +145,19 @@ final class PlacementPass {
             }
         });
         int excess = ENDED.all().count(keys) - TaskLimits.ENDED_MAX;
-        each(excess > 0 ? ENDED.all().keys(keys, excess) : List.of(), ended -> {
+        each(excess > 0 ? ENDED.all().surplus(keys, excess, this::ownerOf) : List.of(), ended -> {
             TaskRepetitions.add(keys, ended);
             (ended.isGroup() ? GROUPS : ACTORS).delete(keys, ended.id());
             changes++;
         });
         TaskRepetitions.deleteExpired(keys);
+    }
+
+    private String ownerOf(TaskTables.Ended ended) {
+        String pool = ended.isGroup()
+                ? Objects.requireNonNull(GROUPS.get(keys, ended.id())).spec().pool()
+                : Objects.requireNonNull(ACTORS.get(keys, ended.id())).spec().pool();
+        return TaskPools.ownerOf(keys.auth(), pool);
     }
 
     private void placeGroup(String id, FreeResources free) {

@@ -2,24 +2,27 @@ package io.althing.feature.tasks.state;
 
 import io.althing.platform.state.Refusal;
 import io.althing.store.data.Limit;
-import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.Workspace;
+import io.althing.store.share.FairShares;
+import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// The limits of the control state of tasks and actors. They are low because every driver and node
 /// receives the whole state after each change, and because each placement pass reads the whole
 /// state.
 public final class TaskLimits {
-    @Limit(of = "nodes that offer workers", per = Limit.Per.CLUSTER)
+    @Limit(of = "nodes that offer workers", per = Limit.Per.CLUSTER, shared = true)
     static final int NODES_MAX = 200;
 
-    @Limit(of = "jobs of tasks and actors", per = Limit.Per.CLUSTER)
+    @Limit(of = "jobs of tasks and actors", per = Limit.Per.CLUSTER, shared = true)
     static final int JOBS_MAX = 100;
 
-    @Limit(of = "actors that are not dead", per = Limit.Per.CLUSTER)
+    @Limit(of = "actors that are not dead", per = Limit.Per.CLUSTER, shared = true)
     static final int ACTORS_MAX = 2_000;
 
-    @Limit(of = "placement groups", per = Limit.Per.CLUSTER)
+    @Limit(of = "placement groups", per = Limit.Per.CLUSTER, shared = true)
     static final int GROUPS_MAX = 100;
 
     @Limit(of = "bundles of a placement group", per = Limit.Per.REQUEST)
@@ -43,6 +46,7 @@ public final class TaskLimits {
     @Limit(
             of = "all jobs, actors and placement groups, with the arguments of constructors",
             per = Limit.Per.CLUSTER,
+            shared = true,
             unit = Limit.Unit.BYTES,
             beyond = "new ones are refused")
     static final int STORED_BYTES_MAX = 16 << 20;
@@ -56,6 +60,7 @@ public final class TaskLimits {
     @Limit(
             of = "dead actors and removed placement groups that are listed",
             per = Limit.Per.CLUSTER,
+            shared = true,
             beyond = "the oldest is forgotten",
             harmless = "a forgotten actor counts as dead, and its id is still recognised")
     static final int ENDED_MAX = 200;
@@ -110,26 +115,41 @@ public final class TaskLimits {
 
     /// Rejects the request if the control state has reached its maximum size. The size is limited
     /// because placing actors reads much of it.
-    static void requireSpace(KeyspaceView keys) {
-        if (keys.liveBytes() >= STORED_BYTES_MAX) {
+    static void requireSpace(Workspace keys, String pool) {
+        long bytes = keys.liveBytes();
+        long ownBytes = 0;
+        if (keys.hasShares() && FairShares.isHalfReached(STORED_BYTES_MAX, bytes, bytes)) {
+            // Sessions and recognised ids are left out, because a team could fill the limit with them.
+            bytes = 0;
+            for (var table : List.of(TaskTables.JOBS, TaskTables.ACTORS, TaskTables.CREATIONS, TaskTables.GROUPS)) {
+                var use = keys.useOf(table.all().range(), ACTORS_MAX + ENDED_MAX);
+                bytes += use.bytes();
+                ownBytes += pool.isEmpty() ? 0 : use.ownBytes();
+            }
+        }
+        if (FairShares.isHalfReached(STORED_BYTES_MAX, bytes, ownBytes)) {
             throw Refusal.Kind.RESOURCE_EXHAUSTED.because("the jobs and actors of the cluster take 16 MiB, which is"
-                    + " their limit: end some of them, and give constructors large arguments through Ray.put");
+                    + " their limit, or your team has reached its share: end some of them,"
+                    + " and give constructors large arguments through Ray.put");
         }
     }
 
     /// Rejects the request if the cluster has reached a limit, or if a pool other than the default
-    /// pool already has as much as is still free. So no team can use up a limit.
+    /// pool already has as much as is still free. The pools of a team count together.
     ///
     /// @param pools the pool of each thing that is counted; read only near the limit
-    static void requireBelow(int count, int max, String what, String pool, Stream<String> pools) {
-        int free = max - count;
+    static void requireBelow(Workspace keys, int count, int max, String what, String pool, Stream<String> pools) {
+        UnaryOperator<String> ownerOf = each -> keys.hasShares() ? TaskPools.ownerOf(keys.auth(), each) : each;
         if (!pool.isEmpty()
-                && free > 0
-                && count >= free
-                && pools.filter(pool::equals).count() >= free) {
+                && count < max
+                && FairShares.isHalfReached(max, count, count)
+                && FairShares.isHalfReached(
+                        max,
+                        count,
+                        pools.map(ownerOf).filter(ownerOf.apply(pool)::equals).count())) {
             throw Refusal.Kind.RESOURCE_EXHAUSTED.because(
                     "the pool " + pool + " has reached its share of the cluster's " + max + " " + what
-                            + ", which is half of what other pools leave: end some of them");
+                            + ", which is half of what other teams and pools leave: end some of them");
         }
         if (count >= max) {
             throw Refusal.Kind.RESOURCE_EXHAUSTED.because(

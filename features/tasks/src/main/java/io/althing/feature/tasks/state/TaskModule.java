@@ -183,6 +183,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
             throw Refusal.Kind.ALREADY_EXISTS.because("each node needs a new id and a session of its own");
         }
         TaskLimits.requireBelow(
+                keys,
                 NODES.all().count(keys),
                 TaskLimits.NODES_MAX,
                 "nodes",
@@ -209,12 +210,13 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
             return new JobStarted(session.job(), job);
         }
         TaskLimits.requireBelow(
+                keys,
                 JOBS.all().count(keys),
                 TaskLimits.JOBS_MAX,
                 "jobs that run or have actors",
                 session.pool(),
                 JOBS.all().scan(keys).map(row -> row.value().pool()));
-        TaskLimits.requireSpace(keys);
+        TaskLimits.requireSpace(keys, session.pool());
         int id = Math.incrementExact(lastJob(keys));
         var job = new Job(start.program(), 0, session.pool());
         COMMON.put(keys, ONLY, new Common("", id));
@@ -246,6 +248,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
         var spec = create.spec();
         requireJobAndFreeName(spec.job(), spec.pool(), new Name(false, spec.namespace(), spec.name()), keys);
         TaskLimits.requireBelow(
+                keys,
                 CREATIONS.all().count(keys),
                 TaskLimits.ACTORS_MAX,
                 "actors",
@@ -254,7 +257,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
                         .scan(keys)
                         .filter(row -> row.value().phase() != Phase.DEAD)
                         .map(row -> row.value().spec().pool()));
-        TaskLimits.requireSpace(keys);
+        TaskLimits.requireSpace(keys, spec.pool());
         ACTORS.put(keys, create.id(), new Actor(spec, Phase.PENDING, 0, 0, "", -1, "", "", 0));
         CREATIONS.put(keys, create.id(), new TaskTables.Creation(create.creation()));
         changed(keys);
@@ -308,6 +311,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
                 .filter(row -> row.key().isGroup())
                 .count();
         TaskLimits.requireBelow(
+                keys,
                 GROUPS.all().count(keys) - (int) removed,
                 TaskLimits.GROUPS_MAX,
                 "placement groups",
@@ -316,7 +320,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
                         .scan(keys)
                         .filter(row -> row.value().endedRevision() == 0)
                         .map(row -> row.value().spec().pool()));
-        TaskLimits.requireSpace(keys);
+        TaskLimits.requireSpace(keys, spec.pool());
         GROUPS.put(
                 keys,
                 create.id(),

@@ -1,5 +1,6 @@
 package io.althing.feature.tasks.state;
 
+import io.althing.store.auth.AuthState;
 import io.althing.store.data.Bytes;
 import java.util.regex.Pattern;
 
@@ -22,6 +23,13 @@ public final class TaskPools {
                 NAME.matcher(name).matches(),
                 "the name of a pool must have 1 to 64 lower-case letters, digits and hyphens, and begin with a letter");
         return name.equals(DEFAULT_NAME) ? DEFAULT : name;
+    }
+
+    /// Returns the owner whose share a pool uses. All pools of a team have one owner, and any other
+    /// pool is its own owner.
+    public static String ownerOf(AuthState auth, String pool) {
+        String team = auth.ownerOfName(pool);
+        return team.isEmpty() ? pool : team;
     }
 
     public static String nameOf(String pool) {

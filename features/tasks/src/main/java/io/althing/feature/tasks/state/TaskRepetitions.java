@@ -17,6 +17,7 @@ import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
+import io.althing.store.share.FairShares;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
@@ -34,7 +35,8 @@ final class TaskRepetitions {
     @Limit(
             of = "recognised ids of dead actors and removed placement groups",
             per = Limit.Per.CLUSTER,
-            beyond = "try later; a pool may have half of what the other pools leave")
+            shared = true,
+            beyond = "try later; a team or pool may have half of what the others leave")
     private static final int IDS_MAX = 40_000;
 
     private static final int DELETIONS_MAX = 5_000;
@@ -123,7 +125,10 @@ final class TaskRepetitions {
             requireSameContent(keys, () -> first.fingerprint() == Fingerprints.of(spec));
             return false;
         }
-        if (ids.where(key.pool()).count(keys) >= IDS_MAX - ids.all().count(keys)) {
+        String team = keys.auth().ownerOfName(key.pool());
+        // The pools of a team are its name, and its name with a hyphen, which sorts just before the dot.
+        var own = team.isEmpty() ? ids.where(key.pool()) : ids.all().from(team).before(team + ".");
+        if (FairShares.isHalfReached(IDS_MAX, ids.all().count(keys), own.count(keys))) {
             throw Refusal.Kind.RESOURCE_EXHAUSTED.because("too many actors and placement groups of this pool have"
                     + " ended in the last 5 minutes: try again later, and reuse actors");
         }

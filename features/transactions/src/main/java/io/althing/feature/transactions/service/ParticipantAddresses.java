@@ -1,11 +1,14 @@
 package io.althing.feature.transactions.service;
 
 import io.althing.feature.transactions.state.model.BranchCall;
+import io.althing.platform.OutboundThreads;
 import io.althing.platform.TargetNetworks;
+import io.althing.store.share.FairSlots;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -20,17 +23,18 @@ public final class ParticipantAddresses {
     private static final int LOOKUPS_MAX = 1_024;
 
     private final TargetNetworks networks;
-    private final Executor threads;
+    private final OutboundThreads outbound;
+    private final FairSlots slots = new FairSlots(LOOKUPS_MAX);
 
-    /// The look-ups in progress, by host. Calls to one host share a look-up, so a host whose name
-    /// server hangs occupies only one thread.
-    private final Map<String, CompletableFuture<InetAddress>> lookups = new ConcurrentHashMap<>();
+    /// The look-ups in progress, by team and host. Calls to one host share a look-up, so a host
+    /// whose name server hangs occupies only one thread.
+    private final Map<List<String>, CompletableFuture<InetAddress>> lookups = new ConcurrentHashMap<>();
 
     /// @param networks the networks in which participants may be called
-    /// @param threads the executor for the look-ups, which can take seconds
-    public ParticipantAddresses(TargetNetworks networks, Executor threads) {
+    /// @param outbound the threads for the look-ups, which can take seconds
+    public ParticipantAddresses(TargetNetworks networks, OutboundThreads outbound) {
         this.networks = networks;
-        this.threads = threads;
+        this.outbound = outbound;
     }
 
     /// Rejects a call whose target is outside the allowed networks, as far as that is known without
@@ -62,14 +66,15 @@ public final class ParticipantAddresses {
     /// @param result a future that this method fails if the host has no allowed address, or if
     ///     `next` throws
     @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
-    public void find(String host, CompletableFuture<?> result, Next next) {
-        if (lookups.size() >= LOOKUPS_MAX) {
-            result.completeExceptionally(new IOException(
-                    "cannot look up " + host + ": " + LOOKUPS_MAX + " look-ups wait for the name server"));
+    public void find(String team, String host, CompletableFuture<?> result, Next next) {
+        if (slots.isFullFor(team)) {
+            result.completeExceptionally(
+                    new IOException("cannot look up " + host + ": too many look-ups wait for the name server"));
             return;
         }
+        Executor threads = outbound.lookups(team);
         var own = new CompletableFuture<InetAddress>();
-        var lookup = Objects.requireNonNullElse(lookups.putIfAbsent(host, own), own);
+        var lookup = Objects.requireNonNullElse(lookups.putIfAbsent(List.of(team, host), own), own);
         lookup.thenAcceptAsync(
                         address -> {
                             try {
@@ -84,13 +89,15 @@ public final class ParticipantAddresses {
                     return null;
                 });
         if (lookup.equals(own)) {
+            slots.add(team, 1);
             threads.execute(() -> {
                 try {
                     own.complete(resolve(host));
                 } catch (IOException | RuntimeException e) {
                     own.completeExceptionally(e);
                 } finally {
-                    lookups.remove(host);
+                    lookups.remove(List.of(team, host));
+                    slots.release(team);
                 }
             });
         }

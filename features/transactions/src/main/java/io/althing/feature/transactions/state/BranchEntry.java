@@ -77,15 +77,16 @@ final class BranchEntry {
         this.spec = row.spec();
     }
 
-    static BranchEntry of(int number, BranchSpec spec, List<Integer> before, Stage stage, BranchTimes times) {
+    static BranchEntry of(
+            String team, int number, BranchSpec spec, List<Integer> before, Stage stage, BranchTimes times) {
         var forward = spec.forward();
         var backward = spec.backward();
         return new BranchEntry(
                 number,
                 new StoredBranch(
                         spec.name(),
-                        forward == null ? "" : forward.participant(),
-                        backward == null ? "" : backward.participant(),
+                        forward == null ? "" : forward.queue(team),
+                        backward == null ? "" : backward.queue(team),
                         before,
                         List.of(),
                         stage,

@@ -53,8 +53,11 @@ final class DueTransactions {
         runTimers(TIMERS);
         runTimers(DEADLINES);
         long expiredMillis = log.time().timestampAgo(keepMillis);
-        delete(ENDED.all(), Math.min(log.reader.surplus(overMax), DELETIONS_MAX), expiredMillis);
-        delete(ENDED.all().through(expiredMillis), DELETIONS_MAX, expiredMillis);
+        int surplus = Math.min(log.reader.surplus(overMax), DELETIONS_MAX);
+        if (surplus > 0) {
+            delete(ENDED.all().surplus(keys, surplus, each -> accountOf(each.transaction())), expiredMillis);
+        }
+        delete(ENDED.all().through(expiredMillis).keys(keys, DELETIONS_MAX), expiredMillis);
         if (log.reader.keepsOutcomes()) {
             OUTCOMES.deleteExpired(keys, keepMillis, OUTCOMES_MAX);
             TransactionTables.WORK.deleteExpired(keys, keepMillis + TransactionsModule.WORK_KEPT_MILLIS, OUTCOMES_MAX);
@@ -88,10 +91,13 @@ final class DueTransactions {
         }
     }
 
-    /// Deletes up to `limit` finished transactions, oldest first. Keeps the outcomes of those that
-    /// ended after `expiredMillis`.
-    private void delete(Slice<Timed, Empty> ended, int limit, long expiredMillis) {
-        for (Timed each : limit > 0 ? ended.keys(keys, limit) : List.<Timed>of()) {
+    private long accountOf(String transaction) {
+        return keys.accountOf(TRANSACTIONS.bytesOf(transaction));
+    }
+
+    /// Deletes finished transactions, and keeps the outcomes of those that ended after `expiredMillis`.
+    private void delete(List<Timed> ended, long expiredMillis) {
+        for (Timed each : ended) {
             if (!mayDelete()) {
                 return;
             }
@@ -115,9 +121,7 @@ final class DueTransactions {
     private void keepOutcome(TransactionEntry transaction) {
         var first = new FirstRequest(log.reader, transaction);
         var outcome = StoredOutcome.of(transaction, first.revision(), first.fingerprint());
-        keys.runOnAccount(
-                keys.accountOf(TRANSACTIONS.bytesOf(transaction.id())),
-                () -> OUTCOMES.table().put(keys, transaction.id(), outcome));
+        keys.runOnAccount(accountOf(transaction.id()), () -> OUTCOMES.table().put(keys, transaction.id(), outcome));
     }
 
     /// Returns whether a transaction may have rows in other tables.

@@ -29,6 +29,7 @@ final class TransactionEntry {
     final int begunBranches;
 
     final boolean isBegunSubmitted;
+    final String team;
 
     TransactionState state;
     int checks;
@@ -55,8 +56,8 @@ final class TransactionEntry {
     private boolean isCheckCounted;
 
     /// Creates a transaction that is not stored yet.
-    TransactionEntry(Transaction begun, int branches, boolean isSubmitted) {
-        this(new StoredTransaction(begun, 0, 0, 0, 0, 0, branches, isSubmitted, List.of()), null, null);
+    TransactionEntry(Transaction begun, int branches, boolean isSubmitted, String team) {
+        this(new StoredTransaction(begun, 0, 0, 0, 0, 0, branches, isSubmitted, List.of(), team), null, null);
     }
 
     TransactionEntry(Row<String, StoredTransaction> source) {
@@ -64,7 +65,7 @@ final class TransactionEntry {
     }
 
     TransactionEntry(String id, StoredOutcome outcome) {
-        this(new StoredTransaction(outcome.toTransaction(id), 0, 0, 0, 0, 0, 0, false, List.of()), null, outcome);
+        this(new StoredTransaction(outcome.toTransaction(id), 0, 0, 0, 0, 0, 0, false, List.of(), ""), null, outcome);
     }
 
     private TransactionEntry(
@@ -75,6 +76,7 @@ final class TransactionEntry {
         this.stored = row.transaction();
         this.begunBranches = row.begunBranches();
         this.isBegunSubmitted = row.isBegunSubmitted();
+        this.team = row.team();
         this.state = stored.state();
         this.checks = stored.checks();
         this.branches = stored.branches();
@@ -157,6 +159,7 @@ final class TransactionEntry {
                 timerMillis,
                 begunBranches,
                 isBegunSubmitted,
-                List.copyOf(firstBranches));
+                List.copyOf(firstBranches),
+                team);
     }
 }

@@ -325,7 +325,7 @@ public final class TransactionReader {
     public record Due(List<DueCall> calls, long nextMillis) {}
 
     /// Returns the calls that are due and not skipped, oldest first for each participant. A call
-    /// stays due until its outcome is reported. Each [BranchCall#participant] is scanned
+    /// stays due until its outcome is reported. Each [BranchCall#queue] is scanned
     /// separately, so a participant that does not respond never hides the calls of others, however
     /// many of its own calls are due.
     ///

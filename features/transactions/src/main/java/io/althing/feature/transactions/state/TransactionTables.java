@@ -27,7 +27,7 @@ final class TransactionTables {
 
     /// The key of a pending call. Calls are sorted by participant, and then by due time.
     ///
-    /// @param participant the result of [BranchCall#participant]
+    /// @param participant the result of [BranchCall#queue]
     record Call(String participant, long dueMillis, CallKey key) {}
 
     record BarrierEntry(BranchId branch, String action) {}
@@ -171,7 +171,7 @@ final class TransactionTables {
         var calls = new ArrayList<Call>();
         var check = row.transaction().check();
         if (row.checkMillis() != 0 && check != null) {
-            calls.add(new Call(check.participant(), row.checkMillis(), new CallKey(id, "")));
+            calls.add(new Call(check.queue(row.team()), row.checkMillis(), new CallKey(id, "")));
         }
         for (StoredBranch branch : row.firstBranches()) {
             if (branch.dueMillis() != 0) {

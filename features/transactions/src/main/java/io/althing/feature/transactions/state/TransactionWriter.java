@@ -144,7 +144,8 @@ final class TransactionWriter {
                         0,
                         ""),
                 begin.distinctBranches().size(),
-                begin.isSubmitted());
+                begin.isSubmitted(),
+                keys.hasShares() ? keys.auth().ownerOfName(begin.application()) : "");
         begun = new TransactionRequest.Done(0, transaction.stored().beganMillis());
         for (BranchSpec spec : begin.branches()) {
             addBranch(transaction, spec, false);
@@ -188,7 +189,7 @@ final class TransactionWriter {
         var numbers = before.stream().map(each -> each.number).toList();
         var stage = isReported && transaction.hasTries() ? Stage.TRYING : Stage.IDLE;
         var times = BranchTimes.added(log.calendarMillis());
-        log.save(transaction, BranchEntry.of(number, spec, numbers, stage, times), spec);
+        log.save(transaction, BranchEntry.of(transaction.team, number, spec, numbers, stage, times), spec);
         if (number > StoredTransaction.BRANCHES_MAX) {
             NUMBERS.put(keys, new CallKey(transaction.id(), spec.name()), number);
         }

@@ -36,6 +36,7 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
     @Limit(
             of = "finished transactions whose branches are kept",
             per = Limit.Per.CLUSTER,
+            shared = true,
             beyond = "the oldest lose their branches",
             harmless = "their ids and outcomes stay for the whole retention")
     public static final int OVER_MAX = 20_000;
@@ -46,7 +47,8 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
             of = "row locks of all transactions",
             per = Limit.Per.CLUSTER,
             beyond = "the oldest finished transactions lose their branches",
-            harmless = "their ids and outcomes stay for the whole retention")
+            harmless = "their ids and outcomes stay for the whole retention",
+            unshared = "it refuses nothing, and must free the locks of any finished transaction")
     public static final int LOCKS_MAX = 200_000;
 
     @Limit(

@@ -25,6 +25,7 @@ class CallsUnderWayTest {
                 Integer.toString(transaction),
                 TransactionKind.SAGA,
                 "app",
+                "",
                 0,
                 worker,
                 DueCall.Direction.FORWARD,

@@ -15,6 +15,7 @@ import io.althing.feature.transactions.state.model.RetryPolicy;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
+import io.althing.platform.CompetingTeams;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
@@ -34,8 +35,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -318,5 +322,38 @@ class TransactionCoordinatorTest {
                 .contains("althing_transactions_calls_total{outcome=\"succeeded\"} 1")
                 .contains("althing_transactions_call_seconds_count 1")
                 .contains("althing_transactions_calls_under_way 0");
+    }
+
+    @Test
+    void theHangingCallsOfOneTeamDoNotStopTheSagasOfAnother() throws Exception {
+        CompetingTeams.addTo(member);
+        var hanging = new AtomicInteger();
+        ParticipantCallers.of(context).register("worker:", _ -> {
+            hanging.incrementAndGet();
+            return new CompletableFuture<>();
+        });
+        for (int saga = 0; saga < 13; saga++) {
+            int first = 100 * saga;
+            sagaOf(CompetingTeams.SHOP, "shop-" + saga, 100, i -> "worker:shop-" + (first + i));
+        }
+        await(() -> hanging.get() >= 896);
+        // These calls must wait, and must not hide the later call of bank to the same address.
+        sagaOf(CompetingTeams.SHOP, "shop-last", 100, _ -> participant.url("/"));
+
+        sagaOf(CompetingTeams.BANK, "bank-1", 1, _ -> participant.url("/"));
+
+        assertThat(awaitEnd("bank-1").state()).isEqualTo(TransactionState.COMMITTED);
+        assertThat(hanging).hasValue(896);
+    }
+
+    private void sagaOf(Caller caller, String name, int steps, IntFunction<String> target) {
+        var branches = IntStream.range(0, steps)
+                .mapToObj(i -> step("s" + i, target.apply(i)))
+                .toList();
+        access.write(
+                        caller,
+                        new TransactionOperation.Begin(
+                                name, TransactionKind.SAGA, name, TIMEOUT_MILLIS, SOON, null, branches, true))
+                .join();
     }
 }

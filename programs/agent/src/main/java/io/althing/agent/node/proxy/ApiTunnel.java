@@ -41,7 +41,8 @@ public final class ApiTunnel implements AutoCloseable {
     @Limit(
             of = "connections of one node's pods to Kubernetes' API",
             per = Limit.Per.CLUSTER,
-            beyond = "the connection is closed")
+            beyond = "the connection is closed",
+            unshared = "teams share the machines of nodes and agents")
     private static final int CONNECTIONS_MAX = 512;
 
     /// The port that clients use for the name `kubernetes.default.svc`.

@@ -21,7 +21,8 @@ final class ProxiedConnections {
     @Limit(
             of = "connections through the Services of one node",
             per = Limit.Per.CLUSTER,
-            beyond = "the connection is closed")
+            beyond = "the connection is closed",
+            unshared = "teams share the machines of nodes and agents")
     private static final int CONNECTIONS_MAX = 4_096;
 
     private static final int CONNECT_MILLIS = 2_000;

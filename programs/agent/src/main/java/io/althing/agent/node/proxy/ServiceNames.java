@@ -31,7 +31,8 @@ public final class ServiceNames {
     @Limit(
             of = "pods of headless Services for which one node forwards ports",
             per = Limit.Per.CLUSTER,
-            beyond = "further names do not resolve, and the Service gets an Event")
+            beyond = "further names do not resolve, and the Service gets an Event",
+            unshared = "teams share the machines of nodes and agents")
     private static final int ALIASES_MAX = 2_048;
 
     private static final int HOSTNAME_LENGTH_MAX = 63;

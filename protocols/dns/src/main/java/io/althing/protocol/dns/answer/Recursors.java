@@ -35,7 +35,11 @@ import org.xbill.DNS.Type;
 public final class Recursors {
     public static final Recursors NONE = new Recursors(List.of(), TargetNetworks.NONE, _ -> true);
 
-    @Limit(of = "queries that wait for a recursor", per = Limit.Per.CLUSTER, beyond = "SERVFAIL")
+    @Limit(
+            of = "queries that wait for a recursor",
+            per = Limit.Per.CLUSTER,
+            beyond = "SERVFAIL",
+            unshared = "DNS has no login")
     private static final int WAITING_MAX = 256;
 
     private static final int TIMEOUT_MILLIS = 2_000;

@@ -1,6 +1,5 @@
 package io.althing.protocol.kubernetes.http;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpStream;
 import io.althing.platform.metrics.PrometheusText;
@@ -8,8 +7,7 @@ import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
 import io.althing.store.memory.MemoryLease;
 import io.althing.store.memory.MemoryPool;
-import io.althing.store.memory.SharedLimit;
-import java.util.HashMap;
+import io.althing.store.share.FairSlots;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +20,7 @@ public final class CallsInProgress {
     @Limit(
             of = "requests of Kubernetes' API in progress at a member, without watches",
             per = Limit.Per.CLUSTER,
+            shared = true,
             beyond = "status 429; the busiest users are refused at 7/8 of the limit")
     private static final int REQUESTS_MAX = 1_024;
 
@@ -41,11 +40,7 @@ public final class CallsInProgress {
 
     private volatile boolean isDraining;
 
-    @GuardedBy("this")
-    private final Map<String, Integer> byUser = new HashMap<>();
-
-    @GuardedBy("this")
-    private int count;
+    private final FairSlots requests = new FairSlots(REQUESTS_MAX);
 
     public CallsInProgress(MemoryPool pool) {
         this.pool = pool;
@@ -76,13 +71,15 @@ public final class CallsInProgress {
 
         void close() {
             memory.close();
-            remove(user);
+            requests.release(user);
         }
     }
 
     Share admit(Caller caller, int bodyBytes) {
         var share = new Share(pool.payerOf(Objects.requireNonNullElse(caller.user(), "")));
-        add(share.user);
+        if (!requests.tryAcquire(share.user)) {
+            throw StatusResponses.tooManyRequests("Too many requests, please try again later.");
+        }
         try {
             share.hold((long) BODY_EXPANSION * bodyBytes);
         } catch (RuntimeException e) {
@@ -90,19 +87,6 @@ public final class CallsInProgress {
             throw e;
         }
         return share;
-    }
-
-    private synchronized void add(String user) {
-        if (SharedLimit.isReached(REQUESTS_MAX, count, user.isEmpty() ? 0 : byUser.getOrDefault(user, 0))) {
-            throw StatusResponses.tooManyRequests("Too many requests, please try again later.");
-        }
-        count++;
-        byUser.merge(user, 1, Integer::sum);
-    }
-
-    private synchronized void remove(String user) {
-        count--;
-        byUser.computeIfPresent(user, (_, own) -> own == 1 ? null : own - 1);
     }
 
     void endAtStop(HttpStream stream, Runnable finish) {
@@ -125,11 +109,11 @@ public final class CallsInProgress {
         streams.keySet().forEach(HttpStream::end);
     }
 
-    public synchronized void writeMetrics(PrometheusText out) {
+    public void writeMetrics(PrometheusText out) {
         out.gauge(
                         "althing_kubernetes_open_requests",
                         "Requests of Kubernetes' clients in progress; watches are of the kind stream.")
-                .sample(count, "kind", "request")
+                .sample(requests.total(), "kind", "request")
                 .sample(streams.size(), "kind", "stream");
     }
 }

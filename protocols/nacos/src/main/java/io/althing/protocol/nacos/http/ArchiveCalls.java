@@ -32,6 +32,7 @@ final class ArchiveCalls {
     @Limit(
             of = "imports and exports that wait at one member",
             per = Limit.Per.CLUSTER,
+            shared = true,
             beyond = "try later; the busiest users are refused at 7/8 of the limit")
     private static final int WAITING_MAX = 64;
 

@@ -25,7 +25,8 @@ public final class SubscriberCounts {
             of = "subscriptions that a script or a transaction can count, with 16 bytes added to each name",
             per = Limit.Per.CLUSTER,
             unit = Limit.Unit.BYTES,
-            beyond = "PUBLISH does not count the others; channels that the commands name come first")
+            beyond = "PUBLISH does not count the others; channels that the commands name come first",
+            unshared = "it changes only the number that PUBLISH returns, and no delivery")
     public static final int BYTES_MAX = 4 << 10;
 
     /// The maximum number of bytes of stored scripts that are searched for channel names. A short

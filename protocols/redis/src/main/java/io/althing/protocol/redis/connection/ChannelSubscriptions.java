@@ -22,6 +22,8 @@ import io.althing.protocol.redis.sentinel.SentinelView;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
+import io.althing.store.share.FairShares;
+import io.althing.store.share.FairSlots;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,8 +52,9 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
     @Limit(
             of = "messages that wait to be sent to the subscribers at one member",
             per = Limit.Per.CLUSTER,
+            shared = true,
             beyond = "subscribers for which more than 100 wait are disconnected")
-    private static final int ALL_QUEUED_MAX = 200_000;
+    static final int ALL_QUEUED_MAX = 200_000;
 
     private static final int QUEUED_ANYWAY_MAX = 100;
 
@@ -215,16 +218,20 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
 
     @Override
     public void receive(Interest interest, RedisTables.Published message, long revision) {
-        AtomicInteger allQueued = session.environment.queuedMessages;
-        if (isDropped || (queued.get() >= QUEUED_ANYWAY_MAX && allQueued.get() >= ALL_QUEUED_MAX)) {
+        FairSlots allQueued = session.environment.queuedMessages;
+        String owner = user();
+        if (isDropped
+                || (queued.get() >= QUEUED_ANYWAY_MAX
+                        && allQueued.total() >= ALL_QUEUED_MAX
+                        && FairShares.isLarge(ALL_QUEUED_MAX, allQueued.heldBy(owner)))) {
             disconnect();
             return;
         }
         queued.incrementAndGet();
-        allQueued.incrementAndGet();
+        allQueued.add(owner, 1);
         connection.execute(() -> {
             queued.decrementAndGet();
-            allQueued.decrementAndGet();
+            allQueued.release(owner);
             boolean isWanted = revision > revisions.getOrDefault(interest, Long.MAX_VALUE);
             if (isWanted && (revision == Long.MAX_VALUE || mayRead(message.channel()))) {
                 connection.push(

@@ -12,6 +12,7 @@ import io.althing.platform.read.StateAccess;
 import io.althing.protocol.redis.channel.ChannelHub;
 import io.althing.protocol.redis.sentinel.RedisAddress;
 import io.althing.protocol.redis.sentinel.SentinelView;
+import io.althing.store.share.FairSlots;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,7 +21,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
@@ -38,7 +38,7 @@ public final class RedisEnvironment implements AutoCloseable {
     final SentinelView sentinel;
     final Set<RedisConnection> connections = ConcurrentHashMap.newKeySet();
     final AtomicLong lastConnectionId = new AtomicLong();
-    final AtomicInteger queuedMessages = new AtomicInteger();
+    final FairSlots queuedMessages = new FairSlots(ChannelSubscriptions.ALL_QUEUED_MAX);
     final long startNanos = System.nanoTime();
 
     final LongAdder commands = new LongAdder();

@@ -15,6 +15,7 @@ import io.althing.store.auth.User;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -25,6 +26,14 @@ import org.jspecify.annotations.Nullable;
 /// Manages the ZooKeeper session of one connection. A session is a lease, which the member renews
 /// as long as the client is active.
 final class ClientSession {
+    /// A connection that has no session after this time is closed.
+    @Limit(
+            of = "time until a connection has a session",
+            per = Limit.Per.CONNECTION,
+            unit = Limit.Unit.SECONDS,
+            beyond = "the connection is closed")
+    static final long CONNECT_SECONDS_MAX = 10;
+
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /// The longest pause between renewals of an active session. A renewal that comes long after the

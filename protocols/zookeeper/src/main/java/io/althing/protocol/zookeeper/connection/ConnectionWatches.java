@@ -9,6 +9,7 @@ import io.althing.protocol.zookeeper.watch.WatchSet;
 import io.althing.protocol.zookeeper.wire.ErrorCode;
 import io.althing.protocol.zookeeper.wire.Records;
 import io.althing.protocol.zookeeper.wire.Response;
+import io.althing.store.data.Limit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -22,6 +23,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Sets and removes the watches of one connection, and sends their events to the client.
 final class ConnectionWatches {
+    /// A client that does not read its events is disconnected when so many bytes wait for it.
+    @Limit(
+            of = "events that a client has not read",
+            per = Limit.Per.CONNECTION,
+            unit = Limit.Unit.BYTES,
+            beyond = "the connection is closed")
+    static final long UNREAD_BYTES_MAX = 16 << 20;
+
     private static final long NO_ZXID = -1;
 
     /// The watch modes, indexed by the number of ZooKeeper's `AddWatchMode`.

@@ -14,7 +14,6 @@ import io.althing.protocol.zookeeper.wire.Request;
 import io.althing.protocol.zookeeper.wire.Response;
 import io.althing.store.StoreView;
 import io.althing.store.command.CommandResult;
-import io.althing.store.data.Limit;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -34,23 +33,7 @@ import org.apache.zookeeper.proto.GetSASLRequest;
 /// Consecutive writes are replicated together. A read is served after all earlier writes of the
 /// connection are applied on this member.
 final class SessionConnection extends SimpleChannelInboundHandler<Object> {
-    /// A client that does not read its events is disconnected when so many bytes wait for it.
-    @Limit(
-            of = "events that a client has not read",
-            per = Limit.Per.CONNECTION,
-            unit = Limit.Unit.BYTES,
-            beyond = "the connection is closed")
-    private static final long UNREAD_BYTES_MAX = 16 << 20;
-
     private static final long RETRY_MILLIS = 20;
-
-    /// A connection that has no session after this time is closed.
-    @Limit(
-            of = "time until a connection has a session",
-            per = Limit.Per.CONNECTION,
-            unit = Limit.Unit.SECONDS,
-            beyond = "the connection is closed")
-    private static final long CONNECT_SECONDS_MAX = 10;
 
     /// How long a client has to read its last responses before a closing connection is dropped.
     private static final long LAST_SECONDS_MAX = 5;
@@ -105,7 +88,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         this.logins = new LoginRequests(environment, this, channel, client, credentials);
         this.session = new ClientSession(environment, this, client.address());
         environment.traffic().opened(channel);
-        ClientEventLoop.scheduleWhileOpen(channel, this::closeWithoutSession, CONNECT_SECONDS_MAX);
+        ClientEventLoop.scheduleWhileOpen(channel, this::closeWithoutSession, ClientSession.CONNECT_SECONDS_MAX);
     }
 
     private void closeWithoutSession() {
@@ -401,7 +384,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
     void notify(byte[] event) {
         environment.traffic().count(TrafficCounts.Event.WATCH_BYTES, isOpen() ? event.length - Integer.BYTES : 0);
         write(event);
-        if (channel.bytesBeforeWritable() > UNREAD_BYTES_MAX) {
+        if (channel.bytesBeforeWritable() > ConnectionWatches.UNREAD_BYTES_MAX) {
             abort();
         }
     }

@@ -41,7 +41,8 @@ public final class WatchTable {
     @Limit(
             of = "changes of the tree while one read waits for the disk",
             per = Limit.Per.CLUSTER,
-            beyond = "the connection is closed")
+            beyond = "the connection is closed",
+            unshared = "it limits how long one read takes, and no client holds a part of it")
     private static final int DEFERRED_MAX = 200_000;
 
     private final Executor eventLoop;

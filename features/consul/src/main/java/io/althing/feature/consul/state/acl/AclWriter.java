@@ -32,7 +32,10 @@ import java.util.function.Consumer;
 public final class AclWriter {
     /// The maximum number of tokens, and also of policies and of roles. It is limited because all
     /// users are kept in memory, and every change copies all of them.
-    @Limit(of = "ACL tokens, and as many policies and roles", per = Limit.Per.CLUSTER)
+    @Limit(
+            of = "ACL tokens, and as many policies and roles",
+            per = Limit.Per.CLUSTER,
+            unshared = "the roles of a team have no permission for ACLs")
     private static final int COUNT_MAX = 10_000;
 
     @Limit(of = "rules of all policies of an ACL token", per = Limit.Per.OWNER)

@@ -32,7 +32,7 @@ public final class MigrationModule extends TypedStateMachine<MigrationOperation>
     public static final String NOT_SWITCHED =
             "the migration has not switched: run `ctl migrate switch`, or give it up with --force";
 
-    @Limit(of = "live migrations at the same time", per = Limit.Per.CLUSTER)
+    @Limit(of = "live migrations at the same time", per = Limit.Per.CLUSTER, unshared = "only root can add them")
     private static final int MIGRATIONS_MAX = 16;
 
     /// A rollback must raise the source's revision by the headroom, with one write for each step.

@@ -37,7 +37,8 @@ public final class VolumeBinding {
     @Limit(
             of = "unclaimed PersistentVolumes that are compared with one claim",
             per = Limit.Per.CLUSTER,
-            beyond = "the others are used only if the claim names them")
+            beyond = "the others are used only if the claim names them",
+            unshared = "the roles of a team cannot create volumes")
     private static final int CANDIDATES_MAX = 1_000;
 
     private VolumeBinding() {}

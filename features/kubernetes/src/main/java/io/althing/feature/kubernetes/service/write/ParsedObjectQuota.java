@@ -77,7 +77,7 @@ final class ParsedObjectQuota {
     private static final long REFUSAL_MILLIS = 1_000;
     private static final int NAMESPACES_MAX = 10_000;
 
-    /// The memory for all namespaces together. One namespace may use half of it.
+    /// The memory for all namespaces together. One namespace, or one team, may use half of it.
     private final MemoryPool pool;
 
     private final Map<String, Usage> byNamespace = new ConcurrentHashMap<>();
@@ -127,7 +127,8 @@ final class ParsedObjectQuota {
             byNamespace.clear();
         }
         if (!key.namespace().equals(ALL)) {
-            add(objects, target, key.namespace(), growth);
+            String team = teamOf(objects, key.namespace());
+            add(objects, target, team.isEmpty() ? key.namespace() : team, growth);
         }
         add(objects, target, ALL, growth);
     }
@@ -151,7 +152,7 @@ final class ParsedObjectQuota {
                         target.type(),
                         target.key().name(),
                         "exceeded quota: the roles, bindings, nodes and other objects in memory of "
-                                + (namespace.equals(ALL) ? "all namespaces" : "this namespace")
+                                + (namespace.equals(ALL) ? "all namespaces" : "this namespace or its team")
                                 + " have reached their limit of "
                                 + (limit >> 20)
                                 + " MiB of memory: delete some, or give the members more heap");
@@ -171,12 +172,23 @@ final class ParsedObjectQuota {
         }
     }
 
+    private static String teamOf(MemberObjects objects, String namespace) {
+        return objects.member().store().auth().ownerOfName(namespace);
+    }
+
+    /// Measures a namespace, together with the other namespaces of its team.
     private static long measure(MemberObjects objects, String namespace) {
+        String team = teamOf(objects, namespace);
         return objects.read(keys -> KINDS.stream()
                 .map(kind -> kind.split("\\.", 2))
                 .map(kind -> new ObjectScope(
-                        kind.length > 1 ? kind[1] : "", kind[0], namespace.equals(ALL) ? null : namespace, null))
+                        kind.length > 1 ? kind[1] : "",
+                        kind[0],
+                        namespace.equals(ALL) || !team.isEmpty() ? null : namespace,
+                        null))
                 .flatMap(scope -> scope.in(ObjectTables.OBJECTS, null).scan(keys))
+                .filter(row ->
+                        team.isEmpty() || team.equals(teamOf(objects, row.key().namespace())))
                 .mapToLong(row -> memoryOf(row.key(), row.value().content()))
                 .sum());
     }

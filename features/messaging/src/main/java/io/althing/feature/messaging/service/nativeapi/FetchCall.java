@@ -17,6 +17,13 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Serves one `Messaging.Fetch` call, which reads the messages of a queue by offset. A fetch
 /// changes nothing, so its wait is local to this member and needs no log entry.
 final class FetchCall {
+    @Limit(
+            of = "wait for messages in one call",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.MILLISECONDS,
+            beyond = "the call returns earlier")
+    static final int WAIT_MILLIS_MAX = 60_000;
+
     private static final int MESSAGES = 500;
 
     @Limit(of = "messages in one fetch", per = Limit.Per.REQUEST, beyond = "the response is shorter")
@@ -33,8 +40,6 @@ final class FetchCall {
 
     /// The estimated memory overhead of one message.
     private static final long MESSAGE_BYTES = 256;
-
-    private static final int WAIT_MILLIS_MAX = 60_000;
 
     private final MessagingAccess access;
     private final Caller caller;

@@ -61,7 +61,6 @@ import io.althing.store.auth.Caller;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
-import io.althing.store.data.Limit;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -80,13 +79,6 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
     private static final int MESSAGES = 32;
     private static final int BYTES = 4 << 20;
     private static final long EXPIRES_MILLIS = 30_000;
-
-    @Limit(
-            of = "wait for messages in one call",
-            per = Limit.Per.REQUEST,
-            unit = Limit.Unit.MILLISECONDS,
-            beyond = "the call returns earlier")
-    private static final int WAIT_MILLIS_MAX = 60_000;
 
     private static final int REPLAYED = 100;
 
@@ -277,7 +269,7 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
                     false,
                     0,
                     false);
-            return access.take(caller, take, Math.min(request.getWaitMillis(), WAIT_MILLIS_MAX), abandoned)
+            return access.take(caller, take, Math.min(request.getWaitMillis(), FetchCall.WAIT_MILLIS_MAX), abandoned)
                     .thenApply(delivery -> delivery == null
                             ? TakeResponse.getDefaultInstance()
                             : TakeResponse.newBuilder()

@@ -32,6 +32,7 @@ final class EvalCommands {
     @Limit(
             of = "stored Lua scripts",
             per = Limit.Per.CLUSTER,
+            shared = true,
             beyond = "the oldest is forgotten, and its clients load it again",
             harmless = "they get `NOSCRIPT`, as from Redis")
     private static final int SCRIPTS_MAX = 1_000;
@@ -120,9 +121,11 @@ final class EvalCommands {
 
     private static void store(RedisExecution run, String sha, Bytes source) {
         if (SCRIPTS.all().count(run.keys()) >= SCRIPTS_MAX) {
-            SCRIPTS.delete(
-                    run.workspace(),
-                    SCRIPT_AGES.all().keys(run.keys(), 1).getFirst().sha());
+            var keys = run.workspace();
+            SCRIPT_AGES
+                    .all()
+                    .surplus(keys, 1, age -> keys.accountOf(SCRIPTS.bytesOf(age.sha())))
+                    .forEach(age -> SCRIPTS.delete(keys, age.sha()));
         }
         SCRIPTS.put(
                 run.workspace(),

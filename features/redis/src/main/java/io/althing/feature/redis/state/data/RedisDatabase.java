@@ -52,7 +52,10 @@ public final class RedisDatabase {
             unit = Limit.Unit.BYTES)
     private static final int LOCK_VALUE_BYTES_MAX = 128;
 
-    @Limit(of = "markers of Redisson's unlocks up to which more are stored at the quota", per = Limit.Per.CLUSTER)
+    @Limit(
+            of = "markers of Redisson's unlocks up to which more are stored at the quota",
+            per = Limit.Per.CLUSTER,
+            shared = true)
     private static final int UNLOCK_MARKERS_MAX = 10_000;
 
     private static final int KEY_USE_BYTES = 320;
@@ -201,7 +204,7 @@ public final class RedisDatabase {
         }
         RedisValue old = KEYS.get(keys, key);
         return old == null
-                ? key.isUnlockMarker() && RedisTables.UNLOCK_MARKERS.all().count(keys) < UNLOCK_MARKERS_MAX
+                ? key.isUnlockMarker() && !RedisTables.UNLOCK_MARKERS.all().isFull(workspace(), UNLOCK_MARKERS_MAX)
                 : old.expiresAtMillis() != 0
                         && old.text().length() <= value.text().length();
     }

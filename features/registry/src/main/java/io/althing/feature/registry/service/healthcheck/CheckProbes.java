@@ -11,6 +11,7 @@ public interface CheckProbes {
     /// Runs a check once, without blocking. The check must be of a kind that connects to a target
     /// or runs a script.
     ///
+    /// @param owner the owner whose share pays for the run
     /// @param reply is called once with the result, on any thread
-    void run(CheckDefinition definition, Consumer<CheckResult> reply);
+    void run(String owner, CheckDefinition definition, Consumer<CheckResult> reply);
 }

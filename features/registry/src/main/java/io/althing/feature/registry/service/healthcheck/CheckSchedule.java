@@ -120,7 +120,7 @@ public final class CheckSchedule implements AutoCloseable {
             } else if (definition.kind() == CheckKind.ALIAS) {
                 end(registry.alias(check));
             } else {
-                probes.run(definition, result -> attempt(() -> end(result)));
+                probes.run(registry.ownerOf(id), definition, result -> attempt(() -> end(result)));
             }
         }
 

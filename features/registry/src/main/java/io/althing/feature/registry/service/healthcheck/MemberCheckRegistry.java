@@ -38,6 +38,11 @@ record MemberCheckRegistry(ControllerContext context) implements CheckRegistry {
     }
 
     @Override
+    public String ownerOf(CheckId id) {
+        return context.member().store().auth().ownerOfAccount(read(view -> view.accountOf(id)));
+    }
+
+    @Override
     public CheckResult alias(Check check) {
         return read(view -> alias(view, check));
     }

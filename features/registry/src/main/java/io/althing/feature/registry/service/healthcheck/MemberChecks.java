@@ -30,6 +30,7 @@ public final class MemberChecks implements Controller, CheckSchedule.Timers {
     @Limit(
             of = "health checks that a member runs at the same time",
             per = Limit.Per.CLUSTER,
+            shared = true,
             beyond = "the others wait")
     public static final int RUNS_MAX = 1_000;
 
@@ -102,9 +103,9 @@ public final class MemberChecks implements Controller, CheckSchedule.Timers {
                 .forEach(each -> registry.report(each.id(), Health.CRITICAL, each.output()));
     }
 
-    private void probe(CheckDefinition definition, Consumer<CheckResult> reply) {
+    private void probe(String owner, CheckDefinition definition, Consumer<CheckResult> reply) {
         metrics.runs.increment();
-        probes.run(definition, result -> context.execute(() -> reply.accept(result)));
+        probes.run(owner, definition, result -> context.execute(() -> reply.accept(result)));
     }
 
     @Override

@@ -23,7 +23,7 @@ public final class DatacentersModule extends TypedStateMachine<DatacenterRequest
 
     /// The maximum number of other data centres. Each takes a connection, and memory on every
     /// member.
-    @Limit(of = "other data centres", per = Limit.Per.CLUSTER)
+    @Limit(of = "other data centres", per = Limit.Per.CLUSTER, unshared = "only root can add them")
     public static final int DATACENTERS_MAX = 64;
 
     static final Table<String, Datacenter> DATACENTERS = Table.of(1, "datacenters", String.class, Datacenter.class)

@@ -74,7 +74,8 @@ class CheckScheduleTest {
 
     private final ManualTimers timers = new ManualTimers();
     private final Registry registry = new Registry();
-    private final CheckSchedule schedule = new CheckSchedule(registry, (_, _) -> {}, timers, new SplittableRandom(1));
+    private final CheckSchedule schedule =
+            new CheckSchedule(registry, (_, _, _) -> {}, timers, new SplittableRandom(1));
 
     private void add(String name) {
         var definition = new CheckDefinition(

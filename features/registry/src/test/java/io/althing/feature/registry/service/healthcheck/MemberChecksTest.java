@@ -15,17 +15,20 @@ import io.althing.feature.registry.state.model.CheckKind;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.node.Outcome;
+import io.althing.platform.CompetingTeams;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TargetNetworks;
 import io.althing.platform.TestOptions;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MembershipChange;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -218,5 +221,42 @@ class MemberChecksTest {
         write(new MembershipChange.Update(OTHER_MEMBER, List.of("http://peer:2")));
 
         await(() -> check("web").output().contains("500"));
+    }
+
+    @Test
+    void theHangingChecksOfOneTeamDoNotStopThoseOfAnother() throws Exception {
+        register("first", CheckKind.TCP, "127.0.0.2:1");
+        CompetingTeams.addTo(member);
+        try (var silent = new ServerSocket(0, 2_000, InetAddress.getLoopbackAddress())) {
+            for (int i = 0; i < 1_200; i++) {
+                registerAs(CompetingTeams.SHOP, "shop-" + i, "http://127.0.0.1:" + silent.getLocalPort());
+            }
+            await(() -> checkMetrics.runs.sum() >= 1_200);
+
+            registerAs(CompetingTeams.BANK, "bank", url());
+
+            await(() -> check("bank").health() == Health.PASSING);
+            assertThat(check("shop-0").output())
+                    .as("the first check of shop still hangs")
+                    .isEmpty();
+        }
+    }
+
+    private void registerAs(Caller caller, String name, String target) throws Exception {
+        var definition = new CheckDefinition(
+                CheckKind.HTTP,
+                target,
+                Collections.emptySortedMap(),
+                Duration.ofSeconds(1),
+                Duration.ofMinutes(1),
+                1,
+                1,
+                1,
+                Duration.ZERO,
+                "");
+        var check = new Check(new CheckId("n", name), name, "", Health.CRITICAL, "", "", definition);
+        write(RegistryRequest.of(new RegistryOperation.PutCheck(check, RegistryOperation.ANY))
+                .command()
+                .onBehalfOf(caller));
     }
 }

@@ -6,6 +6,7 @@ import io.althing.api.v1.TaskCall;
 import io.althing.api.v1.TaskReport;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.store.data.Limit;
+import io.althing.store.share.FairShares;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 
 /// Collects the reports that drivers and workers send to this member, so that operators can list
 /// recent calls and objects. The reports are only a sample, and are kept only in memory.
@@ -21,6 +23,7 @@ public final class ProcessReports {
     @Limit(
             of = "calls of tasks and actors that a member lists",
             per = Limit.Per.CLUSTER,
+            shared = true,
             beyond = "the oldest is forgotten",
             harmless = "the list is only for display")
     private static final int CALLS_MAX = 1_000;
@@ -28,6 +31,7 @@ public final class ProcessReports {
     @Limit(
             of = "drivers and workers whose objects a member lists",
             per = Limit.Per.CLUSTER,
+            shared = true,
             beyond = "the longest silent one is forgotten",
             harmless = "the list is only for display")
     private static final int PROCESSES_MAX = 500;
@@ -48,6 +52,7 @@ public final class ProcessReports {
     private record Call(Reporter caller, String id) {}
 
     private final LongSupplier clockNanos;
+    private final UnaryOperator<String> ownerOfPool;
 
     @GuardedBy("this")
     private final SequencedMap<Reporter, Received> processes = new LinkedHashMap<>();
@@ -61,7 +66,8 @@ public final class ProcessReports {
     @GuardedBy("this")
     private long failed;
 
-    public ProcessReports(LongSupplier clockNanos) {
+    public ProcessReports(LongSupplier clockNanos, UnaryOperator<String> ownerOfPool) {
+        this.ownerOfPool = ownerOfPool;
         this.clockNanos = clockNanos;
     }
 
@@ -86,12 +92,10 @@ public final class ProcessReports {
                             .setCaller(report.getProcess())
                             .build());
         }
-        while (calls.size() > CALLS_MAX) {
-            calls.pollFirstEntry();
-        }
-        if (processes.size() > PROCESSES_MAX) {
-            processes.pollFirstEntry();
-        }
+        FairShares.surplus(calls.keySet(), calls.size() - CALLS_MAX, call -> ownerOfPool.apply(call.caller.pool))
+                .forEach(calls::remove);
+        FairShares.surplus(processes.keySet(), processes.size() - PROCESSES_MAX, each -> ownerOfPool.apply(each.pool))
+                .forEach(processes::remove);
     }
 
     /// Returns a copy of the report with at most `objectsMax` objects. The copy has no calls, and

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ProcessReportsTest {
     private long nowNanos;
-    private final ProcessReports reports = new ProcessReports(() -> nowNanos);
+    private final ProcessReports reports = new ProcessReports(() -> nowNanos, pool -> pool.split("-", -1)[0]);
 
     private void report(String process, String id, String state, int objects) {
         reports.add(
@@ -50,5 +50,19 @@ class ProcessReportsTest {
 
         assertThat(all.getCallsList()).hasSize(1_000);
         assertThat(all.getProcessesList()).hasSize(500).allMatch(each -> each.getObjectsCount() == 256);
+    }
+
+    @Test
+    void aFloodFromManyPoolsOfOneTeamDisplacesNothingOfAnother() {
+        var report = TaskReport.newBuilder()
+                .addCalls(TaskCall.newBuilder().setId("1"))
+                .build();
+        reports.add("bank", report);
+        for (int i = 0; i < 1_100; i++) {
+            reports.add("shop-" + i, report);
+        }
+
+        assertThat(reports.list("bank", 0, 10).getCallsList()).hasSize(1);
+        assertThat(reports.list("bank", 0, 10).getProcessesList()).hasSize(1);
     }
 }

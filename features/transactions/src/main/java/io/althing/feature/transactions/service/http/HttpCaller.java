@@ -37,7 +37,7 @@ public final class HttpCaller implements ParticipantCaller {
             throw new IllegalArgumentException("the URL has no host");
         }
         var answer = new CompletableFuture<HttpAnswer>();
-        connections.send(uri, () -> request(dueCall, uri), answer);
+        connections.send(dueCall.team(), uri, () -> request(dueCall, uri), answer);
         var outcome = answer.thenApply(received -> outcome(dueCall, received));
         Background.logFailure(outcome.whenComplete((_, _) -> answer.cancel(false)));
         return outcome;

@@ -66,11 +66,11 @@ public final class HttpConnections {
     ///
     /// @param request creates the request for each attempt. There is a further attempt if the
     ///     server closes a reused connection before it responds
-    void send(URI uri, Supplier<FullHttpRequest> request, CompletableFuture<HttpAnswer> answer) {
+    void send(String team, URI uri, Supplier<FullHttpRequest> request, CompletableFuture<HttpAnswer> answer) {
         boolean isEncrypted = "https".equals(uri.getScheme());
         int defaultPort = isEncrypted ? HTTPS_PORT : HTTP_PORT;
         int port = uri.getPort() < 0 ? defaultPort : uri.getPort();
-        addresses.find(uri.getHost(), answer, address -> {
+        addresses.find(team, uri.getHost(), answer, address -> {
             var peer = new Peer(uri.getHost(), new InetSocketAddress(address, port), isEncrypted ? tls() : null);
             threads.eventLoop().execute(() -> exchange(peer, request, answer));
         });

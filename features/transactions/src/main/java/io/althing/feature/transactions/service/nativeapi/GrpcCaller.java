@@ -53,6 +53,7 @@ public final class GrpcCaller implements ParticipantCaller, AutoCloseable {
         }
         var outcome = new CompletableFuture<CallOutcome>();
         addresses.find(
+                dueCall.team(),
                 uri.getHost(),
                 outcome,
                 address -> execute(dueCall, new Peer(uri.getAuthority(), address, uri.getPort()), outcome));

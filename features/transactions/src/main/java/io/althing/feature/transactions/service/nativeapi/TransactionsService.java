@@ -78,8 +78,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
         this.access = new TransactionAccess(context);
         this.workers = new Workers(context);
         context.waitingCalls().register("transaction", waitingCallMetrics);
-        var addresses = new ParticipantAddresses(
-                participantNetworks, context.outboundThreads().lookups());
+        var addresses = new ParticipantAddresses(participantNetworks, context.outboundThreads());
         this.changes = new TransactionChanges(access, addresses, new TopicTargets(MessagingAccess.of(context)));
         context.provide(
                 SagaStarts.class, new CommittedSagas((caller, steps) -> changes.checkTargets(caller, steps, null)));

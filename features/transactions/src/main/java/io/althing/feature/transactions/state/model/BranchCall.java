@@ -65,4 +65,18 @@ public record BranchCall(String target, String action, int timeoutMillis, String
         int path = scheme < 0 ? -1 : target.indexOf('/', scheme + SCHEME_END.length());
         return path < 0 ? target : target.substring(0, path);
     }
+
+    /// Returns the name of the queue in which this call waits. Each team has its own queue for each
+    /// participant, so that its waiting calls cannot hold back those of another team.
+    ///
+    /// @param team empty for a transaction of no team
+    public String queue(String team) {
+        return team.isEmpty() ? participant() : participant() + '\n' + team;
+    }
+
+    /// Returns the team of a [#queue], or an empty string if it has none.
+    public static String teamOf(String queue) {
+        int separator = queue.lastIndexOf('\n');
+        return separator < 0 ? "" : queue.substring(separator + 1);
+    }
 }

@@ -5,6 +5,7 @@ import java.util.SortedMap;
 
 /// A call to a participant that is to be made now, with all data that it carries.
 ///
+/// @param team the team whose share pays for the call; empty for none
 /// @param beganMillis the time at which the transaction began. It distinguishes transactions that
 ///     use the same id one after the other
 /// @param branch the name of the branch; empty for the check call that asks the sender of a message
@@ -18,6 +19,7 @@ public record DueCall(
         String transaction,
         TransactionKind kind,
         String application,
+        String team,
         long beganMillis,
         String branch,
         Direction direction,

@@ -38,8 +38,7 @@ class HttpCallerTest {
     private static final String DONE = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
 
     private final OutboundThreads threads = new OutboundThreads();
-    private final ParticipantAddresses addresses =
-            new ParticipantAddresses(TargetNetworks.parse("127.0.0.1"), threads.lookups());
+    private final ParticipantAddresses addresses = new ParticipantAddresses(TargetNetworks.parse("127.0.0.1"), threads);
     private final HttpConnections connections = new HttpConnections(addresses, threads);
     private final HttpCaller caller = new HttpCaller(connections);
     private final ServerSocket server;
@@ -63,6 +62,7 @@ class HttpCallerTest {
                 "id",
                 TransactionKind.SAGA,
                 "app",
+                "",
                 0,
                 branch,
                 DueCall.Direction.FORWARD,

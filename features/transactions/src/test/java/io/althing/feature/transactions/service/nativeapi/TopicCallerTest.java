@@ -25,6 +25,7 @@ class TopicCallerTest {
                 "order-1",
                 TransactionKind.SAGA,
                 "shop",
+                "",
                 beganMillis,
                 "send",
                 DueCall.Direction.FORWARD,

@@ -6,6 +6,7 @@ import io.althing.feature.registry.state.model.Loopback;
 import io.althing.platform.OutboundThreads;
 import io.althing.platform.TargetNetworks;
 import io.althing.store.data.Limit;
+import io.althing.store.share.FairExecutor;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpResponse;
@@ -21,8 +22,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -49,7 +50,7 @@ public final class CheckRunner {
 
     private final TargetNetworks networks;
     private final Function<String, List<String>> commands;
-    private final Semaphore permits;
+    private final FairExecutor slots;
     private final OutboundThreads threads;
     private final TlsClients tlsClients = new TlsClients();
 
@@ -67,24 +68,17 @@ public final class CheckRunner {
         this.threads = threads;
         this.networks = networks;
         this.commands = commands;
-        this.permits = new Semaphore(runsMax, true);
+        this.slots = new FairExecutor(runsMax);
     }
 
     /// Runs a check once. The check must be of a kind that connects to a target or runs a script.
     ///
     /// @param reply is called once with the result, on a virtual thread. It is not called if the
     ///     threads are shut down during the run
-    public void run(CheckDefinition definition, Consumer<CheckResult> reply) {
-        threads.tasks().execute(() -> {
+    public void run(String owner, CheckDefinition definition, Consumer<CheckResult> reply) {
+        threads.run(slots, owner, () -> {
             try {
-                permits.acquire();
-                CheckResult result;
-                try {
-                    result = result(definition).shortened(definition.outputBytesMax());
-                } finally {
-                    permits.release();
-                }
-                reply.accept(result);
+                reply.accept(result(owner, definition).shortened(definition.outputBytesMax()));
             } catch (InterruptedException | RejectedExecutionException _) {
                 // The threads are being shut down.
                 Thread.currentThread().interrupt();
@@ -92,10 +86,10 @@ public final class CheckRunner {
         });
     }
 
-    private CheckResult result(CheckDefinition definition) throws InterruptedException {
+    private CheckResult result(String owner, CheckDefinition definition) throws InterruptedException {
         Duration timeout = timeout(definition);
         try {
-            return run(definition, timeout);
+            return run(owner, definition, timeout);
         } catch (TimeoutException _) {
             return CheckResult.critical("no response within " + timeout.toMillis() + " ms");
         } catch (IOException | IllegalArgumentException e) {
@@ -120,7 +114,7 @@ public final class CheckRunner {
         return timeout.compareTo(TIMEOUT_MAX) > 0 ? TIMEOUT_MAX : timeout;
     }
 
-    private CheckResult run(CheckDefinition definition, Duration timeout)
+    private CheckResult run(String owner, CheckDefinition definition, Duration timeout)
             throws IOException, InterruptedException, TimeoutException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         return switch (definition.kind()) {
@@ -135,13 +129,13 @@ public final class CheckRunner {
             case UDP -> {
                 ProbeTarget target = ProbeTarget.parse(definition.target());
                 String body = definition.options().getOrDefault("body", "");
-                yield UdpProbe.run(target, resolve(target, deadlineNanos).getFirst(), body, timeout.toMillis());
+                yield UdpProbe.run(target, resolve(owner, target, deadlineNanos).getFirst(), body, timeout.toMillis());
             }
-            case HTTP -> request(definition, deadlineNanos);
+            case HTTP -> request(owner, definition, deadlineNanos);
             case TCP, GRPC, H2PING -> {
                 ProbeTarget target = ProbeTarget.parse(definition.target());
                 boolean isEncrypted = isEncrypted(definition, target);
-                yield connect(definition, target, deadlineNanos, result -> switch (definition.kind()) {
+                yield connect(owner, definition, target, deadlineNanos, result -> switch (definition.kind()) {
                     case GRPC -> new GrpcProbe(target, isEncrypted, result);
                     case H2PING -> new PingProbe(target, result);
                     default -> new TcpProbe(target, isEncrypted, result);
@@ -153,7 +147,7 @@ public final class CheckRunner {
 
     /// Runs an HTTP check and follows its redirects. The target of each redirect must be in the
     /// allowed networks, like the first target.
-    private CheckResult request(CheckDefinition definition, long deadlineNanos)
+    private CheckResult request(String owner, CheckDefinition definition, long deadlineNanos)
             throws IOException, InterruptedException, TimeoutException {
         boolean followsRedirects = !"true".equals(definition.options().get("disable-redirects"));
         HttpCall next = HttpCall.of(definition);
@@ -162,7 +156,7 @@ public final class CheckRunner {
             HttpCall call = next;
             List<HttpProbe> probes = new ArrayList<>();
             try {
-                connect(definition, call.target(), deadlineNanos, result -> {
+                connect(owner, definition, call.target(), deadlineNanos, result -> {
                     probes.add(new HttpProbe(call.request(), title, result));
                     return probes.getLast();
                 });
@@ -189,15 +183,17 @@ public final class CheckRunner {
         return Duration.ofNanos(nanos);
     }
 
-    private List<InetAddress> resolve(ProbeTarget target, long deadlineNanos)
+    private List<InetAddress> resolve(String owner, ProbeTarget target, long deadlineNanos)
             throws IOException, InterruptedException, TimeoutException {
+        var lookup = new FutureTask<>(() -> networks.resolveAll(target.host()));
+        threads.lookups(owner).execute(lookup);
         try {
-            return threads.lookups()
-                    .submit(() -> networks.resolveAll(target.host()))
-                    .get(remaining(deadlineNanos).toNanos(), TimeUnit.NANOSECONDS);
+            return lookup.get(remaining(deadlineNanos).toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             throw new IOException(
                     e.getCause() == null ? e.getMessage() : e.getCause().getMessage(), e);
+        } finally {
+            lookup.cancel(false);
         }
     }
 
@@ -212,12 +208,13 @@ public final class CheckRunner {
     ///
     /// @param probe creates, for each attempt, the handler that completes the result
     private CheckResult connect(
+            String owner,
             CheckDefinition definition,
             ProbeTarget target,
             long deadlineNanos,
             Function<CompletableFuture<CheckResult>, ChannelHandler> probe)
             throws IOException, InterruptedException, TimeoutException {
-        Iterator<InetAddress> addresses = resolve(target, deadlineNanos).iterator();
+        Iterator<InetAddress> addresses = resolve(owner, target, deadlineNanos).iterator();
         while (true) {
             var address = new InetSocketAddress(addresses.next(), target.port());
             var result = new CompletableFuture<CheckResult>();

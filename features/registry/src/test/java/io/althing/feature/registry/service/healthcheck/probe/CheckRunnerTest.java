@@ -63,7 +63,7 @@ class CheckRunnerTest {
 
     private CheckResult run(CheckDefinition definition) throws Exception {
         var result = new CompletableFuture<CheckResult>();
-        runner.run(definition, result::complete);
+        runner.run("", definition, result::complete);
         return result.get(60, TimeUnit.SECONDS);
     }
 
@@ -225,7 +225,7 @@ class CheckRunnerTest {
         assertThat(loud.output()).hasSize(4096);
         var member = new CheckRunner(TargetNetworks.NONE, 1, threads);
         var result = new CompletableFuture<CheckResult>();
-        member.run(definition(CheckKind.SCRIPT, "true", Map.of()), result::complete);
+        member.run("", definition(CheckKind.SCRIPT, "true", Map.of()), result::complete);
         assertThat(result.get(10, TimeUnit.SECONDS).output()).startsWith("only an agent");
     }
 
@@ -285,7 +285,7 @@ class CheckRunnerTest {
             var check = definition(
                     CheckKind.HTTP, "http://127.0.0.1:" + server.getAddress().getPort(), Map.of());
             for (int i = 0; i < 50; i++) {
-                runner.run(check, _ -> ended.countDown());
+                runner.run("", check, _ -> ended.countDown());
             }
             assertThat(ended.await(60, TimeUnit.SECONDS)).isTrue();
             assertThat(most.get()).isBetween(1, 10);
@@ -309,7 +309,7 @@ class CheckRunnerTest {
                 },
                 1,
                 threads);
-        scripts.run(definition(CheckKind.SCRIPT, "any", Map.of()), _ -> {});
+        scripts.run("", definition(CheckKind.SCRIPT, "any", Map.of()), _ -> {});
         Thread run = starting.get(60, TimeUnit.SECONDS);
 
         threads.close();

@@ -75,6 +75,7 @@ class CheckTargetsTest {
             throws Exception {
         var result = new CompletableFuture<CheckResult>();
         RUNNER.run(
+                "",
                 new CheckDefinition(kind, target, new TreeMap<>(options), timeout, timeout, 1, 1, 1, Duration.ZERO, ""),
                 result::complete);
         return result.get(60, TimeUnit.SECONDS);
@@ -102,6 +103,7 @@ class CheckTargetsTest {
             var result = new CompletableFuture<CheckResult>();
             Duration time = Duration.ofSeconds(30);
             nowhere.run(
+                    "",
                     new CheckDefinition(
                             CheckKind.HTTP,
                             "http://my_app:9000/health",

@@ -1,4 +1,4 @@
-package io.althing.node.request;
+package io.althing.store.share;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -6,7 +6,7 @@ import java.util.PriorityQueue;
 
 /// A queue whose owners get equal shares by cost, however many items each of them adds. The items of
 /// one owner keep their order. This is start-time fair queueing (Goyal, Vin and Cheng, 1996).
-final class FairQueue<T> {
+public final class FairQueue<T> {
     private record Entry<T>(long start, long sequence, T item) implements Comparable<Entry<T>> {
         @Override
         public int compareTo(Entry<T> other) {
@@ -24,7 +24,7 @@ final class FairQueue<T> {
     private long sequence;
     private int purgeAtSize;
 
-    void add(Object owner, long cost, T item) {
+    public void add(Object owner, long cost, T item) {
         if (ends.size() >= purgeAtSize) {
             if (entries.isEmpty()) {
                 ends.clear();
@@ -37,22 +37,22 @@ final class FairQueue<T> {
         entries.add(new Entry<>(start, sequence++, item));
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return entries.isEmpty();
     }
 
     /// Returns the next item without removing it. The queue must not be empty.
-    T next() {
+    public T next() {
         return entries.element().item;
     }
 
-    T remove() {
+    public T remove() {
         Entry<T> entry = entries.remove();
         virtualTime = entry.start;
         return entry.item;
     }
 
-    void clear() {
+    public void clear() {
         entries.clear();
         ends.clear();
     }

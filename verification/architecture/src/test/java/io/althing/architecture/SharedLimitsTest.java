@@ -1,0 +1,56 @@
+package io.althing.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.architecture.docs.LimitList;
+import io.althing.store.data.Limit;
+import java.lang.reflect.Field;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/// Every limit of the cluster has fair shares, or says why it has none.
+class SharedLimitsTest {
+    private static final List<Field> LIMITS = LimitList.constants();
+
+    private static Limit limit(Field field) {
+        return field.getAnnotation(Limit.class);
+    }
+
+    @Test
+    void aLimitOfTheClusterHasEitherSharesOrAReason() {
+        assertThat(LIMITS.stream().filter(field -> {
+                    int declared = (limit(field).shared() ? 1 : 0)
+                            + (limit(field).unshared().isBlank() ? 0 : 1);
+                    return declared != (limit(field).per() == Limit.Per.CLUSTER ? 1 : 0);
+                }))
+                .as("Set either Limit.shared or Limit.unshared, and only for a limit of the cluster")
+                .isEmpty();
+    }
+
+    @Test
+    void aLimitThatSpeaksOfAllOwnersIsALimitOfTheCluster() {
+        assertThat(LIMITS.stream()
+                        .map(SharedLimitsTest::limit)
+                        .filter(limit -> limit.per() == Limit.Per.REQUEST)
+                        .map(Limit::of))
+                .noneMatch(text -> text.matches(".*(at (a|one) member|at the same time).*"));
+    }
+
+    @Test
+    void aLimitThatClaimsSharesIsAppliedByTheMechanism() {
+        assertThat(LIMITS.stream().filter(field -> limit(field).shared()))
+                .isNotEmpty()
+                .allMatch(field -> new LimitUses(field).reachShares(), "is applied through io.althing.store.share");
+    }
+
+    @Test
+    void aFalseClaimWouldBeFound() {
+        var unshared = Set.of("Recursors", "AclWriter", "RefusalAudit", "DatacentersModule");
+        assertThat(LIMITS.stream()
+                        .filter(field ->
+                                unshared.contains(field.getDeclaringClass().getSimpleName())))
+                .isNotEmpty()
+                .noneMatch(field -> new LimitUses(field).reachShares());
+    }
+}
