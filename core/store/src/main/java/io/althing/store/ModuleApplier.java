@@ -8,6 +8,7 @@ import io.althing.store.auth.Team;
 import io.althing.store.auth.TeamRules;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserPermissions;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.FullDisks;
 import io.althing.store.command.Authorizer;
 import io.althing.store.command.Command;
@@ -105,7 +106,8 @@ final class ModuleApplier implements ModuleWorkspace.CommandScope, ModulePermiss
         return names.stream().anyMatch(range::overlaps);
     }
 
-    Caller caller() {
+    @Override
+    public Caller caller() {
         return user.isEmpty() ? Caller.ANONYMOUS : Caller.of(user);
     }
 
@@ -284,6 +286,16 @@ final class ModuleApplier implements ModuleWorkspace.CommandScope, ModulePermiss
     private List<RangePermission> permissionsOfRole(int module, String role) {
         var workspace = workspace(module);
         return pendingState.budget().withoutCharge(() -> workspace.module.permissionsOfRole(role, workspace));
+    }
+
+    @Override
+    public boolean knowsDerivedNames() {
+        return pendingState.membership().featureLevel() >= FeatureLevel.SECOND;
+    }
+
+    @Override
+    public boolean isMember(String name) {
+        return pendingState.membership().hasMemberNamed(name);
     }
 
     @Override

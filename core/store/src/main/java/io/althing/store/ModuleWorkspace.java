@@ -1,8 +1,11 @@
 package io.althing.store;
 
 import io.althing.store.auth.AuthState;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.Team;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserRole;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.LostWrites;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -25,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class ModuleWorkspace implements Workspace {
     /// The decisions that depend on the user of the current command, or on the other modules.
     interface CommandScope {
+        Caller caller();
+
         boolean mayUse(long lease);
 
         String ownerOfNewLease(boolean isOfModule);
@@ -279,6 +284,11 @@ final class ModuleWorkspace implements Workspace {
     @Override
     public Runnable savepoint() {
         return pendingState.savepoint();
+    }
+
+    @Override
+    public @Nullable Team team() {
+        return featureLevel() < FeatureLevel.SECOND ? null : auth().teams().ofCaller(command.caller());
     }
 
     @Override

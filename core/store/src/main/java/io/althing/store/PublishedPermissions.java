@@ -39,6 +39,11 @@ record PublishedPermissions(StateMachineModules modules, StoreView store)
     }
 
     @Override
+    public boolean isMember(String name) {
+        return store.membership().hasMemberNamed(name);
+    }
+
+    @Override
     public boolean isGranted(int module, RangePermission needed, UserPermissions granted) {
         var found = modules.find(module);
         return found == null ? granted.includes(needed) : found.isGranted(needed, granted);

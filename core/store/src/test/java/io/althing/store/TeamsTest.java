@@ -16,6 +16,7 @@ import io.althing.store.command.Command;
 import io.althing.store.command.CommandCodec;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
+import io.althing.store.command.MembershipChange;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.engine.MemoryDirectory;
@@ -24,6 +25,7 @@ import io.althing.store.module.StateMachineModules;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,6 +84,42 @@ class TeamsTest {
 
     private long stored(Team team) {
         return store.account(User.account(team.ownRole())).storedBytes;
+    }
+
+    @Test
+    void theNodeOfALaterMemberBelongsToNoTeam() {
+        grant("shop:writer", "node/shop-", "session/shop-");
+
+        done("", new MembershipChange.Publish(7, "shop-1", List.of("http://a:1"), List.of(), "d", 2, List.of()));
+
+        assertThat(Stream.of("node/shop-1", "session/shop-1", "node/shop-2"))
+                .filteredOn(key -> mayWrite("shop-app", key))
+                .containsExactly("node/shop-2");
+    }
+
+    @Test
+    void aKubernetesServiceBelongsToItsNamespaceAndExplicitGrantsStay() {
+        grant("shop:writer", "service/shop-", "service/web.default.svc");
+        done(
+                "root",
+                new AuthChange.AddRole("ops"),
+                new AuthChange.AddUser("ops", ""),
+                new AuthChange.GrantRole("ops", "ops"));
+        grant("ops", "service/shop-");
+        var names = List.of("shop-gw.bank.svc", "shop-gw.BANK.SVC", "bank-gw.shop-eu.svc", "web.default.svc");
+
+        assertThat(names)
+                .filteredOn(name -> mayWrite("shop-app", "service/" + name))
+                .isEqualTo(names.subList(2, 4));
+        assertThat(names).filteredOn(name -> mayWrite("ops", "service/" + name)).isEqualTo(names.subList(0, 2));
+    }
+
+    private void grant(String role, String... prefixes) {
+        Stream.of(prefixes).forEach(each -> done("root", new AuthChange.GrantPermission(role, permission(each))));
+    }
+
+    private boolean mayWrite(String user, String key) {
+        return store.authorizer().checkWrite(Caller.of(user), KeyRange.single(Bytes.utf8(key))) == null;
     }
 
     @Test

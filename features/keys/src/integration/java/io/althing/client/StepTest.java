@@ -199,7 +199,7 @@ class StepTest {
                     .orElse(0L);
             step.put("shop/sum", Long.toString(sum + Long.parseLong(order.text())));
             step.publish(invoices.name(), NewMessage.of(order.text()));
-            step.start(saga("ship-" + order.text()), SAGAS);
+            step.start(saga("shop-ship-" + order.text()), SAGAS);
             if (order.text().equals("7") && order.attempt() == 1) {
                 throw new IllegalStateException("on purpose");
             }
@@ -211,7 +211,7 @@ class StepTest {
 
         assertThat(texts(invoices)).containsExactlyInAnyOrderElementsOf(all);
         assertThat(value("shop/sum")).contains("210");
-        all.forEach(order -> shop.transactions().describe("ship-" + order).await());
+        all.forEach(order -> shop.transactions().describe("shop-ship-" + order).await());
         assertThat(orders.take(GROUP, 10, Duration.ZERO).await()).isEmpty();
     }
 
@@ -275,14 +275,15 @@ class StepTest {
         ReceivedMessage order = topic.take(GROUP, 1, LONG).await().getFirst();
         long revision = shop.changes()
                 .put("shop/parts", "1")
-                .start(saga("known"), SAGAS)
+                .start(saga("shop-known"), SAGAS)
                 .commit()
                 .await();
         Supplier<AtomicChanges> step =
                 () -> shop.changes().acknowledge(order).publish(topic.name(), NewMessage.of("next"));
 
         assertRefused(
-                "EXISTS", () -> step.get().start(saga("known"), SAGAS).commit().await());
+                "EXISTS",
+                () -> step.get().start(saga("shop-known"), SAGAS).commit().await());
         assertRefused(
                 "KEY_CHANGED",
                 () -> step.get().requireUnchanged("shop/parts", 0).commit().await());
@@ -299,7 +300,7 @@ class StepTest {
         ReceivedMessage ofGroup =
                 root.topic(own.name()).take("bank-billing", 1, LONG).await().getFirst();
         Grant grant = root.locks().lock("bank/vault").acquire().await();
-        Saga ofWorker = Saga.of("denied").step(Branch.of("pay", Target.worker("bank-teller", "pay")));
+        Saga ofWorker = Saga.of("shop-denied").step(Branch.of("pay", Target.worker("bank-teller", "pay")));
         List<UnaryOperator<AtomicChanges>> changes = List.of(
                 each -> each.acknowledge(ofTopic),
                 each -> each.acknowledge(ofGroup),

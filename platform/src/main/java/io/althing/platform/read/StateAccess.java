@@ -11,6 +11,7 @@ import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.StoreView;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.TeamRules;
 import io.althing.store.auth.User;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.ModuleResponse;
@@ -187,6 +188,11 @@ public final class StateAccess<O> {
     /// wait for the disk, so an event loop or a timer must call it through [CacheFirstReads].
     public <T> T readNow(Function<KeyspaceView, T> read) {
         return WorkScope.ensure(readName, () -> OwnState.read(readers.member, stateMachine.number(), read));
+    }
+
+    /// Returns the teams as this member knows them now.
+    public TeamRules teams() {
+        return readers.member.store().auth().teams();
     }
 
     /// Returns whether a caller has a permission now.

@@ -9,7 +9,9 @@ import io.althing.platform.state.Table;
 import io.althing.platform.state.TeamRestore;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.StoreView;
+import io.althing.store.auth.DerivedNames;
 import io.althing.store.auth.Team;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
@@ -109,7 +111,8 @@ public final class TeamTables {
     }
 
     private boolean owns(Team team, Table<?, ?> table, KeyspaceView keys, Row<?, ?> row) {
-        return rows.permissionKey(table, keys, row) instanceof Bytes key && names.owns(team, key);
+        return rows.permissionKey(table, keys, row) instanceof Bytes key
+                && names.owns(team, keys.featureLevel() < FeatureLevel.SECOND ? key : DerivedNames.ownerFirst(key));
     }
 
     /// Returns the command for a step, or null if the part is no table of this state machine.

@@ -19,9 +19,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /// A user at a terminal: runs commands and captures their output.
-final class CliRunner {
+public final class CliRunner {
     /// The result of a command.
-    record Ran(int code, String out, String err) {
+    public record Ran(int code, String out, String err) {
         List<String> lines() {
             return out.lines().toList();
         }
@@ -36,7 +36,7 @@ final class CliRunner {
     private boolean isWatching;
     private List<String> login = List.of();
 
-    static CliRunner of(TestCluster cluster) {
+    public static CliRunner of(TestCluster cluster) {
         String endpoints = cluster.endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
         return new CliRunner()
                 .with("ALTHING_ENDPOINTS", endpoints)
@@ -45,13 +45,13 @@ final class CliRunner {
                         Path.of("target", "state").toAbsolutePath().toString());
     }
 
-    CliRunner with(String variable, String value) {
+    public CliRunner with(String variable, String value) {
         environment.put(variable, value);
         return this;
     }
 
     /// Logs in with each command. The password comes from the environment.
-    CliRunner as(String user) {
+    public CliRunner as(String user) {
         login = List.of("--user", user);
         return this;
     }
@@ -78,7 +78,7 @@ final class CliRunner {
         return questions;
     }
 
-    Ran run(String... arguments) {
+    public Ran run(String... arguments) {
         out.reset();
         err.reset();
         int code = cli().run(all(arguments));

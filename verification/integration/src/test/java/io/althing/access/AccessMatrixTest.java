@@ -14,9 +14,7 @@ import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.zookeeper.wire.OpCode;
 import io.althing.store.StoreSnapshot;
 import io.althing.store.encoding.KeyspaceId;
-import io.althing.testkit.process.Polling;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -41,11 +39,10 @@ import org.junit.jupiter.api.Test;
 /// The requests are in `access-matrix.txt`, which also describes their form.
 @Tag("extended")
 class AccessMatrixTest {
-    private static final int NACOS_TTL_SECONDS = 45;
     private static final int SAFE_TTL_SECONDS = 600;
     private static final Pattern MARKER = Pattern.compile("hidden[a-z]*");
     private static final Pattern ENCODED = Pattern.compile("[A-Za-z0-9+/_-]{8,}");
-    private static final Pattern LINE = Pattern.compile("(?:\\((\\w+)(?: ([^)]+))?\\) )?(.*?)(?: => (\\w+)=(.*))?");
+    static final Pattern LINE = Pattern.compile("(?:\\((\\w+)(?: ([^)]+))?\\) )?(.*?)(?: => (\\w+)=(.*))?");
     private static final List<String> PROTOCOLS = List.of(
             "etcd",
             "native",
@@ -110,10 +107,10 @@ class AccessMatrixTest {
     @Test
     void noRouteReadsChangesOrNamesWhatBelongsToAnotherUser() throws Exception {
         String protocol = "";
-        for (String line : lines()) {
+        for (String line : lines("access-matrix.txt")) {
             if (line.startsWith("[")) {
                 if (protocol.equals("nacos")) {
-                    endNacosRegistrations();
+                    wires.nacos.endRegistrations();
                 }
                 checkThatNoTimerRuns(protocol);
                 protocol = line.substring(1, line.length() - 1);
@@ -134,24 +131,15 @@ class AccessMatrixTest {
         assertThat(faults.size()).as(String.join("\n", faults)).isZero();
     }
 
-    /// The instances of a silent connection would expire later, during another client's request.
-    private void endNacosRegistrations() {
-        wires.nacos.close();
-        Polling.await(
-                "the lease of Nacos' connection ends",
-                Duration.ofMinutes(2),
-                () -> cluster.store().leases().stream().noneMatch(lease -> lease.ttlSeconds() == NACOS_TTL_SECONDS));
-    }
-
     /// On a slow machine, such a timer would change rows during a later request of another client.
     private void checkThatNoTimerRuns(String protocol) {
         cluster.store().leases().stream()
-                .filter(lease -> lease.ttlSeconds() >= NACOS_TTL_SECONDS && lease.ttlSeconds() < SAFE_TTL_SECONDS)
+                .filter(lease -> lease.ttlSeconds() >= NacosWire.TTL_SECONDS && lease.ttlSeconds() < SAFE_TTL_SECONDS)
                 .forEach(lease -> faults.add("[" + protocol + "] leaves a timer of " + lease.ttlSeconds() + " s"));
     }
 
-    private static List<String> lines() throws IOException {
-        try (var in = AccessMatrixTest.class.getResourceAsStream("/access-matrix.txt")) {
+    static List<String> lines(String file) throws IOException {
+        try (var in = AccessMatrixTest.class.getResourceAsStream("/" + file)) {
             return new String(in.readAllBytes(), UTF_8)
                     .lines()
                     .filter(line -> !line.isBlank() && !line.startsWith("#"))

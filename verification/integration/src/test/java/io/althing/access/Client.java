@@ -1,12 +1,16 @@
 package io.althing.access;
 
-/// The callers of the matrix. Each user has the role of its own name, except for the victim, who has root.
+/// The callers of the matrix. Each user has one role.
 enum Client {
     ANONYMOUS(""),
     WITHOUT_RIGHTS("idle"),
     /// Has all rights on the names that begin with `other`.
     OTHER_TEAM("other"),
-    VICTIM("hiddenapp");
+    VICTIM("hiddenapp"),
+    // These users exist only in a [TeamRun].
+    BANK("bank-hiddenapp"),
+    SHOP_WRITER("shop-hiddenapp"),
+    SHOP_ADMIN("shop-admin");
 
     static final String PASSWORD = "password";
 
@@ -17,6 +21,16 @@ enum Client {
     }
 
     String role() {
-        return this == VICTIM ? "root" : user;
+        return switch (this) {
+            case VICTIM -> "root";
+            case BANK -> "bank:admin";
+            case SHOP_WRITER -> "shop:writer";
+            case SHOP_ADMIN -> "shop:admin";
+            default -> user;
+        };
+    }
+
+    boolean isInTeam() {
+        return role().contains(":");
     }
 }

@@ -88,7 +88,8 @@ final class GrpcWire implements Wire, AutoCloseable {
             return open(request, client).next();
         }
         try (Call call = open(request, client)) {
-            if (client == Client.VICTIM && SILENT.stream().anyMatch(request::startsWith)) {
+            if ((client == Client.VICTIM || client.isInTeam())
+                    && SILENT.stream().anyMatch(request::startsWith)) {
                 Reply reply = call.replies.poll(300, TimeUnit.MILLISECONDS);
                 return reply == null ? new Reply(true, "") : reply;
             }

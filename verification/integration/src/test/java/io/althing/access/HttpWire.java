@@ -61,12 +61,14 @@ record HttpWire(SecuredCluster cluster, int port) implements Wire {
         if (client == Client.ANONYMOUS) {
             return Map.of();
         }
-        if (target.matches("/(configs|configfiles|notifications)/.*")) {
+        if (target.matches("(/[^/]+)?/(configs|configfiles|notifications)/.*")) {
             return Signature.buildHttpHeaders(
                     "http://localhost" + target,
                     client.user,
                     cluster.secrets.getOrDefault(client, AccessKeys.of(cluster.user(client))));
         }
-        return Map.of("Authorization", (target.startsWith("/openapi") ? "" : "Bearer ") + cluster.token(client));
+        return Map.of(
+                "Authorization",
+                (target.matches("(/[^/]+)?/openapi/v1.*|/openapi.*") ? "" : "Bearer ") + cluster.token(client));
     }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.althing.platform.permission.DeclaredRoute;
 import io.althing.protocol.nacos.wire.Payload;
 import io.althing.protocol.nacos.wire.PayloadMarshaller;
+import io.althing.testkit.process.Polling;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -11,6 +12,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,8 @@ final class NacosWire implements Wire, AutoCloseable {
     /// The routes that each connection uses.
     static final List<String> OF_CONNECTION =
             List.of("Request/request", "BiRequestStream/requestBiStream", "ConnectionSetupRequest");
+
+    static final int TTL_SECONDS = 45;
 
     private final SecuredCluster cluster;
     private final Map<Client, ManagedChannel> channels = new EnumMap<>(Client.class);
@@ -72,6 +76,15 @@ final class NacosWire implements Wire, AutoCloseable {
                         .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
                         .build(),
                 CallOptions.DEFAULT);
+    }
+
+    /// The instances of a silent connection would expire later, during another client's request.
+    void endRegistrations() {
+        close();
+        Polling.await(
+                "the lease of Nacos' connection ends",
+                Duration.ofMinutes(2),
+                () -> cluster.store().leases().stream().noneMatch(lease -> lease.ttlSeconds() == TTL_SECONDS));
     }
 
     @Override

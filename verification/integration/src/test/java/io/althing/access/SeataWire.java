@@ -16,7 +16,8 @@ import org.apache.seata.core.protocol.RegisterRMRequest;
 import org.apache.seata.serializer.seata.MessageCodecFactory;
 
 /// Requests such as `GLOBAL_BEGIN JSON`: a constant of [MessageType], and the fields of its message. Each has
-/// a connection of its own, whose client claims to be the victim's application.
+/// a connection of its own, whose client claims to be the victim's application, unless it is in
+/// a team.
 record SeataWire(int port) implements Wire {
     private static final Gson JSON = new Gson();
     private static final int HEAD_BYTES = 16;
@@ -49,7 +50,10 @@ record SeataWire(int port) implements Wire {
                 : MessageCodecFactory.getMessage(type).getClass();
         try (var socket = new Socket("127.0.0.1", port)) {
             socket.setSoTimeout(60_000);
-            write(socket, Frame.Type.REQUEST, new RegisterRMRequest(Client.VICTIM.user, "group"));
+            write(
+                    socket,
+                    Frame.Type.REQUEST,
+                    new RegisterRMRequest((client.isInTeam() ? client : Client.VICTIM).user, "group"));
             Reply registration = read(socket);
             AbstractMessage message = JSON.fromJson(request.split(" ", 2)[1], kind);
             if (request.contains("_RESULT ")) {

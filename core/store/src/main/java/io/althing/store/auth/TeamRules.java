@@ -4,6 +4,7 @@ import io.althing.store.data.KeyRange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// Answers which teams exist, who belongs to them, and whom their administrators may manage. Get an
 /// instance from [AuthState#teams].
 public final class TeamRules {
+
+    private static final Pattern RANDOM_ID = Pattern.compile("\\p{XDigit}{8}(-?\\p{XDigit}{4}){3}-?\\p{XDigit}{12}");
+    private static final Pattern SEPARATOR = Pattern.compile("[^a-z0-9]");
 
     private final AuthState auth;
 
@@ -142,6 +146,51 @@ public final class TeamRules {
         int dash = name.indexOf('-');
         var team = new Team(dash < 0 ? name : name.substring(0, dash));
         return Team.isName(team.name()) && exists(team) ? team : null;
+    }
+
+    /// Returns the team for which a caller works, which is the one whose limits apply. Returns null
+    /// for root, for a caller without a team, and while authentication is off.
+    public @Nullable Team ofCaller(Caller caller) {
+        return auth.isEnabled() && caller.user() instanceof String name && auth.user(name) instanceof User user
+                ? paying(user)
+                : null;
+    }
+
+    /// Returns the team whose name is the first word of an id, such as `shop-17` or `SHOP:17`, or
+    /// null if there is no such team.
+    public @Nullable Team ofId(String id) {
+        return ofName(SEPARATOR.split(id.toLowerCase(Locale.ROOT), 2)[0]);
+    }
+
+    /// Returns whether an id belongs to a team that the caller is not in. Such a caller must not
+    /// learn whether the id is in use.
+    public boolean isForeignId(Caller caller, String id) {
+        return !isUnrestricted(caller)
+                && ofId(id) instanceof Team team
+                && !ofUser(Objects.requireNonNullElse(caller.user(), "")).contains(team);
+    }
+
+    /// Checks a new id that a client has chosen, and that must be unique among all teams. The id
+    /// must begin with the team of its object, or be random. So no team can take an id that another
+    /// team will need. Call this before the request is proposed.
+    ///
+    /// @param what the kind of the object, for the message
+    /// @param owner the name that decides the team of the object, such as its application
+    /// @throws IllegalArgumentException if the id could be that of another owner
+    public void checkNewId(Caller caller, String what, String id, String owner) {
+        if (isUnrestricted(caller)) {
+            return;
+        }
+        Team named = ofId(id);
+        // Nacos puts the namespace before "@@", and an application can have parts after a slash.
+        Team team = ofName(owner.split("@@|/", 2)[0]);
+        if (Objects.equals(named, team)
+                || named == null && RANDOM_ID.matcher(id).find()) {
+            return;
+        }
+        throw new IllegalArgumentException("the id of this " + what + " could be that of another team: "
+                + (team == null ? "do not begin it with the name of a team" : "begin it with " + team.name() + "-")
+                + ", or use a random UUID");
     }
 
     public boolean isFrozen(Team team) {

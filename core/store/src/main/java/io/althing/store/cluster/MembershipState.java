@@ -167,4 +167,8 @@ public final class MembershipState {
         next.keySet().removeIf(id -> gone.contains(id) && !takingPart.contains(id));
         return next.equals(members) ? this : new MembershipState(next, gone, featureLevel);
     }
+
+    public boolean hasMemberNamed(String name) {
+        return members().values().stream().anyMatch(member -> member.name().equalsIgnoreCase(name));
+    }
 }

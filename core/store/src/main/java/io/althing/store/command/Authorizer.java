@@ -2,7 +2,9 @@ package io.althing.store.command;
 
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.DerivedNames;
 import io.althing.store.auth.LeaseOwner;
+import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserPermissions;
 import io.althing.store.command.CommandResult.Failure;
@@ -69,13 +71,13 @@ public final class Authorizer {
     /// Returns null if the caller may read the whole range, and otherwise the reason for the
     /// refusal.
     public @Nullable Failure checkRead(Caller caller, KeyRange range) {
-        return authorize(caller, userPermissions -> userPermissions.mayRead(range));
+        return authorize(caller, granted -> allowsName(caller, range, granted::mayRead));
     }
 
     /// Returns null if the caller may write the whole range, and otherwise the reason for the
     /// refusal.
     public @Nullable Failure checkWrite(Caller caller, KeyRange range) {
-        return authorize(caller, userPermissions -> userPermissions.mayWrite(range));
+        return authorize(caller, granted -> allowsName(caller, range, granted::mayWrite));
     }
 
     /// Checks that the caller may read at least one key of the range. The range must not be empty.
@@ -141,6 +143,26 @@ public final class Authorizer {
                 caller,
                 userPermissions -> leaseKeys.apply(leaseId).stream()
                         .allMatch(key -> userPermissions.mayRead(KeyRange.single(key))));
+    }
+
+    public boolean isInTeam(Caller caller) {
+        return authState.teams().ofCaller(caller) != null;
+    }
+
+    /// Returns whether a lease must look to a caller as if it did not exist. A user of a team sees
+    /// only its own leases, those whose keys it may all read, and the team's leases without keys.
+    public boolean isLeaseHidden(Caller caller, long leaseId) {
+        if (!isInTeam(caller)) {
+            return false;
+        }
+        LeaseOwner owner = LeaseOwner.decode(leaseOwners.apply(leaseId));
+        return !owner.is(authState, caller)
+                && (leaseKeys.apply(leaseId).isEmpty()
+                        ? owner.team() == null
+                                || authState
+                                        .teams()
+                                        .isForeignId(caller, owner.team().name())
+                        : checkLeaseKeys(caller, leaseId) != null);
     }
 
     /// Checks that the caller is root.
@@ -259,8 +281,7 @@ public final class Authorizer {
         boolean isAllowed = granted.stream().anyMatch(UserPermissions::isRoot)
                 || !granted.isEmpty()
                         && modulePermissions.of(request).stream()
-                                .allMatch(needed -> granted.stream()
-                                        .anyMatch(each -> modulePermissions.isGranted(request.module(), needed, each)));
+                                .allMatch(needed -> allows(caller, granted, request.module(), needed));
         return isAllowed ? null : Failure.PERMISSION_DENIED;
     }
 
@@ -315,6 +336,19 @@ public final class Authorizer {
                 };
     }
 
+    private boolean allows(Caller caller, List<UserPermissions> granted, int module, RangePermission needed) {
+        return allowsName(caller, needed.range(), range -> {
+            var permission = new RangePermission(needed.access(), range);
+            return granted.stream().anyMatch(each -> modulePermissions.isGranted(module, permission, each));
+        });
+    }
+
+    private boolean allowsName(Caller caller, KeyRange range, Predicate<KeyRange> isGranted) {
+        return modulePermissions.knowsDerivedNames() && caller.user() instanceof String user
+                ? DerivedNames.allows(authState, user, range, modulePermissions::isMember, isGranted)
+                : isGranted.test(range);
+    }
+
     /// Checks a put. Attaching the key to a lease needs the same permission as ending that lease
     /// with all its keys.
     private boolean allowsPut(Caller caller, UserPermissions userPermissions, Command.Put put) {
@@ -331,7 +365,8 @@ public final class Authorizer {
         }
         List<Bytes> names = namesOf(leaseId);
         return (owner.isEmpty() || !names.isEmpty())
-                && names.stream().allMatch(name -> userPermissions.mayWrite(KeyRange.single(name)));
+                && names.stream()
+                        .allMatch(name -> allowsName(caller, KeyRange.single(name), userPermissions::mayWrite));
     }
 
     /// Returns the names that protect a lease: the keys of clients that are attached to it, and the

@@ -35,6 +35,17 @@ public interface ModulePermissions {
     /// lease.
     List<Bytes> namesOf(long lease);
 
+    /// Returns whether [io.althing.store.auth.DerivedNames] applies. It does not apply to commands
+    /// at feature level 1.
+    default boolean knowsDerivedNames() {
+        return true;
+    }
+
+    /// Returns whether a member of the cluster has this name.
+    default boolean isMember(String name) {
+        return false;
+    }
+
     /// Returns all permissions of a user, including those of roles that a module derives.
     default UserPermissions ofUser(AuthState auth, String user) {
         return auth.allPermissions(user);

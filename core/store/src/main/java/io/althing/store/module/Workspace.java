@@ -1,6 +1,7 @@
 package io.althing.store.module;
 
 import io.althing.store.auth.AuthState;
+import io.althing.store.auth.Team;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserRole;
 import io.althing.store.cluster.FeatureLevel;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The read and write access that a state machine module has to its keyspace while it applies a
 /// command. All changes of one command form one revision.
@@ -160,6 +162,12 @@ public interface Workspace extends KeyspaceView {
     /// Returns whether the current request is undone if it adds too much, for example because its
     /// feature is full. Otherwise [#runOutsideQuota] makes no difference.
     boolean isGrowthLimited();
+
+    /// Returns the team for which the user of the current command works. Returns null if there is
+    /// none, and at feature level 1. Use it to keep the ids of teams apart.
+    default @Nullable Team team() {
+        return null;
+    }
 
     /// Returns the users and roles, including the changes of the current command.
     AuthState auth();

@@ -111,7 +111,7 @@ public final class RegistryFeature implements Feature {
             return TeamRows.of().shared("datacenters", "registries");
         }
         return TeamRows.of()
-                .named("node/{id}", "nodes")
+                .named((keys, row) -> RegistryView.permissionKeyOfNode(keys, (String) row.key()), "nodes")
                 .named("service/{id}", "services")
                 .named("service/{service}", "instances", "tags", "overrides", "adjustments")
                 .named(RegistryView::permissionKeyOfCheck, "checks")

@@ -5,7 +5,9 @@ import io.althing.node.Member;
 import io.althing.node.Member.LeaseLife;
 import io.althing.node.Outcome;
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.LeaseRules;
 import io.althing.platform.grpc.UnaryResponses;
@@ -49,8 +51,15 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> call) {
         UnaryResponses.checked(call, () -> {
+            Caller caller = AuthenticationInterceptor.currentCaller();
+            if (request.getID() != 0 && member.store().authorizer().isInTeam(caller)) {
+                throw new RequestException(
+                        ErrorKind.INVALID_ARGUMENT,
+                        "althing: a user of a team cannot choose the ID of a lease, because another team"
+                                + " could need it: send the ID 0, and use the ID of the response");
+            }
             long id = request.getID() == 0 ? member.randomId() : request.getID();
-            grant(LeaseRules.grant(member, AuthenticationInterceptor.currentCaller(), id, request.getTTL()), call);
+            grant(LeaseRules.grant(member, caller, id, request.getTTL()), call);
         });
     }
 
@@ -99,7 +108,18 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
         Caller caller = AuthenticationInterceptor.currentCaller();
         UnaryResponses.checked(call, () -> {
             RequestErrors.throwIfFailed(member.store().authorizer().checkAuthenticated(caller));
-            timeToLive(caller, request, call);
+            if (!member.store().authorizer().isInTeam(caller)) {
+                timeToLive(caller, request, call);
+                return;
+            }
+            UnaryResponses.whenLinearizable(member, call, store -> {
+                if (store.authorizer().isLeaseHidden(caller, request.getID())) {
+                    UnaryResponses.complete(
+                            call, life(request.getID(), Optional.empty()).build());
+                } else {
+                    timeToLive(caller, request, call);
+                }
+            });
         });
     }
 
@@ -158,11 +178,14 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
     private void leases(StreamObserver<Empty> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
         UnaryResponses.respondLinearizable(member, call, store -> {
-            for (GrantedLease lease : store.leases()) {
+            var leases = store.leases().stream()
+                    .filter(lease -> !store.authorizer().isLeaseHidden(caller, lease.id()))
+                    .toList();
+            for (GrantedLease lease : leases) {
                 RequestErrors.throwIfFailed(store.authorizer().checkLeaseKeys(caller, lease.id()));
             }
             RequestErrors.throwIfFailed(store.authorizer().checkAuthenticated(caller));
-            var visible = store.leases().stream()
+            var visible = leases.stream()
                     .filter(lease -> !store.leaseKeys(lease.id()).isEmpty()
                             || store.authorizer().checkLease(caller, lease.id()) == null)
                     .toList();

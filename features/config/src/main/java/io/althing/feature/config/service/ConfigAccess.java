@@ -25,6 +25,7 @@ import io.althing.platform.read.StateAccess;
 import io.althing.platform.read.Subscription;
 import io.althing.platform.state.Refusal;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.Team;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -278,6 +279,10 @@ public final class ConfigAccess {
                     }
                 },
                 onEnd);
+    }
+
+    public @Nullable Team teamOf(Caller caller) {
+        return state.teams().ofCaller(caller);
     }
 
     /// See [StateAccess#requireWatch].

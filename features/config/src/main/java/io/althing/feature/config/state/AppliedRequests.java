@@ -3,8 +3,11 @@ package io.althing.feature.config.state;
 import static io.althing.feature.config.state.ConfigTables.APPLIED;
 import static io.althing.feature.config.state.ConfigTables.REQUESTS;
 
+import io.althing.platform.encoding.Fingerprints;
 import io.althing.platform.encoding.Since;
+import io.althing.store.auth.Team;
 import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.List;
@@ -37,11 +40,11 @@ record AppliedRequests(List<Applied> requests) {
 
     /// Returns the applied request with this number. Returns null if the request is not remembered,
     /// or if `number` is 0.
-    static @Nullable Applied find(KeyspaceView keys, long number) {
+    static @Nullable Applied find(KeyspaceView keys, @Nullable Team team, long number) {
         if (number == 0) {
             return null;
         }
-        if (hasRows(keys) && REQUESTS.table().get(keys, number) instanceof Applied applied) {
+        if (hasRows(keys) && REQUESTS.table().get(keys, rowOf(team, number)) instanceof Applied applied) {
             return applied;
         }
         return stored(keys, number)
@@ -59,7 +62,7 @@ record AppliedRequests(List<Applied> requests) {
         var applied = new Applied(number, keys.nextRevision(), keys.calendarMillis(), fingerprint);
         var lists = APPLIED.all();
         if (hasRows(keys)) {
-            REQUESTS.table().put(keys, number, applied);
+            REQUESTS.table().put(keys, rowOf(keys.team(), number), applied);
             REQUESTS.deleteExpired(keys, KEPT_MILLIS, DELETIONS_MAX);
         } else {
             var all = Stream.concat(
@@ -75,6 +78,11 @@ record AppliedRequests(List<Applied> requests) {
                 APPLIED.delete(keys, next.key());
             }
         }
+    }
+
+    /// Gives each team its own numbers. No team can find a number with the hash of another team's.
+    private static long rowOf(@Nullable Team team, long number) {
+        return team != null ? Fingerprints.of(Bytes.utf8(team.name() + "/" + number)) : number;
     }
 
     private static boolean hasRows(KeyspaceView keys) {

@@ -32,7 +32,7 @@ public final class ConfigModule extends TypedStateMachine<ConfigRequest> {
         if (request.operations().size() > ConfigRequest.OPERATIONS_MAX) {
             throw ConfigRefusal.tooMany();
         }
-        if (AppliedRequests.find(keys, request.number()) instanceof AppliedRequests.Applied earlier) {
+        if (AppliedRequests.find(keys, keys.team(), request.number()) instanceof AppliedRequests.Applied earlier) {
             return request.fingerprint() != null && earlier.fingerprint() instanceof ConfigRequest.Fingerprint first
                     ? new ConfigRequest.NumberKnown(earlier.revision(), first)
                     : new ConfigChanged(earlier.revision());

@@ -26,6 +26,7 @@ import io.althing.feature.config.state.model.Release;
 import io.althing.platform.state.Page;
 import io.althing.platform.state.Row;
 import io.althing.platform.state.Timer;
+import io.althing.store.auth.Team;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
@@ -358,8 +359,10 @@ public final class ConfigReader {
     /// longer remembered.
     ///
     /// @param number the request's [ConfigRequest#number]
-    public long appliedRevision(long number) {
-        return AppliedRequests.find(keys, number) instanceof AppliedRequests.Applied applied ? applied.revision() : 0;
+    public long appliedRevision(@Nullable Team team, long number) {
+        return AppliedRequests.find(keys, team, number) instanceof AppliedRequests.Applied applied
+                ? applied.revision()
+                : 0;
     }
 
     /// Returns the number of entries of each kind. This is cheap even if there are many.

@@ -44,8 +44,8 @@ class RepeatedRequestsTest {
         assertThat(config.text(ORDERS)).isEqualTo("a=64");
         config.nowMillis += 2;
         config.send(2, publish(ORDERS, "a=later"));
-        assertThat(config.reader().appliedRevision(1)).isZero();
-        assertThat(config.reader().appliedRevision(0x100)).isZero();
+        assertThat(config.reader().appliedRevision(null, 1)).isZero();
+        assertThat(config.reader().appliedRevision(null, 0x100)).isZero();
     }
 
     @Test
@@ -56,6 +56,6 @@ class RepeatedRequestsTest {
         }
         assertThat(config.send(0x100, publish(ORDERS, "a=0"))).isEqualTo(first);
         config.send(0x100 + (AppliedRequests.REMEMBERED << 9), publish(ORDERS, "a=64"));
-        assertThat(config.reader().appliedRevision(0x100)).isZero();
+        assertThat(config.reader().appliedRevision(null, 0x100)).isZero();
     }
 }

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 /// Builds pages of the lists of resources, counters and sessions from one state of the store.
 final class ListResponses {
     private final Member member;
+    private final Caller caller;
     private final KeyspaceView keys;
     private final ResourceListing listing;
     private final ResourceMessages messages;
@@ -39,6 +40,7 @@ final class ListResponses {
     private ListResponses(ProtocolContext context, Caller caller, KeyspaceView keys) {
         var access = context.access(CoordinationModule.MACHINE);
         this.member = context.member();
+        this.caller = caller;
         this.keys = keys;
         this.listing = new ResourceListing(keys, name -> access.mayRead(caller, ReadPermission.of(name)));
         this.messages = new ResourceMessages(keys, context.revisionTimes());
@@ -107,7 +109,10 @@ final class ListResponses {
     }
 
     ListSessionsResponse sessions(ListSessionsRequest request) {
-        var page = listing.sessions(request.getPage(), PageLimit.of(request.getLimit()));
+        var page = listing.sessions(
+                request.getPage(),
+                PageLimit.of(request.getLimit()),
+                id -> member.store().authorizer().isLeaseHidden(caller, id));
         var response = ListSessionsResponse.newBuilder().setRevision(keys.revision());
         for (var row : page.rows()) {
             var description = row.value();

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -56,10 +57,14 @@ public final class ResourceListing {
     }
 
     /// Returns one page of sessions, ordered by id. A session is omitted if it holds or waits for a
-    /// name that the caller may not read.
-    public Page<Long, SessionDescription> sessions(String token, int limit) {
+    /// name that the caller may not read, or if its id `isHidden`.
+    public Page<Long, SessionDescription> sessions(String token, int limit, LongPredicate isHidden) {
         return after(SESSIONS.all(), token)
-                .page(keys, limit, row -> queries.namesOf(row.key()).stream().allMatch(mayRead));
+                .page(
+                        keys,
+                        limit,
+                        row -> !isHidden.test(row.key())
+                                && queries.namesOf(row.key()).stream().allMatch(mayRead));
     }
 
     private <K, V> Slice<K, V> after(Slice<K, V> slice, String token) {

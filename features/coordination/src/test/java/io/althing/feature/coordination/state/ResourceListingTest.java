@@ -76,7 +76,7 @@ class ResourceListingTest {
         assertThat(resourceListing.counters(Bytes.EMPTY, "", 9).rows())
                 .extracting(row -> row.key() + " " + row.value().number())
                 .containsExactly("mine 41");
-        assertThat(resourceListing.sessions("", 9).rows())
+        assertThat(resourceListing.sessions("", 9, _ -> false).rows())
                 .extracting(row -> row.value().label())
                 .containsExactly("one");
     }
@@ -110,7 +110,7 @@ class ResourceListingTest {
         describe(2, "batch");
         coordinationFixture.acquire(1, lock("a"), lock("b"));
         coordinationFixture.acquire(2, lock("a"));
-        var first = listing().sessions("", 1);
+        var first = listing().sessions("", 1, _ -> false);
         var web = first.rows().getFirst();
         assertThat(web.key()).isEqualTo(1);
         assertThat(web.value().lockDelaySeconds()).isEqualTo(3);
@@ -118,7 +118,7 @@ class ResourceListingTest {
                 .extracting(hold -> hold.resource().name().toString())
                 .containsExactly("a", "b");
         assertThat(listing().holds(1).getFirst().token()).isEqualTo(coordinationFixture.token(lock("a")));
-        var rest = listing().sessions(first.token(), 9);
+        var rest = listing().sessions(first.token(), 9, _ -> false);
         assertThat(rest.token()).isEmpty();
         assertThat(rest.rows()).extracting(Row::key).containsExactly(2L);
         assertThat(listing().holds(2)).isEmpty();

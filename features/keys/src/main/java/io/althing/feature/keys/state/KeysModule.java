@@ -59,8 +59,7 @@ public final class KeysModule extends TypedStateMachine<KeysOperation> {
                 Percolator.commitPrimary(keys, transaction, timestamp);
             case KeysOperation.FinishSecondaries(var transaction, long timestamp) ->
                 done(() -> Percolator.finishSecondaries(keys, transaction, timestamp));
-            case KeysOperation.ForgetDecision(var transaction) ->
-                done(() -> KeysTables.DECISIONS.delete(keys, transaction));
+            case KeysOperation.ForgetDecision(var transaction) -> done(() -> Percolator.forget(keys, transaction));
             case KeysOperation.Administer(var change) -> RangeMoves.apply(keys, change);
             case KeysOperation.CountConflicts(var counts) -> done(() -> ConflictTallies.add(keys, counts));
             case KeysOperation.CleanUp() -> done(() -> cleanUp(keys));

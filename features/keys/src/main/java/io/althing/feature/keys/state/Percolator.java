@@ -1,6 +1,8 @@
 package io.althing.feature.keys.state;
 
 import io.althing.platform.state.Refusal;
+import io.althing.store.auth.Team;
+import io.althing.store.auth.User;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
@@ -128,7 +130,32 @@ final class Percolator {
         return new KeysResponse.Conflict(new KeyName(true, key), false);
     }
 
+    /// Refuses a team's request to finish a transaction whose locks or decision another team
+    /// has written.
+    static void refuseOtherTeam(Workspace keys, TxId transaction) {
+        if (!(keys.team() instanceof Team own)) {
+            return;
+        }
+        var first = KeysTables.PREWRITERS.where(transaction).first(keys);
+        long account = keys.accountOf(
+                first == null
+                        ? KeysTables.DECISIONS.bytesOf(transaction)
+                        : KeysTables.PREWRITES.bytesOf(first.key().key()));
+        if (account != 0
+                && account != User.account(own.ownRole())
+                && keys.auth().teams().all().stream().anyMatch(team -> User.account(team.ownRole()) == account)) {
+            throw Refusal.Kind.PERMISSION_DENIED.because(
+                    "this transaction belongs to another team. If it was abandoned, root can run `ctl shards clean-up`");
+        }
+    }
+
+    static void forget(Workspace keys, TxId transaction) {
+        refuseOtherTeam(keys, transaction);
+        KeysTables.DECISIONS.delete(keys, transaction);
+    }
+
     static KeysResponse commitPrimary(Workspace keys, TxId transaction, long timestamp) {
+        refuseOtherTeam(keys, transaction);
         if (KeyOutcomes.find(keys, transaction, KeyOutcomes.ANYONE) != null || !hasPrimaryLock(keys, transaction)) {
             return KeyOutcomes.rollBack(keys, transaction, KeyOutcomes.ANYONE);
         }
@@ -139,6 +166,7 @@ final class Percolator {
 
     /// Removes the primary lock of a transaction, if this cluster has it.
     static void rollBackPrimary(Workspace keys, TxId transaction) {
+        refuseOtherTeam(keys, transaction);
         if (hasPrimaryLock(keys, transaction)) {
             removeLocks(keys, transaction);
         }
@@ -149,6 +177,7 @@ final class Percolator {
     ///
     /// @param timestamp the commit timestamp; 0 to roll back
     static void finishSecondaries(Workspace keys, TxId transaction, long timestamp) {
+        refuseOtherTeam(keys, transaction);
         if (hasPrimaryLock(keys, transaction)) {
             // While the primary lock exists, the transaction is undecided, so the client cannot know its outcome.
             throw Refusal.Kind.FAILED_PRECONDITION.because(

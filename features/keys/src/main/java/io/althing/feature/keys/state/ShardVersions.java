@@ -62,11 +62,11 @@ public final class ShardVersions {
             throw Refusal.Kind.INVALID_ARGUMENT.because(
                     timestamp + " is not a valid timestamp: get one from Shards.Timestamp");
         }
+        long skewMillis = keys.team() == null ? KeysLimits.SKEW_MILLIS_MAX : KeysLimits.TEAM_SKEW_MILLIS_MAX;
         if (timestamp > clock(keys).timestamp()
-                && timestamp >> COUNTER_BITS > keys.time().dates().after(KeysLimits.SKEW_MILLIS_MAX)) {
-            throw Refusal.Kind.INVALID_ARGUMENT.because(
-                    "the timestamp is more than " + KeysLimits.SKEW_MILLIS_MAX / 1_000
-                            + " s after this cluster's time: check the clocks of all clusters");
+                && timestamp >> COUNTER_BITS > keys.time().dates().after(skewMillis)) {
+            throw Refusal.Kind.INVALID_ARGUMENT.because("the timestamp is more than " + skewMillis / 1_000
+                    + " s after this cluster's time: check the clocks of all clusters");
         }
         advance(keys, timestamp, 0);
     }

@@ -22,6 +22,7 @@ import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.TeamRules;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.ClusterTime;
 import io.althing.store.module.KeyspaceView;
@@ -252,5 +253,9 @@ public final class MessagingAccess implements AutoCloseable {
     /// Returns the current time, to convert the expiry of a delivery into a date or a duration.
     public ClusterTime time() {
         return member.time();
+    }
+
+    public TeamRules teams() {
+        return member.store().auth().teams();
     }
 }

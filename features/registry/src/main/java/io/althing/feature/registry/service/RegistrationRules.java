@@ -6,20 +6,25 @@ import com.google.gson.JsonPrimitive;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryView;
-import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Instance;
-import io.althing.feature.registry.state.model.MemberCheck;
+import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.expansion.JsonText;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.DerivedNames;
+import io.althing.store.auth.TeamRules;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.AsciiCase;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /// Checks the additional permissions that registering an instance needs. The state machine itself
 /// checks only the permission for the service. The member that receives the request checks the
@@ -28,6 +33,9 @@ public final class RegistrationRules {
     /// The label that stores the fields of Consul's service mesh as JSON. Clients of all protocols
     /// can set it.
     public static final String CONSUL_LABEL = "consul.fields";
+
+    /// What precedes the id of an instance in the ids that its checks get by default.
+    private static final Pattern DERIVED_CHECK = Pattern.compile("(?i)^(service|_service_maintenance):");
 
     private RegistrationRules() {}
 
@@ -66,9 +74,68 @@ public final class RegistrationRules {
     /// Returns whether the caller must be allowed to write the instance's node. This is required
     /// for a new instance, unless the node is that of a member, because a member acts as the agent
     /// of all clients.
-    public static boolean needsNode(Instance instance, RegistryView view) {
-        var ofMember = view.check(new CheckId(instance.id().node(), MemberCheck.NAME));
-        return view.instance(instance.id()) == null && (ofMember == null || !MemberCheck.is(ofMember.value()));
+    public static boolean needsNode(Instance instance, Predicate<Bytes> mayWrite, RegistryView view) {
+
+        return serviceOf(instance.id(), mayWrite, view).isEmpty()
+                && !view.isOfMember(instance.id().node());
+    }
+
+    /// Checks the ids of new instances and checks on a node that the caller may not write. Other
+    /// teams register there too, and an id is unique on its node: see [TeamRules#checkNewId].
+    ///
+    /// @param mayWrite tests whether the caller may write a permission key
+    public static void checkIds(
+            TeamRules teams,
+            Caller caller,
+            Predicate<Bytes> mayWrite,
+            List<RegistryOperation> operations,
+            RegistryView view) {
+        Map<InstanceId, String> services = new HashMap<>();
+        for (RegistryOperation operation : operations) {
+            if (operation instanceof RegistryOperation.PutInstance(var instance, var _, var _, var _)
+                    && !mayWrite.test(RegistryView.nodeName(instance.id().node()))) {
+                services.put(instance.id(), instance.service());
+                if (!instance.service().equals(serviceOf(instance.id(), mayWrite, view))) {
+                    teams.checkNewId(caller, "instance", instance.id().name(), ownerOf(instance.service()));
+                }
+            } else if (operation instanceof RegistryOperation.PutCheck(var check, var _)
+                    && !mayWrite.test(RegistryView.nodeName(check.id().node()))) {
+                var id = new InstanceId(check.id().node(), check.instance());
+                String service = services.computeIfAbsent(id, _ -> serviceOf(id, mayWrite, view));
+                String name = DERIVED_CHECK.matcher(check.id().name()).replaceFirst("");
+                var known = view.check(check.id());
+                boolean isNew = known == null || !known.value().instance().equals(id.name());
+                // An absent instance could be registered before this request is applied.
+                if (service.isEmpty() && teams.isForeignId(caller, name)) {
+                    throw new RequestException(
+                            ErrorKind.PERMISSION_DENIED, "althing: the id of this check belongs to another team");
+                }
+                if (!service.isEmpty() && isNew && !name.equals(id.name())) {
+                    teams.checkNewId(caller, "check", name, ownerOf(service));
+                }
+            }
+        }
+    }
+
+    /// Returns whether the name of a node or a check shows that it belongs to another team than the
+    /// caller's.
+    public static boolean isOfOtherTeam(TeamRules teams, Caller caller, String name) {
+        String plain = DERIVED_CHECK.matcher(name).replaceFirst("").replaceFirst("(?i)^(sdk|nacos)-", "");
+        return teams.ofCaller(caller) != null && teams.isForeignId(caller, ownerOf(plain));
+    }
+
+    /// Returns the service of an instance, or the empty string if there is no such instance. One
+    /// that the caller may not replace counts as absent, so that no error reveals it.
+    private static String serviceOf(InstanceId id, Predicate<Bytes> mayWrite, RegistryView view) {
+        var known = view.instance(id);
+        String service = known == null ? "" : known.value().definition().service();
+        return mayWrite.test(RegistryView.serviceName(service)) ? service : "";
+    }
+
+    private static String ownerOf(String service) {
+        return DerivedNames.ownerFirst(RegistryView.serviceName(service))
+                .toString()
+                .split("/", 2)[1];
     }
 
     /// Checks these rules for a client that has no agent. It does not read the registry if the
@@ -94,11 +161,14 @@ public final class RegistrationRules {
             return CompletableFuture.completedFuture(true);
         }
         return registry.read(caller, ReadPermission.ANY_USER, keys -> {
+            Predicate<Bytes> mayWrite = key -> key.equals(RegistryView.nodeName(sharedNode))
+                    || registry.mayRead(caller, ReadPermission.toWrite(key));
+            checkIds(registry.teams(), caller, mayWrite, request.operations(), new RegistryView(keys));
             for (Instance instance : doubtful) {
                 // A caller without this permission must not learn which instances exist.
                 registry.require(caller, ReadPermission.toWrite(RegistryView.serviceName(instance.service())));
-                boolean needsNode =
-                        !instance.id().node().equals(sharedNode) && needsNode(instance, new RegistryView(keys));
+                boolean needsNode = !instance.id().node().equals(sharedNode)
+                        && needsNode(instance, mayWrite, new RegistryView(keys));
                 List<Bytes> missing = missing(registry, caller, instance, needsNode);
                 if (!missing.isEmpty()) {
                     throw new RequestException(

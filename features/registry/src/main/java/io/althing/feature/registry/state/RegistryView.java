@@ -30,12 +30,14 @@ import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
+import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Row;
 import io.althing.platform.state.Slice;
 import io.althing.platform.state.Table;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.AsciiCase;
@@ -83,12 +85,25 @@ public final class RegistryView {
 
     /// Returns the permission key of a row in the table of checks. That is the key of the check's
     /// service, or of its node if the check belongs to no instance.
-    public static Bytes permissionKeyOfCheck(KeyspaceView keys, Row<?, ?> row) {
+    public static @Nullable Bytes permissionKeyOfCheck(KeyspaceView keys, Row<?, ?> row) {
         var check = (RegistryTables.CheckKey) row.key();
         String service = check.instance().isEmpty()
                 ? null
                 : RegistryTables.ownerOf(RegistryTables.INSTANCE_NAMES, check.node(), check.instance(), keys);
-        return service == null ? nodeName(check.node()) : serviceName(service);
+        return service == null ? permissionKeyOfNode(keys, check.node()) : serviceName(service);
+    }
+
+    /// Returns the permission key that decides the team of a node. Returns null for the node of a
+    /// member, which belongs to no team whatever its name is.
+    public static @Nullable Bytes permissionKeyOfNode(KeyspaceView keys, String node) {
+        boolean isOfMember = keys.featureLevel() >= FeatureLevel.SECOND && new RegistryView(keys).isOfMember(node);
+        return isOfMember ? null : nodeName(node);
+    }
+
+    /// Returns whether a node is that of a member of the cluster.
+    public boolean isOfMember(String node) {
+        var check = check(new CheckId(node, MemberCheck.NAME));
+        return check != null && MemberCheck.is(check.value());
     }
 
     public List<Registered<Node>> nodes() {

@@ -8,6 +8,7 @@ import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.Observed;
@@ -16,6 +17,7 @@ import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
+import io.althing.store.command.CommandResult;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
 import java.util.List;
@@ -53,7 +55,30 @@ public record TransactionAccess(StateAccess<TransactionRequest> state) {
             Caller caller, boolean isByHand, TransactionOperation... operations) {
         var request =
                 new TransactionRequest(Objects.requireNonNullElse(caller.user(), ""), isByHand, List.of(operations));
-        return state.write(caller, request, TransactionRequest.Done.class);
+        return state.write(caller, request, TransactionRequest.Done.class).exceptionallyCompose(failure -> {
+            if (RequestErrors.hasReason(failure, TransactionRefusal.NO_SUCH_TRANSACTION)) {
+                refuseForeignId(caller, operations[0].transaction());
+            }
+            return CompletableFuture.failedFuture(failure);
+        });
+    }
+
+    /// Checks that the id of a new transaction fits the team of its application.
+    public void checkNewId(Caller caller, String id, String application) {
+        try {
+            state.teams().checkNewId(caller, "transaction", id, application);
+        } catch (IllegalArgumentException e) {
+            // Another id would not help a caller who lacks the permission.
+            state.require(caller, ReadPermission.toWrite(TransactionReader.permissionKey(application, id)));
+            throw e;
+        }
+    }
+
+    /// Refuses an unused id of another team just as a used one, so that nobody can probe for ids.
+    private void refuseForeignId(Caller caller, String id) {
+        if (state.teams().isForeignId(caller, id)) {
+            throw RequestErrors.of(CommandResult.Failure.PERMISSION_DENIED);
+        }
     }
 
     /// Reads linearizably, and requires only that the caller is authenticated. The function itself
@@ -117,6 +142,7 @@ public record TransactionAccess(StateAccess<TransactionRequest> state) {
     public Transaction find(TransactionReader reader, Caller caller, String id) {
         var transaction = reader.find(id);
         if (transaction == null) {
+            refuseForeignId(caller, id);
             throw TransactionRefusal.NO_SUCH_TRANSACTION.of(id);
         }
         state.require(caller, toRead(transaction));

@@ -14,6 +14,7 @@ import io.althing.protocol.consul.json.CheckJson;
 import io.althing.protocol.consul.json.NodeJson;
 import io.althing.protocol.consul.json.ServiceJson;
 import io.althing.protocol.consul.registry.KnownSpellings;
+import io.althing.protocol.consul.registry.RegistrationPermissions;
 import io.althing.protocol.consul.registry.RegistryChanges;
 import io.althing.protocol.consul.registry.RegistryProposer;
 import java.util.List;
@@ -37,6 +38,7 @@ final class CatalogRegistration {
         JsonFields single = fields.object("Check");
         var check = single == null ? null : CheckJson.parseForCatalog(single, node);
         RegistryChanges.read(call, changes -> {
+            RegistrationPermissions.refuseOtherTeams(call, changes.view(), node, List.of());
             var spellings = new KnownSpellings(changes.view());
             if (!isNodeKept || changes.view().node(changes.view().spellingOfNode(node)) == null) {
                 changes.put(withKnownId(spellings.of(described), changes.view()));

@@ -31,14 +31,25 @@ public final class ReadPermissions {
         return isAllowed;
     }
 
+    /// Returns whether a name must look as if it did not exist. That holds for a user of a team who
+    /// may neither read nor write it.
+    public boolean hides(Bytes name) {
+        return authorizer.isInTeam(caller)
+                && !allows(name)
+                && authorizer.checkWrite(caller, KeyRange.single(name)) != null;
+    }
+
     /// Returns whether the caller may read at least one name with this prefix.
     public boolean allowsPartOf(Bytes prefix) {
         return authorizer.checkReadPartOf(caller, KeyRange.prefix(prefix)) == null;
     }
 
     /// Returns the response, with the header `X-Consul-Results-Filtered-By-ACLs` added if [#allows]
-    /// has denied anything.
+    /// has denied anything. A team never gets it, because it would show which data other teams
+    /// have.
     public ApiResponse mark(ApiResponse response) {
-        return hasDenied ? response.with("X-Consul-Results-Filtered-By-ACLs", "true") : response;
+        return hasDenied && !authorizer.isInTeam(caller)
+                ? response.with("X-Consul-Results-Filtered-By-ACLs", "true")
+                : response;
     }
 }

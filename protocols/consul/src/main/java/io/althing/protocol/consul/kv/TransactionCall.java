@@ -99,10 +99,13 @@ final class TransactionCall {
 
     private @Nullable JsonObject find(TransactionStep.Result result, RegistryView registry) {
         var found = result.in(registry);
-        if (found != null && !call.permissions().allows(found.name())) {
+        if (found == null || call.permissions().hides(found.name())) {
+            return null;
+        }
+        if (!call.permissions().allows(found.name())) {
             throw ApiException.permissionDenied();
         }
-        return found == null ? null : found.json();
+        return found.json();
     }
 
     /// Checks the permissions of a read-only transaction. For a transaction that writes, the store

@@ -74,7 +74,10 @@ final class QueryExecution {
     private static PreparedQuery find(ApiCall call, StoreView store) {
         QueryRoutes.checkLength(call.part(0));
         var query = PreparedSearch.find(store, call.part(0));
-        if (query == null) {
+        if (query == null
+                || store.authorizer().isInTeam(call.caller())
+                        && store.auth().teams().isForeignId(call.caller(), query.name())
+                        && !QueryRoutes.mayRead(call, query)) {
             throw QueryRoutes.notFound();
         }
         return query;

@@ -7,11 +7,13 @@ import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckKind;
+import io.althing.platform.error.RequestException;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// Checks the extra permissions that some registrations need. These are the [RegistrationRules],
 /// and the right to make an agent run a check. That right is sensitive, because the agent sends the
@@ -26,11 +28,20 @@ public final class RegistrationPermissions {
     /// Otherwise it responds with an error or throws one. Call this after a linearizable read.
     public static void require(ApiCall call, List<RegistryOperation> operations, Runnable next) {
         var view = RegistryLocation.LOCAL.view(call.environment().member().store());
+        var teams = call.environment().member().store().auth().teams();
+        Predicate<Bytes> mayWrite = key -> call.mayWrite(call.caller(), key);
+        try {
+            RegistrationRules.checkIds(teams, call.caller(), mayWrite, operations, view);
+        } catch (IllegalArgumentException e) {
+            throw ApiException.badRequest(String.valueOf(e.getMessage()));
+        } catch (RequestException _) {
+            throw ApiException.permissionDenied();
+        }
         var nodes = new TreeSet<String>();
         for (RegistryOperation operation : operations) {
             if (operation instanceof RegistryOperation.PutInstance(var instance, var _, var _, var _)) {
                 RegistrationRules.destinationKeys(instance).forEach(key -> requireDestination(call, key));
-                if (RegistrationRules.needsNode(instance, view)) {
+                if (RegistrationRules.needsNode(instance, mayWrite, view)) {
                     nodes.add(instance.id().node());
                 }
             } else if (operation instanceof RegistryOperation.PutCheck(var check, var _)) {
@@ -57,6 +68,17 @@ public final class RegistrationPermissions {
             }
             next.run();
         });
+    }
+
+    /// Refuses a request that refers to a node or check of another team, whether or not that
+    /// exists.
+    public static void refuseOtherTeams(ApiCall call, RegistryView view, String node, List<String> checks) {
+        var teams = call.environment().member().store().auth().teams();
+        Predicate<String> isForeign = name -> RegistrationRules.isOfOtherTeam(teams, call.caller(), name);
+        if ((isForeign.test(node) && !view.isOfMember(node) || checks.stream().anyMatch(isForeign))
+                && !call.permissions().allows(RegistryView.nodeName(node))) {
+            throw ApiException.permissionDenied();
+        }
     }
 
     private static void requireDestination(ApiCall call, Bytes key) {

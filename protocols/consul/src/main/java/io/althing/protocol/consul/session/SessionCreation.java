@@ -18,6 +18,7 @@ import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
 import io.althing.protocol.consul.json.BodySchema;
 import io.althing.protocol.consul.kv.ConsulCommands;
+import io.althing.protocol.consul.registry.RegistrationPermissions;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Limit;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// Creates a session, and links its lease to its node and health checks in the same change.
 final class SessionCreation {
@@ -83,6 +85,11 @@ final class SessionCreation {
                 .toList();
         var registry = new RegistryView(member.store().keys(RegistryModule.NUMBER));
         String node = fields.text("Node").isEmpty() ? call.agentNode() : registry.spellingOfNode(fields.text("Node"));
+        RegistrationPermissions.refuseOtherTeams(
+                call,
+                registry,
+                node,
+                Stream.concat(checks.stream(), serviceChecks.stream()).toList());
         UnaryOperator<String> spelling =
                 check -> registry.spelling(new CheckId(node, check)).name();
         return new ConsulSession(

@@ -95,7 +95,13 @@ public final class SessionRoutes {
             then.accept(null);
             return;
         }
-        call.read(store -> then.accept(view(store).session(id)));
+        call.read(store -> {
+            var session = view(store).session(id);
+            boolean isHidden = session != null
+                    && store.authorizer()
+                            .isLeaseHidden(call.caller(), session.value().lease());
+            then.accept(isHidden ? null : session);
+        });
     }
 
     private static ConsulView view(StoreView store) {

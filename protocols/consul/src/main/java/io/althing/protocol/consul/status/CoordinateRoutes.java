@@ -93,7 +93,7 @@ public final class CoordinateRoutes {
         RegistryReader.answer(call, Scope.NODES, reader -> {
             String node = reader.view().spellingOfNode(call.part(0));
             if (!reader.maySeeNode(node) || reader.node(node) == null) {
-                throw ApiException.notFound("there is no node " + node);
+                throw ApiException.notFound("there is no node " + call.part(0));
             }
             var entries = new JsonArray();
             entries.add(entry(node));

@@ -15,6 +15,8 @@ import io.althing.protocol.rocketmq.remoting.ClassicMessages;
 import io.althing.protocol.rocketmq.remoting.ClassicNames;
 import io.althing.protocol.rocketmq.remoting.ClassicProperties;
 import io.althing.protocol.rocketmq.remoting.RemotingRequest;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.Team;
 import java.util.HashMap;
 import java.util.stream.Stream;
 
@@ -22,13 +24,14 @@ import java.util.stream.Stream;
 /// may be connected to another member than the waiting producer, so replies are written to a topic.
 /// The producer's connection watches that topic from its first request on.
 final class AwaitedReplies {
-    static final Topic TOPIC = new Topic(ClassicNames.CLUSTER + "_REPLY_TOPIC", TopicType.ANY, 1, 600_000, 64 << 20);
+    private static final String TOPIC = ClassicNames.CLUSTER + "_REPLY_TOPIC";
 
     private static final int BYTES_MAX = 1 << 20;
     private static final int MESSAGES_MAX = 100;
 
     private final ClassicConnection connection;
     private final String client;
+    private final String topic;
     private final MessagingAccess access;
     private final Subscription changes;
     private volatile boolean hasEnded;
@@ -40,17 +43,36 @@ final class AwaitedReplies {
         this.connection = call.connection();
         this.client = client;
         this.access = MessagingAccess.of(context);
-        var permission = MessagingAccess.toRead(TOPIC.name());
-        this.next = access.read(call.caller(), permission, AwaitedReplies::end).join();
+        this.topic = storedName(access, call.caller(), TOPIC);
+        var permission = MessagingAccess.toRead(topic);
+        this.next = access.read(call.caller(), permission, this::end).join();
         this.changes = context.access(MessagingModule.MACHINE)
                 .observe(
                         call.caller(),
                         permission,
                         Consistency.SERIALIZABLE,
-                        keys -> Observed.of(
-                                end(new MessagingReader(keys)), MessagingReader.changesOfQueue(TOPIC.name(), 0)),
+                        keys -> Observed.of(end(new MessagingReader(keys)), MessagingReader.changesOfQueue(topic, 0)),
                         Observer.of(
                                 end -> connection.inOrder.execute(() -> forwardReplies(end)), _ -> hasEnded = true));
+    }
+
+    /// Returns whether a topic is for replies. A client with a namespace puts that in front.
+    static boolean isTopic(String name) {
+        return name.equals(TOPIC) || name.endsWith("%" + TOPIC) && !name.startsWith("%");
+    }
+
+    static Topic settings(String name) {
+        return new Topic(name, TopicType.ANY, 1, 600_000, 64 << 20);
+    }
+
+    /// Returns the name under which a caller's topic is stored. It differs only for replies: each
+    /// team has its own topic for them, unless root has granted it the common one.
+    static String storedName(MessagingAccess access, Caller caller, String name) {
+        return isTopic(name)
+                        && access.teams().ofCaller(caller) instanceof Team team
+                        && !access.may(caller, ClassicCall.toSeeTopic(TOPIC))
+                ? team.name() + "%" + TOPIC
+                : name;
     }
 
     /// Makes sure that the connection of the call receives the replies addressed to the given
@@ -65,26 +87,26 @@ final class AwaitedReplies {
         }
     }
 
-    private static long end(MessagingReader reader) {
-        return reader.queue(TOPIC.name(), 0).nextOffset();
+    private long end(MessagingReader reader) {
+        return reader.queue(topic, 0).nextOffset();
     }
 
     private void forwardReplies(long end) {
         while (next < end) {
-            var replies = access.readNow(reader -> reader.messages(TOPIC.name(), 0, next, MESSAGES_MAX, BYTES_MAX));
+            var replies = access.readNow(reader -> reader.messages(topic, 0, next, MESSAGES_MAX, BYTES_MAX));
             next = replies.isEmpty() ? end : replies.getLast().position().offset() + 1;
             replies.stream()
                     .filter(each -> client.equals(each.message().properties().get(ClassicProperties.REPLY_TO)))
                     .forEach(this::tell);
         }
         // The topic may have been deleted and created again, which resets its offsets.
-        next = Math.min(next, access.readNow(AwaitedReplies::end));
+        next = Math.min(next, access.readNow(this::end));
     }
 
     private void tell(StoredMessage reply) {
         var fields = new HashMap<String, String>();
         Stream.of("defaultTopicQueueNums", "queueId", "sysFlag", "flag").forEach(name -> fields.put(name, "0"));
-        Stream.of("producerGroup", "topic", "defaultTopic").forEach(name -> fields.put(name, TOPIC.name()));
+        Stream.of("producerGroup", "topic", "defaultTopic").forEach(name -> fields.put(name, topic));
         Stream.of("bornHost", "storeHost").forEach(name -> fields.put(name, "0.0.0.0:0"));
         fields.put("bornTimestamp", Long.toString(reply.message().bornMillis()));
         fields.put("storeTimestamp", Long.toString(reply.storedMillis()));

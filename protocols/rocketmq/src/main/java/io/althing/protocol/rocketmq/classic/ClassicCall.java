@@ -41,7 +41,7 @@ record ClassicCall(RemotingFrame request, Caller caller, ClassicConnection conne
     /// the reply topic count as existing: they are stored only with their first message, but
     /// clients read them before that.
     static Topic topic(MessagingReader reader, String name) {
-        boolean isImplied = ClassicNames.groupOfRetries(name) != null || name.equals(AwaitedReplies.TOPIC.name());
+        boolean isImplied = ClassicNames.groupOfRetries(name) != null || AwaitedReplies.isTopic(name);
         return isImplied && reader.topic(name) == null ? Topic.of(name, TopicType.ANY) : reader.requireTopic(name);
     }
 

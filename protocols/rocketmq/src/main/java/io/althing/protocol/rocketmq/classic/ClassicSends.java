@@ -80,7 +80,7 @@ final class ClassicSends {
         boolean hasLongNames = type == RemotingRequest.SEND || type == RemotingRequest.REPLY;
         var request = hasLongNames ? given.request() : withLongNames(given.request());
         var call = new ClassicCall(request, given.caller(), given.connection());
-        String topic = ClassicNames.topic(request);
+        String topic = AwaitedReplies.storedName(access, call.caller(), ClassicNames.topic(request));
         String group = ClassicNames.groupOfRetries(topic);
         var permission = group == null ? MessagingAccess.toSend(topic) : ClassicCall.toConsumeAs(group);
         if (!access.may(call.caller(), permission)) {
@@ -95,7 +95,7 @@ final class ClassicSends {
         if (group != null) {
             return sendRetry(call, group, sent);
         }
-        if (!topic.equals(AwaitedReplies.TOPIC.name())
+        if (!AwaitedReplies.isTopic(topic)
                 && sent.properties().get(ClassicProperties.REPLY_TO) instanceof String client) {
             AwaitedReplies.await(call, client, context);
         }
@@ -189,11 +189,11 @@ final class ClassicSends {
     /// Writes the operations. First creates the topic if it is missing, and if it is the reply
     /// topic or this member creates topics automatically.
     private CompletableFuture<List<Result>> write(ClassicCall call, String topic, MessagingOperation... operations) {
-        boolean isOfReplies = topic.equals(AwaitedReplies.TOPIC.name());
+        boolean isOfReplies = AwaitedReplies.isTopic(topic);
         if ((createsTopics || isOfReplies) && !ConsumerGroup.isDeadLetters(topic) && isMissing(call, topic)) {
             int queues = Math.clamp(call.request().integer("defaultTopicQueueNums", 1), 1, Topic.QUEUES_MAX);
             var save = new MessagingOperation.SaveTopic(
-                    isOfReplies ? AwaitedReplies.TOPIC : Topic.of(topic, TopicType.ANY, queues), true);
+                    isOfReplies ? AwaitedReplies.settings(topic) : Topic.of(topic, TopicType.ANY, queues), true);
             try {
                 // Block here, so that later messages of this connection wait and keep their order.
                 access.send(call.caller(), save).join();

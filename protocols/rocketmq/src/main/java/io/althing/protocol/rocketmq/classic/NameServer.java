@@ -31,7 +31,7 @@ final class NameServer {
     }
 
     CompletableFuture<RemotingReply> route(ClassicCall call) {
-        String name = ClassicNames.topic(call.request());
+        String name = AwaitedReplies.storedName(access, call.caller(), ClassicNames.topic(call.request()));
         var local = call.connection().localAddress();
         var onlyOwn = CompletableFuture.completedFuture(List.of(addresses.own(local)));
         if (name.equals(ClassicNames.CLUSTER) || createsTopics && name.equals(ClassicNames.TEMPLATE_TOPIC)) {

@@ -31,6 +31,7 @@ import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.althing.protocol.rocketmq.wire.StatusException;
 import io.althing.protocol.rocketmq.wire.Statuses;
 import io.althing.protocol.rocketmq.wire.WireTimes;
+import io.althing.store.auth.Team;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Objects;
@@ -103,7 +104,9 @@ public final class SendRequests {
             long checkAfterMillis = system.hasOrphanedTransactionRecoveryDuration()
                     ? WireTimes.millis(system.getOrphanedTransactionRecoveryDuration())
                     : CHECK_AFTER_MILLIS;
-            return new Prepare(message.id(), topic, message, Math.max(1, checkAfterMillis), client.clientId());
+            // The ids of messages can be predicted, so each team gets its own.
+            String prefix = access.teams().ofCaller(client.caller()) instanceof Team team ? team.name() + "%" : "";
+            return new Prepare(prefix + message.id(), topic, message, Math.max(1, checkAfterMillis), client.clientId());
         }
         ClockStatus now = clock.get();
         long deliverAtMillis = now.toClusterMillis(MessageCodec.deliveryMillis(system), message.bornMillis());
@@ -140,7 +143,7 @@ public final class SendRequests {
         for (int i = 0; i < operations.length; i++) {
             var entry = SendResultEntry.newBuilder().setStatus(Statuses.OK);
             if (operations[i] instanceof Prepare prepare) {
-                entry.setMessageId(prepare.id()).setTransactionId(prepare.id());
+                entry.setMessageId(prepare.message().id()).setTransactionId(prepare.id());
             } else if (operations[i] instanceof Publish publish && results.get(i) instanceof Published published) {
                 Message message = publish.messages().getFirst();
                 entry.setMessageId(message.id());
@@ -161,6 +164,9 @@ public final class SendRequests {
         boolean isCommit = request.getResolution() == TransactionResolution.COMMIT;
         if (!isCommit && request.getResolution() != TransactionResolution.ROLLBACK) {
             throw new StatusException(Code.BAD_REQUEST, "the request must commit or roll back");
+        }
+        if (access.teams().isForeignId(client.caller(), request.getTransactionId())) {
+            throw new StatusException(Code.FORBIDDEN, "the transaction belongs to another team");
         }
         return access.send(client.caller(), new MessagingOperation.EndPrepared(request.getTransactionId(), isCommit))
                 .thenApply(_ -> EndTransactionResponse.newBuilder()

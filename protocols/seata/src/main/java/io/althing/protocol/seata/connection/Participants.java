@@ -13,6 +13,7 @@ import io.althing.protocol.seata.transaction.SagaTranslation;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -81,8 +82,8 @@ public final class Participants implements ParticipantCaller {
         }
     }
 
-    /// Asks one connected application of each database to delete the undo logs that are older than
-    /// 7 days.
+    /// Asks one connected application of each database and user to delete the undo logs that are
+    /// older than 7 days.
     @Override
     public void deleteOldUndoLogs() {
         byResource.forEach((resource, connections) -> {
@@ -91,10 +92,13 @@ public final class Participants implements ParticipantCaller {
                 request.setResourceId(resource);
                 request.setSaveDays(UNDO_LOG_DAYS);
                 request.setBranchType(BranchType.AT);
+                // Any client can claim a resource, so one user's connection must not stand in for another's.
+                var asked = new HashSet<String>();
                 connections.stream()
                         .filter(ClientConnectionHandler::isReading)
-                        .findFirst()
-                        .ifPresent(connection -> connection.request(nextId(), request));
+                        .filter(connection ->
+                                asked.add(String.valueOf(connection.caller().user())))
+                        .forEach(connection -> connection.request(nextId(), request));
             }
         });
     }

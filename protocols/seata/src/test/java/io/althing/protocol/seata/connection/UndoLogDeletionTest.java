@@ -6,13 +6,51 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.store.command.AuthChange;
+import io.althing.store.data.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class UndoLogDeletionTest {
+    @Test
+    void aUserWhoClaimsTheDatabaseOfAnotherDoesNotTakeItsRequest() {
+        try (var member = new SoloMember();
+                var context = new ProtocolContext(member, TestOptions.DEFAULT)) {
+            for (AuthChange change : List.of(
+                    new AuthChange.AddUser("root", ""),
+                    new AuthChange.GrantRole("root", "root"),
+                    new AuthChange.AddUser("shop", ""),
+                    new AuthChange.AddUser("bank", ""),
+                    new AuthChange.Enable(Bytes.utf8("key")))) {
+                var applied = new CompletableFuture<Object>();
+                member.write(change, applied::complete);
+                applied.join();
+            }
+            var environment = SeataEnvironment.start(context);
+            List<EmbeddedChannel> channels = Stream.of("shop", "bank", "bank")
+                    .map(user -> {
+                        var channel = new EmbeddedChannel();
+                        var connection = new ClientConnectionHandler(
+                                environment, new ClientConnection("127.0.0.1", user), channel);
+                        environment.participants().add(connection, List.of("jdbc:h2:mem:bank"));
+                        return channel;
+                    })
+                    .toList();
+
+            environment.participants().deleteOldUndoLogs();
+
+            channels.forEach(EmbeddedChannel::runPendingTasks);
+            assertThat(channels)
+                    .extracting(each -> each.outboundMessages().size())
+                    .containsExactly(1, 1, 0);
+        }
+    }
+
     /// The leader may have the protocol off, or no connection to the application.
     @Test
     void aFollowerTellsItsApplicationsToDeleteOldUndoLogs() {

@@ -35,14 +35,14 @@ record DraftSaver(ConfigAccess access) {
             @Nullable Release release,
             @Nullable Release base,
             long applied) {
-        static State read(ConfigReader reader, NamespaceId id, long request) {
+        static State read(ConfigReader reader, NamespaceId id, long applied) {
             var draft = reader.draft(id);
             long current = reader.current(id).release();
             return new State(
                     draft,
                     current == 0 ? null : reader.release(id, current),
                     draft == null || draft.base() == 0 ? null : reader.release(id, draft.base()),
-                    reader.appliedRevision(request));
+                    applied);
         }
 
         long releaseRevision() {
@@ -69,7 +69,12 @@ record DraftSaver(ConfigAccess access) {
     private CompletableFuture<SaveDraftResponse> save(Caller caller, SaveDraftRequest request, int attempts) {
         var id = ConfigMessages.namespace(request.getNamespace());
         var file = ConfigMessages.file(request.getFile());
-        return access.query(caller, ConfigPermission.DRAFT, id, reader -> State.read(reader, id, request.getRequest()))
+        return access.query(
+                        caller,
+                        ConfigPermission.DRAFT,
+                        id,
+                        reader -> State.read(
+                                reader, id, reader.appliedRevision(access.teamOf(caller), request.getRequest())))
                 .thenCompose(state -> {
                     // An editor who has merged the latest release sends that release's text as the original.
                     boolean isRebased = request.getOriginal().equals(text(state.release));

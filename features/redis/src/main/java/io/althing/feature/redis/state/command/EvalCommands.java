@@ -18,6 +18,7 @@ import io.althing.feature.redis.state.lua.LuaException;
 import io.althing.feature.redis.state.lua.LuaScript;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.platform.state.Refusal;
+import io.althing.store.auth.Team;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import java.util.LinkedHashMap;
@@ -85,7 +86,7 @@ final class EvalCommands {
             case "exists" -> {
                 words.requireForSubcommand(-3);
                 return array(IntStream.range(2, words.size())
-                        .mapToObj(i -> flag(SCRIPTS.contains(run.keys(), words.option(i)))));
+                        .mapToObj(i -> flag(SCRIPTS.contains(run.keys(), rowOf(run, words.option(i))))));
             }
             case "flush" -> {
                 run.requireAllKeys(true);
@@ -97,6 +98,11 @@ final class EvalCommands {
         }
     }
 
+    /// Each team has its own scripts, so that it can neither run nor detect those of another team.
+    private static String rowOf(RedisExecution run, String sha) {
+        return run.workspace().team() instanceof Team team ? team.name() + ":" + sha : sha;
+    }
+
     private static void requireAnyRight(RedisExecution run) {
         if (run.rights.ranges().isEmpty()) {
             throw RedisExecution.denied("scripts", "READ", "some key that begins with " + RedisRights.KEYS);
@@ -105,16 +111,16 @@ final class EvalCommands {
 
     /// Compiles a script, and stores it if it is not stored yet.
     private static LuaScript load(RedisExecution run, String sha, Bytes source) {
-        RedisTables.Script stored = SCRIPTS.get(run.keys(), sha);
+        RedisTables.Script stored = SCRIPTS.get(run.keys(), rowOf(run, sha));
         if (stored != null && !stored.source().equals(source)) {
             throw new CommandException("ERR another script has the same SHA-1: change a character of this one");
         }
         LuaScript script = compile(run, source, stored != null);
         if (stored == null && source.length() <= KEPT_SOURCE_BYTES_MAX) {
             // The first run of a script that renews or releases a lock must succeed while the feature is full.
-            run.workspace().runOutsideQuota(() -> store(run, sha, source));
+            run.workspace().runOutsideQuota(() -> store(run, rowOf(run, sha), source));
         } else if (stored == null) {
-            store(run, sha, source);
+            store(run, rowOf(run, sha), source);
         }
         return script;
     }
@@ -193,7 +199,7 @@ final class EvalCommands {
     }
 
     private static LuaScript stored(RedisExecution run, String sha) {
-        RedisTables.Script script = SCRIPTS.get(run.keys(), sha);
+        RedisTables.Script script = SCRIPTS.get(run.keys(), rowOf(run, sha));
         if (script == null) {
             throw new CommandException("NOSCRIPT No matching script. Please use EVAL.");
         }

@@ -60,13 +60,11 @@ public final class TasksService extends TasksGrpc.TasksImplBase {
     private final StateAccess<TaskOperation> state;
     private final ProcessReports reports;
     private final ScheduledExecutorService timers;
-    private final Supplier<TeamRules> teams;
 
     public TasksService(ProtocolContext context, ProcessReports reports) {
         this.state = context.access(TaskModule.MACHINE);
         this.reports = reports;
         this.timers = context.timers();
-        this.teams = () -> context.member().store().auth().teams();
     }
 
     /// Returns the pool that a request names. Without a name, a user of exactly one team gets the
@@ -76,12 +74,17 @@ public final class TasksService extends TasksGrpc.TasksImplBase {
             return TaskPools.parse(requested);
         }
         Caller caller = currentCaller();
-        TeamRules rules = teams.get();
+        TeamRules rules = state.teams();
         return !rules.isUnrestricted(caller)
                         && caller.user() instanceof String user
                         && rules.onlyOfUser(user) instanceof Team team
                 ? team.name()
                 : TaskPools.DEFAULT;
+    }
+
+    private String newId(String what, String id, String requestedPool) {
+        state.teams().checkNewId(currentCaller(), what, id, pool(requestedPool));
+        return id;
     }
 
     private static ReadPermission toSee(String pool) {
@@ -139,7 +142,7 @@ public final class TasksService extends TasksGrpc.TasksImplBase {
                 call,
                 () -> new TaskOperation.RegisterNode(
                         request.getSession(),
-                        request.getNode().getId(),
+                        newId("node", request.getNode().getId(), request.getPool()),
                         TaskMessages.offer(request.getNode()),
                         pool(request.getPool())));
     }
@@ -149,7 +152,10 @@ public final class TasksService extends TasksGrpc.TasksImplBase {
         change(
                 call,
                 () -> new TaskOperation.CreateActor(
-                        request.getDefinition().getId(),
+                        newId(
+                                "actor",
+                                request.getDefinition().getId(),
+                                request.getDefinition().getPool()),
                         TaskMessages.spec(
                                 request.getDefinition(),
                                 pool(request.getDefinition().getPool())),
@@ -181,7 +187,10 @@ public final class TasksService extends TasksGrpc.TasksImplBase {
         change(
                 call,
                 () -> new TaskOperation.CreateGroup(
-                        request.getDefinition().getId(),
+                        newId(
+                                "placement group",
+                                request.getDefinition().getId(),
+                                request.getDefinition().getPool()),
                         TaskMessages.spec(
                                 request.getDefinition(),
                                 pool(request.getDefinition().getPool()))));

@@ -48,6 +48,7 @@ record TransactionChanges(TransactionAccess access, ParticipantAddresses address
     CompletableFuture<TransactionChangeResponse> begin(Caller caller, BeginTransactionRequest request) {
         String id = request.getId().isEmpty() ? UUID.randomUUID().toString() : request.getId();
         var begin = TransactionMessages.begin(request, id);
+        access.checkNewId(caller, id, begin.application());
         return response(id, write(caller, begin.branches(), begin.check(), begin));
     }
 

@@ -80,8 +80,11 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
         context.waitingCalls().register("transaction", waitingCallMetrics);
         var addresses = new ParticipantAddresses(participantNetworks, context.outboundThreads());
         this.changes = new TransactionChanges(access, addresses, new TopicTargets(MessagingAccess.of(context)));
-        context.provide(
-                SagaStarts.class, new CommittedSagas((caller, steps) -> changes.checkTargets(caller, steps, null)));
+        var committed = new CommittedSagas((caller, steps) -> changes.checkTargets(caller, steps, null));
+        context.provide(SagaStarts.class, (caller, sagas) -> {
+            sagas.forEach(saga -> access.checkNewId(caller, saga.getId(), saga.getApplication()));
+            return committed.command(caller, sagas);
+        });
         var http = new HttpConnections(addresses, context.outboundThreads());
         var grpc = new GrpcCaller(addresses, false);
         var encryptedGrpc = new GrpcCaller(addresses, true);

@@ -1,0 +1,104 @@
+package io.althing.access;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Removes from a response what may differ between two runs: revisions, times, random values, and
+/// the totals of the cluster.
+final class ComparedText {
+    /// The responses to these requests are totals. Only their success and the teams' names in
+    /// them count.
+    private static final Pattern TOTALS = Pattern.compile("Maintenance/Status.*|INFO|TIME|ROLE|[a-z]{4}"
+            + "|\\S+ \\S*/(metrics|actuator/prometheus|vars|monitor|agent/host|ui/(cluster|protocols|attention))\\b.*");
+
+    /// These responses have revisions and times in binary. Their errors, lengths and words count.
+    private static final Pattern BINARY =
+            Pattern.compile("zookeeper [A-Z].*|rocketmq classic (\\w*PULL|FIND_|VIEW_).*|nacos .*export.*");
+
+    /// All numbers in the responses to these requests are times, revisions or ports.
+    private static final Pattern NUMBERS = Pattern.compile(
+            "(P?TTL|ALTHING.REVISION|CLIENT|HELLO|SENTINEL|KV/RangeStream) .*|.*/(kubeconfig|agent/self)");
+
+    /// The key of a lock contains the id of its lease.
+    private static final Pattern ENCODED_KEY = Pattern.compile("(?<=\"key\":\")([A-Za-z0-9+/=]{4}){6,}(?=\")");
+
+    private static final Pattern NAME = Pattern.compile("(?i)^error -?\\d+|bank|shop|hidden[a-z]{3}");
+
+    /// These lists are shuffled, or ordered by random ids.
+    private static final Pattern UNORDERED =
+            Pattern.compile("Sessions/List .*|GET /v1/(session/|query).*|(SRV|A|PTR) .*");
+
+    /// Which refusals the audit log records depends on time. Only the teams of their users count.
+    private static final Pattern AUDITED_TEAM = Pattern.compile("\"user\":\"(bank|shop)");
+
+    /// The first group of each pattern is kept, and the rest is removed.
+    private static final List<Pattern> VARYING = Stream.of(
+                    // Random values, addresses and dates.
+                    "()\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}",
+                    "()-?\\b\\p{XDigit}{10,}\\b",
+                    "(127\\.0\\.0\\.1:)\\d+",
+                    "()\\d{4}-\\d\\d-\\d\\d[T ][\\d:.]+",
+                    "(?i)\\b(date|content-length|etag|last-modified)=\\[[^\\]]*",
+                    // A team's usage has rates, and the sizes of stored revisions and times.
+                    "(),\"(storedBytes|used)\":\"\\d+\"",
+                    // Totals.
+                    "(),\"(scheduledMessages|preparedMessages|connectionId)\":[^,}]+",
+                    // Revisions and durations, and the values that are derived from them.
+                    "(),\"(ageMillis\":\"\\d+|(\\d+[ms])+)\"",
+                    "(\"tokens\"|\"expired\"):\\[[^\\]]*",
+                    "(cancelled: |\\+application\":|\"label\":\"default\",\"version\":\")\\d+",
+                    "(\"version\":\")\\p{XDigit}+-",
+                    "(?i)()(?=[\"=:])(?<=revision|rev|snapshot|index|millis|seconds|ttl|zxid|token|release|draft"
+                            + "|resourceVersion|\\bid|\\bjob|ltime|notificationId|lastContact|scheduled"
+                            + "|\"base|\"source|\"permissions)[\"=:\\[ ]+-?\\d*\"?",
+                    "(?i)()(?=\":\")(?<=handle|page|secret|secretID|certificate|duration|releaseKey|continue"
+                            + "|secretKey)\":\"[^\"]+",
+                    "(\"token)[\\w.-]{20,}")
+            .map(Pattern::compile)
+            .toList();
+
+    private ComparedText() {}
+
+    static String of(TeamRun.Sent sent, Wire.Reply reply) {
+        String request = sent.request();
+        String text = reply.text();
+
+        if (TOTALS.matcher(request).matches()) {
+            return reply.isOk() + " " + namesIn(text);
+        }
+        if (request.startsWith("Audit/") && reply.isOk()) {
+            return AUDITED_TEAM
+                    .matcher(text)
+                    .results()
+                    .map(MatchResult::group)
+                    .distinct()
+                    .sorted()
+                    .collect(Collectors.joining());
+        }
+        if (BINARY.matcher(sent.line().protocol() + " " + request).matches()) {
+            return reply.isOk() + " " + text.length() + " " + namesIn(text);
+        }
+        text = ENCODED_KEY
+                .matcher(text)
+                .replaceAll(key ->
+                        Matcher.quoteReplacement(new String(Base64.getDecoder().decode(key.group()), ISO_8859_1)));
+        for (Pattern each : VARYING) {
+            text = each.matcher(text).replaceAll("$1");
+        }
+        if (UNORDERED.matcher(request).matches()) {
+            return Stream.of(text.split("[,\\[\\]\n]")).sorted().collect(Collectors.joining(","));
+        }
+        return NUMBERS.matcher(request).matches() ? text.replaceAll("\\d+", "") : text;
+    }
+
+    private static String namesIn(String text) {
+        return NAME.matcher(text).results().map(MatchResult::group).collect(Collectors.joining(" "));
+    }
+}

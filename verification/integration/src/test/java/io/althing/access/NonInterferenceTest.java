@@ -1,0 +1,156 @@
+package io.althing.access;
+
+import static io.althing.access.TeamRun.Activity.BANK;
+import static io.althing.access.TeamRun.Activity.BANK_MIXES;
+import static io.althing.access.TeamRun.Activity.FLOOD;
+import static io.althing.access.TeamRun.Activity.SHOP;
+import static io.althing.access.TeamRun.Activity.SWAPPED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Searches for a way in which one team can affect or observe another. The teams `bank` and `shop`
+/// run the same script, each alone and then both on one cluster. Three properties must hold:
+///
+/// - `bank` gets the same responses with and without `shop`.
+/// - `shop` gets the same responses with and without `bank`.
+/// - The export, deletion and restore of `shop` leave the rows of `bank` equal.
+///
+/// The long script is `access-matrix.txt`, which has every route. The short one is
+/// `team-names.txt`.
+@Timeout(1_800)
+class NonInterferenceTest {
+    private final Set<String> faults = new LinkedHashSet<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private @TempDir Path folder;
+
+    @AfterEach
+    void reportAllFaults() {
+        threads.close();
+        assertThat(faults.size()).as(String.join("\n", faults)).isZero();
+    }
+
+    @Test
+    @Tag("extended")
+    void derivedNamesAndChosenIdsHaveOneOwner() throws IOException {
+        search(TeamRequest.read("team-names.txt"));
+    }
+
+    @Test
+    @Tag("thorough")
+    void noRouteLetsOneTeamAffectOrObserveAnother() throws IOException {
+        search(allRoutes());
+    }
+
+    @Test
+    @Tag("thorough")
+    void teamsThatBothUseTheNamesOfTheOtherStayApart() throws IOException {
+        List<TeamRequest> script = TeamRequest.read("team-names.txt");
+        var bank = start(script, BANK, BANK_MIXES);
+        var shop = start(script, SHOP, SWAPPED);
+        var both = start(script, BANK, BANK_MIXES, SHOP, SWAPPED);
+        compare("bank", bank.join(), both.join());
+        compare("shop", shop.join(), both.join());
+    }
+
+    @Test
+    @Tag("thorough")
+    void aTeamAtItsLimitsChangesNoResponseToAnother() throws IOException {
+        var alone = start(allRoutes(), BANK);
+        TeamRun flooded = start(allRoutes(), BANK, FLOOD).join();
+
+        compare("bank", alone.join(), flooded);
+        assertThat(flooded.limitsReached).isGreaterThan(50);
+    }
+
+    /// Returns the requests of the matrix, with a restore of `shop` after every 200, because
+    /// later requests delete much of the data.
+    private static List<TeamRequest> allRoutes() throws IOException {
+        List<TeamRequest> script = TeamRequest.read("access-matrix.txt");
+        for (int i = script.size(); i > 0; i -= 200) {
+            script.add(i, new TeamRequest("restore", "shop", "", null, null, null));
+        }
+        return script;
+    }
+
+    private void search(List<TeamRequest> script) throws IOException {
+        var bank = start(script, BANK);
+        var shop = start(script, SHOP);
+        var both = start(script, BANK, SHOP);
+        checkThatScriptWorks(bank.join());
+        compare("bank", bank.join(), both.join());
+        compare("shop", shop.join(), both.join());
+    }
+
+    /// Runs go on at the same time, because each mostly waits for a response.
+    private CompletableFuture<TeamRun> start(List<TeamRequest> script, TeamRun.Activity... activities) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return TeamRun.of(script, folder, Set.of(activities));
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                threads);
+    }
+
+    /// A request that is refused in all runs proves little, so each one must be listed.
+    private void checkThatScriptWorks(TeamRun alone) throws IOException {
+        var listed = Pattern.compile(String.join("|", AccessMatrixTest.lines("not-for-teams.txt")));
+        alone.replies.forEach((sent, reply) -> {
+            String expected = sent.line().expected();
+            boolean works = expected == null ? reply.isOk() : reply.text().contains(expected);
+            if (!works && !listed.matcher(sent.request()).lookingAt()) {
+                String body = reply.text().replaceFirst("^\\{.*\n", "");
+                faults.add("bank fails alone: " + sent.request() + "\n    " + excerpt(body, 0));
+            }
+        });
+    }
+
+    /// Reports the first different response to a team for each line of the script.
+    private void compare(String team, TeamRun alone, TeamRun both) {
+        faults.addAll(both.faults);
+        Set<TeamRequest> reported = new HashSet<>();
+        alone.replies.forEach((sent, reply) -> {
+            // The test reveals the ids that the cluster has issued to the other team. Any refusal of them is fine.
+            boolean isRefusedId = sent.request().contains(team.equals("bank") ? "$shop_" : "$bank_")
+                    && !both.replies.get(sent).isOk();
+            if (sent.client().user.startsWith(team) && !isRefusedId && !reply.equals(both.replies.get(sent))) {
+                String expected = ComparedText.of(sent, reply);
+                String actual = ComparedText.of(sent, both.replies.get(sent));
+                int at = Arrays.mismatch(expected.toCharArray(), actual.toCharArray());
+                if (at >= 0 && reported.add(sent.line())) {
+                    faults.add("%s at %s: %s\n    alone: %s\n    both:  %s"
+                            .formatted(
+                                    sent.client(),
+                                    sent.place(),
+                                    sent.request(),
+                                    excerpt(expected, at),
+                                    excerpt(actual, at)));
+                }
+            }
+        });
+    }
+
+    private static String excerpt(String text, int at) {
+        return text.substring(Math.max(0, at - 50), Math.min(text.length(), at + 150))
+                .replaceAll("\\p{Cntrl}", " ");
+    }
+}
