@@ -417,4 +417,19 @@ class TransactionsTest {
         assertThat(response.type()).isEqualTo(Frame.Type.HEARTBEAT_RESPONSE.ordinal());
         assertThat(response.id()).isEqualTo(5);
     }
+
+    @Test
+    void aCommitWithTccDoesNotWaitForTheDeletionOfUndoLogs() throws IOException {
+        String xid = begin();
+        long withUndoLog = branch(xid, "mixed:1");
+        register(xid, BranchType.TCC, "", "");
+        decide(commit(xid));
+        var calls = List.of(resource.receive(), resource.receive());
+        int slow = ((AbstractBranchEndRequest) calls.getFirst().message()).getBranchId() == withUndoLog ? 0 : 1;
+        respond(calls.get(1 - slow), new BranchCommitResponse(), BranchStatus.PhaseTwo_Committed);
+        assertThat(((GlobalCommitResponse) manager.receive().message()).getGlobalStatus())
+                .isEqualTo(GlobalStatus.Committed);
+        respond(calls.get(slow), new BranchCommitResponse(), BranchStatus.PhaseTwo_Committed);
+        awaitStatus(xid, GlobalStatus.Committed);
+    }
 }

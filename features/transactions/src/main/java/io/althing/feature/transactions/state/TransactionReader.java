@@ -244,6 +244,16 @@ public final class TransactionReader {
         return entry(transaction) instanceof TransactionEntry entry ? specs(entry) : Stream.empty();
     }
 
+    /// Works like [#specs], but returns only the branches whose forward call has not succeeded yet.
+    public Stream<BranchSpec> pendingSpecs(String transaction) {
+        return entry(transaction) instanceof TransactionEntry entry
+                ? branches(entry)
+                        .filter(branch -> branch.state == BranchState.PENDING)
+                        .map(branch -> specUnlessDeleted(entry, branch))
+                        .filter(Objects::nonNull)
+                : Stream.empty();
+    }
+
     Stream<BranchSpec> specs(TransactionEntry transaction) {
         return branches(transaction)
                 .map(branch -> specUnlessDeleted(transaction, branch))

@@ -123,7 +123,7 @@ final class SecondPhase {
         if (transaction == null) {
             return new Progress(GlobalStatus.Finished, true, reader.revision());
         }
-        if (transaction.state() == TransactionState.COMMITTING && isVisible(reader.specs(xid))) {
+        if (transaction.state() == TransactionState.COMMITTING && isVisible(reader.pendingSpecs(xid))) {
             return new Progress(GlobalStatus.Committed, true, reader.revision());
         }
         int failures = reader.mostFailures(xid);
@@ -133,7 +133,7 @@ final class SecondPhase {
                 reader.revision());
     }
 
-    /// Returns whether the changes of all branches are already visible. That is true in AT mode,
+    /// Returns whether the changes of the branches are already visible. That is true in AT mode,
     /// where the second phase of a commit only deletes undo logs.
     private static boolean isVisible(Stream<BranchSpec> branches) {
         return branches.map(BranchSpec::forward)

@@ -1,0 +1,195 @@
+package io.althing.compatibility.seata;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.althing.protocol.seata.wire.ManagerRegistration;
+import io.althing.testkit.process.Polling;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.seata.core.model.BranchStatus;
+import org.apache.seata.core.model.BranchType;
+import org.apache.seata.core.protocol.RegisterRMRequest;
+import org.apache.seata.core.protocol.ResultCode;
+import org.apache.seata.core.protocol.transaction.AbstractBranchEndRequest;
+import org.apache.seata.core.protocol.transaction.AbstractGlobalEndRequest;
+import org.apache.seata.core.protocol.transaction.AbstractGlobalEndResponse;
+import org.apache.seata.core.protocol.transaction.BranchCommitRequest;
+import org.apache.seata.core.protocol.transaction.BranchRegisterRequest;
+import org.apache.seata.core.protocol.transaction.BranchRegisterResponse;
+import org.apache.seata.core.protocol.transaction.BranchReportRequest;
+import org.apache.seata.core.protocol.transaction.GlobalBeginRequest;
+import org.apache.seata.core.protocol.transaction.GlobalBeginResponse;
+import org.apache.seata.core.protocol.transaction.GlobalCommitRequest;
+import org.apache.seata.core.protocol.transaction.GlobalLockQueryRequest;
+import org.apache.seata.core.protocol.transaction.GlobalRollbackRequest;
+import org.apache.seata.core.protocol.transaction.GlobalStatusRequest;
+
+/// Plays the transaction manager and the resource manager of one application.
+final class SeataApplication implements AutoCloseable {
+    enum Action {
+        BEGIN,
+        EXPIRE,
+        REGISTER,
+        REPORT,
+        LOCKABLE,
+        STATUS,
+        COMMIT,
+        ROLLBACK
+    }
+
+    /// One call. An action ignores the fields that it does not need.
+    ///
+    /// @param slot selects one of the application's transactions
+    /// @param data the application data. With `failing`, commits fail; with `stuck`, rollbacks do.
+    record Call(
+            Action action, int slot, BranchType type, int database, String rows, String data, BranchStatus report) {}
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final String name;
+    private final SeataWireClient manager;
+    private final SeataWireClient resources;
+    private final List<Object> registrations;
+    private final List<String> transactions = new ArrayList<>();
+    private final List<Long> branches = new ArrayList<>();
+    private final Map<Integer, String> slots = new HashMap<>();
+    private final Map<String, BranchReportRequest> lastBranches = new HashMap<>();
+    private final List<AbstractBranchEndRequest> received = new CopyOnWriteArrayList<>();
+    private final Map<Long, String> registeredData = new ConcurrentHashMap<>();
+    private volatile boolean isRepaired;
+
+    SeataApplication(String name, int port) throws IOException {
+        this.name = name;
+        manager = new SeataWireClient(port, this::endBranch);
+        resources = new SeataWireClient(port, this::endBranch);
+        var registration = new RegisterRMRequest(name, "group");
+        registration.setResourceIds(name + "0," + name + "1");
+        registrations = List.of(
+                fields(manager.call(new ManagerRegistration(name, "group"))), fields(resources.call(registration)));
+    }
+
+    List<Object> registrations() {
+        return registrations;
+    }
+
+    private BranchStatus endBranch(AbstractBranchEndRequest request) {
+        received.add(request);
+        boolean fails = !isRepaired
+                && registeredData
+                        .get(request.getBranchId())
+                        .contains(request instanceof BranchCommitRequest ? "failing" : "stuck");
+        if (request instanceof BranchCommitRequest) {
+            return fails ? BranchStatus.PhaseTwo_CommitFailed_Retryable : BranchStatus.PhaseTwo_Committed;
+        }
+        return fails ? BranchStatus.PhaseTwo_RollbackFailed_Retryable : BranchStatus.PhaseTwo_Rollbacked;
+    }
+
+    /// Returns all fields of the response. A slot without a transaction has an unknown id.
+    Map<Object, Object> run(Call call) {
+        String xid = slots.getOrDefault(call.slot, "127.0.0.1:8091:1");
+        return fields(
+                switch (call.action) {
+                    case BEGIN -> begin(call.slot, 600_000);
+                    case EXPIRE -> {
+                        var begun = begin(call.slot, 1);
+                        Polling.await("the transaction has timed out", () -> isOver(begun.getXid()));
+                        yield begun;
+                    }
+                    case REGISTER -> register(xid, call);
+                    case LOCKABLE -> resources.call(branch(new GlobalLockQueryRequest(), xid, call));
+                    case REPORT -> {
+                        var report = lastBranches.getOrDefault(xid, new BranchReportRequest());
+                        lastBranches.remove(xid);
+                        report.setXid(xid);
+                        report.setStatus(call.report);
+                        report.setApplicationData(call.report == BranchStatus.Registered ? "{\"changed\":1}" : null);
+                        yield resources.call(report);
+                    }
+                    case STATUS -> global(new GlobalStatusRequest(), xid);
+                    case COMMIT -> {
+                        // A later report would race with the commit in the background.
+                        lastBranches.remove(xid);
+                        yield global(new GlobalCommitRequest(), xid);
+                    }
+                    case ROLLBACK -> global(new GlobalRollbackRequest(), xid);
+                });
+    }
+
+    private GlobalBeginResponse begin(int slot, int timeoutMillis) {
+        var request = new GlobalBeginRequest();
+        request.setTransactionName("order");
+        request.setTimeout(timeoutMillis);
+        var response = (GlobalBeginResponse) manager.call(request);
+        transactions.add(response.getXid());
+        slots.put(slot, response.getXid());
+        return response;
+    }
+
+    private Object register(String xid, Call call) {
+        var response = (BranchRegisterResponse) resources.call(branch(new BranchRegisterRequest(), xid, call));
+        if (response.getResultCode() == ResultCode.Success) {
+            branches.add(response.getBranchId());
+            registeredData.put(response.getBranchId(), String.valueOf(call.data));
+            var report = new BranchReportRequest();
+            report.setBranchId(response.getBranchId());
+            report.setBranchType(call.type);
+            lastBranches.put(xid, report);
+        }
+        return response;
+    }
+
+    private BranchRegisterRequest branch(BranchRegisterRequest request, String xid, Call call) {
+        request.setXid(xid);
+        request.setBranchType(call.action == Action.LOCKABLE ? BranchType.AT : call.type);
+        request.setResourceId(name + call.database);
+        request.setLockKey(request.getBranchType() == BranchType.AT ? call.rows : null);
+        request.setApplicationData(call.data);
+        return request;
+    }
+
+    private AbstractGlobalEndResponse global(AbstractGlobalEndRequest request, String xid) {
+        request.setXid(xid);
+        return (AbstractGlobalEndResponse) manager.call(request);
+    }
+
+    private boolean isOver(String xid) {
+        return global(new GlobalStatusRequest(), xid).getGlobalStatus().name().endsWith("ed");
+    }
+
+    /// Ends all transactions, and returns the calls of each second phase without repetitions.
+    /// The calls are sorted: Althing commits in parallel, and Seata 2.0.0 wrongly rolls back the
+    /// oldest branch first. `TransactionsTest` checks the order of our rollbacks.
+    List<?> finish() {
+        isRepaired = true;
+        transactions.forEach(xid -> global(new GlobalRollbackRequest(), xid));
+        transactions.forEach(xid -> Polling.await("the transaction has ended", () -> isOver(xid)));
+        return transactions.stream()
+                .map(xid -> received.stream()
+                        .filter(each -> each.getXid().equals(xid))
+                        .sorted(Comparator.comparing(each -> branches.indexOf(each.getBranchId())))
+                        .map(this::fields)
+                        .distinct()
+                        .toList())
+                .toList();
+    }
+
+    private Map<Object, Object> fields(Object message) {
+        Map<?, ?> all = JSON.convertValue(message, Map.class);
+        Map<Object, Object> fields = new TreeMap<>(all);
+        fields.computeIfPresent("xid", (_, xid) -> transactions.indexOf(xid));
+        fields.computeIfPresent("branchId", (_, id) -> branches.indexOf(id));
+        return fields;
+    }
+
+    @Override
+    public void close() throws IOException {
+        manager.close();
+        resources.close();
+    }
+}

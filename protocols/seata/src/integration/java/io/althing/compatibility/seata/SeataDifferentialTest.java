@@ -1,0 +1,108 @@
+package io.althing.compatibility.seata;
+
+import static io.althing.platform.differential.Differential.pick;
+
+import io.althing.compatibility.seata.SeataApplication.Action;
+import io.althing.compatibility.seata.SeataApplication.Call;
+import io.althing.platform.differential.Difference;
+import io.althing.platform.differential.Differential;
+import io.althing.platform.differential.ListedDifferences;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.peer.PeerServers;
+import io.althing.testkit.peer.SeataServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.Gatherers;
+import org.apache.seata.core.model.BranchStatus;
+import org.apache.seata.core.model.BranchType;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Compares a member with Seata's server: each response, and each call of the second phase.
+/// `-Dseata.port=8091` uses a running server.
+@Tag("thorough")
+@Timeout(1_200)
+class SeataDifferentialTest {
+    private static final int CONCURRENT_CASES = 20;
+
+    @Test
+    void interleavedTransactionsAgree(@TempDir Path folder) throws IOException {
+        Integer running = Integer.getInteger("seata.port");
+        try (PeerServers seata = running == null ? SeataServer.start(folder) : null;
+                TestCluster cluster =
+                        TestCluster.inJvm(1).withProtocols("seata").startAll()) {
+            int original = running == null ? seata.port(0) : running;
+            int ours = cluster.protocolPort(0, "seata");
+            Differential.inBatches(
+                            SeataDifferentialTest::generate,
+                            CONCURRENT_CASES,
+                            batch -> batch.stream()
+                                    .gather(Gatherers.mapConcurrent(
+                                            CONCURRENT_CASES, calls -> compare(calls, original, ours)))
+                                    .toList())
+                    .allowing(ListedDifferences.read(getClass(), "intended-differences.txt"))
+                    .shrinkingBy(Differential::shorterLists)
+                    .check(200);
+        }
+    }
+
+    private static List<Call> generate(Random random) {
+        List<Call> calls = new ArrayList<>();
+        boolean[] isOpen = new boolean[3];
+        String trouble = pick(random, null, null, "{\"failing\":true}");
+        // All rollbacks fail or none, because the servers roll back the branches in opposite orders.
+        boolean isStuck = random.nextInt(5) == 0;
+        while (calls.size() < 40) {
+            int slot = random.nextInt(isOpen.length);
+            Action action = pick(
+                    random,
+                    Action.REGISTER,
+                    pick(random, Action.REPORT, Action.LOCKABLE, Action.STATUS, Action.COMMIT, Action.ROLLBACK));
+            if (!isOpen[slot] && random.nextInt(3) > 0) {
+                action = random.nextInt(15) == 0 ? Action.EXPIRE : Action.BEGIN;
+            }
+            isOpen[slot] =
+                    action == Action.BEGIN || (isOpen[slot] && action != Action.COMMIT && action != Action.ROLLBACK);
+            calls.add(new Call(
+                    action,
+                    slot,
+                    pick(random, BranchType.AT, BranchType.AT, BranchType.TCC, BranchType.XA),
+                    pick(random, 0, 0, 1),
+                    pick(random, "a:1", "a:2,3", "a:1;b:1", "b:1_x,2:3", "A:1", "b:中,中", ""),
+                    isStuck
+                            ? "{\"stuck\":1,\"autoCommit\":" + random.nextBoolean() + "}"
+                            : pick(random, null, "{\"autoCommit\":false}", "{\"text\":\"中\"}", trouble),
+                    isStuck
+                            ? BranchStatus.PhaseOne_Done
+                            : pick(
+                                    random,
+                                    BranchStatus.PhaseOne_Done,
+                                    BranchStatus.PhaseOne_Failed,
+                                    BranchStatus.Registered)));
+        }
+        return calls;
+    }
+
+    private static List<Difference> compare(List<Call> calls, int originalPort, int ourPort) {
+        String name = "shop-" + UUID.randomUUID();
+        try (var original = new SeataApplication(name, originalPort);
+                var ours = new SeataApplication(name, ourPort)) {
+            List<Difference> all =
+                    new ArrayList<>(Difference.between("CONNECT", original.registrations(), ours.registrations()));
+            for (Call call : calls) {
+                all.addAll(Difference.between(call.action() + " " + call, original.run(call), ours.run(call)));
+            }
+            all.addAll(Difference.between("SECOND_PHASE", original.finish(), ours.finish()));
+            return all;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.althing.compatibility.seata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.protocol.seata.wire.Frame;
+import io.netty.buffer.ByteBufUtil;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.apache.seata.core.model.BranchStatus;
+import org.apache.seata.core.protocol.AbstractMessage;
+import org.apache.seata.core.protocol.AbstractResultMessage;
+import org.apache.seata.core.protocol.ResultCode;
+import org.apache.seata.core.protocol.transaction.AbstractBranchEndRequest;
+import org.apache.seata.core.protocol.transaction.BranchCommitRequest;
+import org.apache.seata.core.protocol.transaction.BranchCommitResponse;
+import org.apache.seata.core.protocol.transaction.BranchRollbackResponse;
+import org.apache.seata.serializer.seata.SeataSerializer;
+
+/// One connection to a coordinator, which sends single messages and serves the second phase.
+final class SeataWireClient implements AutoCloseable {
+    private static final int HEAD_BYTES = 16;
+
+    private final Socket socket;
+    private final BlockingQueue<Object> responses = new LinkedBlockingQueue<>();
+    private final Function<AbstractBranchEndRequest, BranchStatus> participant;
+    private int lastId;
+
+    SeataWireClient(int port, Function<AbstractBranchEndRequest, BranchStatus> participant) throws IOException {
+        this.socket = new Socket("127.0.0.1", port);
+        this.participant = participant;
+        Thread.startVirtualThread(this::receive);
+    }
+
+    Object call(AbstractMessage request) {
+        try {
+            send(new Frame(Frame.Type.REQUEST, ++lastId, request));
+            Object response = responses.poll(1, TimeUnit.MINUTES);
+            assertThat(response).as("the response to %s", request).isInstanceOf(AbstractMessage.class);
+            return response;
+        } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private synchronized void send(Frame frame) throws IOException {
+        socket.getOutputStream().write(ByteBufUtil.getBytes(frame.encode()));
+    }
+
+    private void receive() {
+        try (var in = new DataInputStream(socket.getInputStream())) {
+            while (true) {
+                var head = ByteBuffer.wrap(in.readNBytes(HEAD_BYTES));
+                Object message = new SeataSerializer((byte) 1).deserialize(in.readNBytes(head.getInt(3) - HEAD_BYTES));
+                if (message instanceof AbstractBranchEndRequest request) {
+                    var response = request instanceof BranchCommitRequest
+                            ? new BranchCommitResponse()
+                            : new BranchRollbackResponse();
+                    response.setResultCode(ResultCode.Success);
+                    response.setXid(request.getXid());
+                    response.setBranchId(request.getBranchId());
+                    response.setBranchStatus(participant.apply(request));
+                    send(new Frame(Frame.Type.RESPONSE, head.getInt(12), response));
+                } else if (message instanceof AbstractResultMessage) {
+                    responses.add(message);
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            responses.add(e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}
