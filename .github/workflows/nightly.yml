@@ -50,6 +50,41 @@ jobs:
             target/suite/maven.log
           retention-days: 14
 
+  # The servers of Nacos and Apollo are in no package registry, so the job above skips these comparisons.
+  configuration-servers:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: |
+            17
+            25
+          cache: maven
+      - name: Download the releases
+        working-directory: ${{ runner.temp }}
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          gh release download 3.0.3 --repo alibaba/nacos --pattern nacos-server-3.0.3.zip
+          gh release download v2.4.0 --repo apolloconfig/apollo --pattern 'apollo-*-github.zip'
+          gh release download v2.4.0 --repo apolloconfig/apollo --archive zip
+          unzip -qo '*.zip'
+          cat >> "$GITHUB_ENV" <<END
+          PEER_JAVA_HOME=$JAVA_HOME_17_X64
+          NACOS_HOME=$PWD/nacos
+          APOLLO_JAR=$PWD/apollo-configservice-2.4.0.jar
+          APOLLO_ADMIN_JAR=$PWD/apollo-adminservice-2.4.0.jar
+          APOLLO_PORTAL_JAR=$PWD/apollo-portal-2.4.0.jar
+          APOLLO_H2_SCHEMAS=$PWD/apollo-2.4.0/scripts/sql/profiles/h2-default
+          END
+      - run: ./althing test --only NacosDifferentialTest
+      - run: ./althing test --only ApolloDifferentialTest
+
   # A push analyses only the files that have changed. A change can also cause a finding in a file that uses it.
   analysis:
     runs-on: ubuntu-24.04

@@ -7,6 +7,7 @@ import io.althing.feature.registry.service.datacenter.DatacenterFollowers;
 import io.althing.feature.registry.service.datacenter.DatacenterRemoval;
 import io.althing.feature.registry.service.datacenter.RemoteClusters;
 import io.althing.feature.registry.service.healthcheck.CheckMetrics;
+import io.althing.feature.registry.service.healthcheck.CheckNetworks;
 import io.althing.feature.registry.service.healthcheck.CheckProbes;
 import io.althing.feature.registry.service.healthcheck.CheckRunnerLease;
 import io.althing.feature.registry.service.healthcheck.MemberChecks;
@@ -125,6 +126,7 @@ public final class RegistryFeature implements Feature {
         var runner =
                 new CheckRunner(settings.get(HEALTH_CHECK_NETWORKS), MemberChecks.RUNS_MAX, context.outboundThreads());
         context.provide(CheckProbes.class, runner::run);
+        context.provide(CheckNetworks.class, new CheckNetworks(settings.get(HEALTH_CHECK_NETWORKS)));
         var checks = new CheckMetrics();
         context.provide(CheckMetrics.class, checks);
         // Create the NodeRegistration now, because its controller looks it up before any protocol has started.

@@ -203,7 +203,7 @@ class ApolloClientTest {
         assertThat(scripts()
                         .getNamespace("orders", ENVIRONMENT, CLUSTER, "limits.yml")
                         .getFormat())
-                .isEqualTo("yaml");
+                .isEqualTo("yml");
         release("orders", "prices.json", "content", "{\"tea\": 3}");
         assertThat(ConfigService.getConfigFile("prices", ConfigFileFormat.JSON).getContent())
                 .isEqualTo("{\"tea\": 3}");

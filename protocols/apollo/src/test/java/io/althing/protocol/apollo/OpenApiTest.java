@@ -301,4 +301,25 @@ class OpenApiTest {
         ok("POST", clusters, "{\"name\":\"east\"}");
         ok("GET", clusters + "/east", "");
     }
+
+    @Test
+    void theClusterOfTheDataCentreIsPreferredToTheDefaultCluster() throws Exception {
+        apollo.publish(Map.of(ApolloFixture.ORDERS, "a=main", ApolloFixture.ORDERS.inCluster("east"), "a=east"));
+        assertThat(read("?dataCenter=east")).contains("east");
+        assertThat(read("?dataCenter=west")).contains("main");
+    }
+
+    @Test
+    void aRollbackOfReleaseZeroNamesNoUnreleasedNamespace() throws Exception {
+        ok("POST", NAMESPACE + "/items", item("a", "1"));
+        assertThat(call("PUT", ENVIRONMENT + "/releases/0/rollback", "").body())
+                .contains("400")
+                .doesNotContain("orders");
+    }
+
+    @Test
+    void aNamespaceKeepsTheFormatYml() throws Exception {
+        ok("POST", NAMESPACE + ".yml/items", item("content", "a: 1"));
+        assertThat(call("GET", NAMESPACE + ".yml", "").body()).contains("\"format\":\"yml\"");
+    }
 }

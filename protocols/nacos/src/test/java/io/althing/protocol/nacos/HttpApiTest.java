@@ -132,4 +132,21 @@ class HttpApiTest {
                 .startsWith("200 ")
                 .contains("\"name\":\"DEFAULT_GROUP@@web\"");
     }
+
+    @Test
+    void aFileForATagNamesItsTagAndIsNoBeta() {
+        try (var server = new HttpFixture()) {
+            String file = "?dataId=tagged&group=g&tag=blue";
+            server.send("POST", "/v1/cs/configs" + file, "content=x");
+            assertThat(server.send("GET", "/v3/client/cs/config" + file, ""))
+                    .contains("\"tag\":\"blue\"", "\"beta\":false");
+            for (String path : List.of("/v1/cs/configs", "/v2/cs/config")) {
+                assertThat(server.exchange("GET", path + file, "text/plain", new byte[0])
+                                .join()
+                                .headers()
+                                .map())
+                        .containsKeys("tag", "last-modified", "content-md5", "config-type");
+            }
+        }
+    }
 }

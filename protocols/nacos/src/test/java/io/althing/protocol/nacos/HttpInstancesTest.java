@@ -110,4 +110,27 @@ class HttpInstancesTest {
             assertThat(send("GET", instance)).contains("\"healthy\":" + isHealthy, "\"enabled\":true");
         }
     }
+
+    @Test
+    void aHeartbeatWithoutADescriptionKeepsTheRegisteredInterval() {
+        String instance = "?serviceName=quick&ip=10.0.0.1&port=80";
+        send("POST", "/v1/ns/instance" + instance + "&metadata=preserved.heart.beat.interval%3D2000");
+        assertThat(send("PUT", "/v1/ns/instance/beat" + instance)).contains("\"clientBeatInterval\":2000");
+    }
+
+    @Test
+    void aServiceIsDescribedWithTheDefaultsOfNacos() {
+        send("POST", "/v1/ns/instance?serviceName=described&ip=10.0.0.1&port=80&ephemeral=false");
+        assertThat(send("GET", "/v1/ns/service?serviceName=described"))
+                .contains("\"protectThreshold\":0.0", "\"type\":\"none\"", "\"healthChecker\":{\"type\":\"TCP\"}");
+    }
+
+    @Test
+    void theMembersAreListedAsNodes() {
+        String nodes = "/v2/core/cluster/node/list";
+        assertThat(send("GET", nodes + "?state=up")).contains("\"address\":\"client:", "\"state\":\"UP\"");
+        assertThat(send("GET", nodes + "?state=DOWN")).contains("\"data\":[]");
+        assertThat(send("GET", nodes + "?address=other")).contains("\"data\":[]");
+        assertThat(send("GET", nodes + "?state=odd")).startsWith("400 ");
+    }
 }

@@ -46,6 +46,36 @@ public final class ApolloServer {
                 .awaitServing();
     }
 
+    /// Starts the config service, the admin service and the portal, in this order, on empty H2
+    /// databases. The portal has the environment `DEV`, and needs no login.
+    public static PeerServers withPortal(Path folder) throws IOException {
+        Path portal = PeerJvm.release("APOLLO_PORTAL_JAR", "the jar in a release of apollo-portal");
+        Path schemas = PeerJvm.release("APOLLO_H2_SCHEMAS", "Apollo's folder scripts/sql/profiles/h2-default");
+        List<Path> jars = List.of(configJar(), adminJar(), portal);
+        List<Integer> ports = FreePorts.take(3);
+        var servers = new PeerServers(folder);
+        for (int i = 0; i < jars.size(); i++) {
+            String database = i == 2 ? "apolloportaldb" : "apolloconfigdb";
+            List<String> options = List.of(
+                    "-Dh2.bindAddress=127.0.0.1",
+                    "-Dspring.datasource.url=jdbc:h2:" + folder.resolve(database) + ";AUTO_SERVER=TRUE;MODE=MySQL"
+                            + ";IGNORECASE=TRUE;BUILTIN_ALIAS_OVERRIDE=TRUE;DATABASE_TO_UPPER=FALSE",
+                    "-Dspring.jpa.hibernate.ddl-auto=none",
+                    // The admin service uses the tables that the config service has created.
+                    "-Dspring.sql.init.mode=" + (i == 1 ? "never" : "always"),
+                    "-Dspring.sql.init.schema-locations=file:" + schemas.resolve(database + ".sql"),
+                    "-Dspring.session.store-type=none",
+                    "-Dapollo.message-scan.interval=100",
+                    "-Dapi.readTimeout=60000",
+                    "-Ddev_meta=http://127.0.0.1:" + ports.get(0),
+                    "-Dapollo.config-service.url=http://127.0.0.1:" + ports.get(0),
+                    "-Dapollo.admin-service.url=http://127.0.0.1:" + ports.get(1));
+            servers.add(ports.get(i), program(folder, jars.get(i), ports.get(i), options))
+                    .awaitServing(i);
+        }
+        return servers;
+    }
+
     /// Returns the command of one service, without starting it.
     ///
     /// @param jvmOptions must name the database, and override the defaults

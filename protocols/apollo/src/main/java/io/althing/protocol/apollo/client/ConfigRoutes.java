@@ -4,6 +4,7 @@ import com.ctrip.framework.apollo.core.dto.ApolloConfig;
 import com.ctrip.framework.apollo.core.dto.ApolloNotificationMessages;
 import io.althing.feature.config.service.ConfigAccess;
 import io.althing.feature.config.service.SentReleases;
+import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.ConfigReader;
 import io.althing.feature.config.state.EffectiveConfig;
 import io.althing.feature.config.state.PropertiesText;
@@ -55,17 +56,26 @@ public final class ConfigRoutes {
 
         NamespaceId id = namespaces.id(request.environment(), application, request.part(1), request.part(2));
         var client = client(request);
-        return access.read(caller, reader -> target(reader, id, client), knownRevision(request), (target, config) -> {
-            sentReleases.add(target.client(), config);
-            return response.apply(config);
-        });
+        return access.read(
+                caller,
+                reader -> target(access, caller, reader, id, client),
+                knownRevision(request),
+                (target, config) -> {
+                    sentReleases.add(target.client(), config);
+                    return response.apply(config);
+                });
     }
 
     /// Returns the namespace and the client with their names spelled as they are stored. Apollo
-    /// treats the client's data centre as the name of a cluster.
-    static ConfigAccess.Target target(ConfigReader reader, NamespaceId id, ConfigClient client) {
+    /// treats the client's data centre as the name of a cluster, which it prefers to `default`.
+    static ConfigAccess.Target target(
+            ConfigAccess access, Caller caller, ConfigReader reader, NamespaceId id, ConfigClient client) {
         var stored = Namespaces.stored(reader, id, client.zone());
         String zone = Namespaces.cluster(reader, stored, client.zone());
+        if (stored.cluster().equals(NamespaceId.DEFAULT) && NamespaceId.isName(zone)) {
+            var inZone = Namespaces.stored(reader, id.inCluster(zone), "");
+            stored = access.mayRead(caller, ConfigPermission.RELEASES, inZone) ? inZone : stored;
+        }
         return new ConfigAccess.Target(stored, new ConfigClient(client.id(), client.ip(), zone, client.labels()));
     }
 

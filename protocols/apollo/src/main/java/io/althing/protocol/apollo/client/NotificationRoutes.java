@@ -89,8 +89,7 @@ public final class NotificationRoutes {
     /// @param name the namespace's name as the client spells it
     /// @param known the revision of the client's last notification, or -1 if it has had none
     private record Interest(String name, NamespaceId id, ConfigClient client, long known) {
-        Interest stored(ConfigReader reader) {
-            var target = ConfigRoutes.target(reader, id, client);
+        Interest at(ConfigAccess.Target target) {
             return new Interest(name, target.namespace(), target.client(), known);
         }
 
@@ -146,7 +145,7 @@ public final class NotificationRoutes {
         /// skipped. The request only fails if the client may read none of them.
         private State read(ConfigReader reader) {
             var readable = interests.stream()
-                    .map(each -> each.stored(reader))
+                    .map(each -> each.at(ConfigRoutes.target(access, caller, reader, each.id(), each.client())))
                     .filter(each -> access.mayRead(caller, ConfigPermission.RELEASES, each.id()))
                     .toList();
             if (readable.isEmpty()) {

@@ -22,15 +22,15 @@ record NamespaceJson(
                 id.cluster(),
                 id.name(),
                 settings.description(),
-                format(file.format()),
+                format(id, file.format()),
                 settings.isPublic(),
                 ItemRoutes.Item.all(file));
     }
 
-    private static String format(FileFormat format) {
+    private static String format(NamespaceId id, FileFormat format) {
         var name = switch (format) {
             case PROPERTIES -> ConfigFileFormat.Properties;
-            case YAML -> ConfigFileFormat.YAML;
+            case YAML -> id.name().endsWith(".yml") ? ConfigFileFormat.YML : ConfigFileFormat.YAML;
             case JSON -> ConfigFileFormat.JSON;
             case XML -> ConfigFileFormat.XML;
             case TOML, HTML, TEXT -> ConfigFileFormat.TXT;

@@ -67,7 +67,7 @@ final class ReleaseRoutes {
         String environment = api.namespaces().environmentOf(request.part(0));
         long release = revision(request.part(1));
         String target = request.parameter("toReleaseId");
-        long earlier = target.isEmpty() || target.equals("-1") ? 0 : revision(target);
+        long earlier = target.matches("|-1|0") ? 0 : revision(target);
         return api.access()
                 .list(
                         caller,
@@ -88,8 +88,9 @@ final class ReleaseRoutes {
     }
 
     private static long revision(String id) {
-        if (!id.matches("\\d{1,18}")) {
-            throw ApolloRequest.invalid("the id of a release is a number, not \"" + id + "\"");
+        // The id 0 would select all namespaces that have no release.
+        if (!id.matches("\\d{1,18}") || Long.parseLong(id) == 0) {
+            throw ApolloRequest.invalid("the id of a release is a positive number, not \"" + id + "\"");
         }
         return Long.parseLong(id);
     }

@@ -1,5 +1,7 @@
 package io.althing.protocol.nacos.config;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.alibaba.nacos.api.config.remote.request.ConfigBatchListenRequest;
 import com.alibaba.nacos.api.config.remote.request.ConfigPublishRequest;
 import com.alibaba.nacos.api.config.remote.request.ConfigQueryRequest;
@@ -14,6 +16,7 @@ import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.nacos.connection.Connection;
 import io.althing.protocol.nacos.connection.RequestHandler;
 import io.althing.protocol.nacos.connection.RequestHandler.Call;
+import java.net.URLEncoder;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -90,19 +93,20 @@ public final class ConfigRequests {
         var namespace = configs.namespace(request.getTenant(), request.getGroup(), request.getDataId());
         configs.countRead();
         return configs.find(call.caller(), namespace, client(call, request.getTag()), text(request.getTag()))
-                .thenApply(found -> found.map(ConfigRequests::response)
+                .thenApply(found -> found.map(file -> response(file, text(request.getTag())))
                         .orElseGet(() -> ConfigQueryResponse.buildFailResponse(
                                 ConfigQueryResponse.CONFIG_NOT_FOUND, "config data not exist")));
     }
 
-    /// Converts a file into the response to a query.
-    public static ConfigQueryResponse response(NacosConfigFile file) {
+    /// Converts a file into the response to a query for a tag, which can be empty.
+    public static ConfigQueryResponse response(NacosConfigFile file, String tag) {
         var response = ConfigQueryResponse.buildSuccessResponse(file.text());
         response.setMd5(file.md5());
         response.setContentType(file.type());
         response.setEncryptedDataKey(file.dataKey());
         response.setLastModified(file.lastModified());
-        response.setBeta(file.isBeta());
+        response.setBeta(file.isBeta() && tag.isBlank());
+        response.setTag(tag.isBlank() ? null : URLEncoder.encode(tag, UTF_8));
         return response;
     }
 

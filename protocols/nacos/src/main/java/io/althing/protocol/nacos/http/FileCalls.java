@@ -13,9 +13,12 @@ import io.althing.protocol.nacos.connection.Subscriptions;
 import io.althing.protocol.nacos.wire.NacosError;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
+import io.netty.handler.codec.DateFormatter;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -100,11 +103,16 @@ record FileCalls(NacosConfigs configs, ConfigPolls polls, SearchCalls lists, Arc
     }
 
     private static NacosHttpResponse response(NacosHttpRequest call, NacosConfigFile file) {
-        if (call.version() > 1) {
-            return NacosHttpResponse.result(call.version() == 2 ? file.text() : ConfigRequests.response(file));
+        var fields = ConfigRequests.response(file, call.parameter("tag"));
+        if (call.version() == 3) {
+            return NacosHttpResponse.result(fields);
         }
-        var text = NacosHttpResponse.text(200, file.text());
+        var text = call.done(file.text());
         var headers = new TreeMap<>(Map.of("Content-MD5", file.md5(), "Config-Type", file.type()));
+        headers.put("Last-Modified", DateFormatter.format(Date.from(Instant.ofEpochMilli(file.lastModified()))));
+        if (fields.getTag() != null) {
+            headers.put("tag", fields.getTag());
+        }
         if (!file.dataKey().isEmpty()) {
             headers.put("Encrypted-Data-Key", file.dataKey());
         }

@@ -15,6 +15,7 @@ import io.althing.store.auth.Caller;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -98,7 +99,7 @@ record InstanceCalls(Naming naming) {
         Instance instance = address(call);
         if (call.isSet("heartBeat")) {
             return naming.renew(caller, call.service(), instance)
-                    .thenApply(isKnown -> isKnown
+                    .thenApply(known -> known.isPresent()
                             ? call.done("ok")
                             : NacosHttpResponse.json(new Result<>(
                                     ErrorCode.INSTANCE_NOT_FOUND.getCode(), "register the instance again", "")));
@@ -142,14 +143,14 @@ record InstanceCalls(Naming naming) {
         String described = call.parameter("beat");
         Instance instance = described.isEmpty() ? address(call) : instance(Messages.read(described, Beat.class));
         return naming.renew(caller, call.service(), instance)
-                .thenCompose(isKnown -> isKnown || described.isEmpty()
-                        ? CompletableFuture.completedFuture(isKnown)
-                        : naming.register(caller, call.service(), instance).thenApply(_ -> true))
-                .thenApply(isKnown -> NacosHttpResponse.json(Map.of(
+                .thenCompose(known -> known.isPresent() || described.isEmpty()
+                        ? CompletableFuture.completedFuture(known)
+                        : naming.register(caller, call.service(), instance).thenApply(_ -> Optional.of(instance)))
+                .thenApply(known -> NacosHttpResponse.json(Map.of(
                         "code",
-                        isKnown ? NamingResponseCode.OK : NamingResponseCode.RESOURCE_NOT_FOUND,
+                        known.isPresent() ? NamingResponseCode.OK : NamingResponseCode.RESOURCE_NOT_FOUND,
                         "clientBeatInterval",
-                        instance.getInstanceHeartBeatInterval(),
+                        (described.isEmpty() ? known.orElse(instance) : instance).getInstanceHeartBeatInterval(),
                         "lightBeatEnabled",
                         false)));
     }

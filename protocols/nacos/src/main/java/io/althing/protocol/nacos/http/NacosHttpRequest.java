@@ -87,7 +87,7 @@ record NacosHttpRequest(
         return version() == 1 ? NacosHttpResponse.json(data) : NacosHttpResponse.result(data);
     }
 
-    /// Returns a response with a single word such as `ok`. It is plain text in version 1, and
+    /// Returns a response with a single value such as `ok`. It is plain text in version 1, and
     /// wrapped in JSON in later versions.
     NacosHttpResponse done(Object word) {
         return version() == 1 ? NacosHttpResponse.text(200, word.toString()) : NacosHttpResponse.result(word);

@@ -113,13 +113,22 @@ record ServiceCalls(Naming naming) {
             }
             Map<String, Object> clusters = new TreeMap<>();
             String clusterName = call.version() == 1 ? "name" : "clusterName";
-            all.forEach(each -> clusters.put(each.getClusterName(), Map.of(clusterName, each.getClusterName())));
+            all.forEach(each -> clusters.put(
+                    each.getClusterName(),
+                    Map.of(
+                            clusterName,
+                            each.getClusterName(),
+                            "metadata",
+                            Map.of(),
+                            "healthChecker",
+                            Map.of("type", "TCP"))));
             Map<String, Object> fields = new TreeMap<>();
             fields.put(call.version() == 2 ? "namespace" : "namespaceId", service.namespace());
             fields.put("groupName", service.group());
             fields.put(call.version() == 1 ? "name" : "serviceName", service.name());
             fields.put("ephemeral", all.stream().allMatch(Instance::isEphemeral));
-            fields.put("protectThreshold", 0);
+            fields.put("protectThreshold", 0.0);
+            fields.put("selector", Map.of("type", "none", "contextType", "NONE"));
             fields.put("metadata", Map.of());
             fields.put(
                     call.version() == 1 ? "clusters" : "clusterMap",

@@ -3,12 +3,19 @@ package io.althing.protocol.nacos.naming;
 import com.alibaba.nacos.api.common.Constants;
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import io.althing.feature.registry.service.SharedNodes;
+import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.model.Adjustment;
+import io.althing.feature.registry.state.model.Check;
+import io.althing.feature.registry.state.model.CheckDefinition;
+import io.althing.feature.registry.state.model.CheckId;
+import io.althing.feature.registry.state.model.CheckKind;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.ServiceInstance;
+import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +50,9 @@ final class Instances {
     /// The prefix that escapes metadata names which would otherwise be mistaken for one of the
     /// reserved labels.
     private static final String ESCAPE = "nacos.metadata.";
+
+    /// The interval and the timeout of the probes of a persistent instance.
+    private static final Duration PROBE_TIME = Duration.ofSeconds(3);
 
     private static final int WEIGHT_MAX = 0xFFFF;
     private static final Pattern CLUSTER_NAME = Pattern.compile("[0-9A-Za-z_-]{1,64}");
@@ -81,6 +91,22 @@ final class Instances {
             throw new IllegalArgumentException("the name of a cluster has up to 64 letters, digits, - and _");
         }
         return cluster;
+    }
+
+    /// Returns the operation that registers an instance. The lease of a persistent instance is 0.
+    static RegistryOperation put(ServiceId service, Instance instance, long lease) {
+        return new RegistryOperation.PutInstance(
+                registered(service, instance), state(instance), lease, RegistryOperation.ANY);
+    }
+
+    /// Returns the TCP check of a persistent instance. As in Nacos, the third failure counts.
+    static Check portCheck(ServiceId service, Instance instance) {
+        InstanceId id = id(service, instance);
+        String target = NetUtil.toSocketAddressString(instance.getIp(), instance.getPort());
+        var definition = new CheckDefinition(
+                CheckKind.TCP, target, new TreeMap<>(), PROBE_TIME, PROBE_TIME, 1, 3, 3, Duration.ZERO, "");
+        Health health = instance.isHealthy() ? Health.PASSING : Health.CRITICAL;
+        return new Check(new CheckId(id.node(), id.name()), "TCP " + target, id.name(), health, "", "", definition);
     }
 
     static io.althing.feature.registry.state.model.Instance registered(ServiceId service, Instance instance) {

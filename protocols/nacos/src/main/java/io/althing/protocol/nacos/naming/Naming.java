@@ -137,28 +137,33 @@ public final class Naming {
     }
 
     public CompletableFuture<Void> register(Caller caller, ServiceId service, Instance instance) {
+        if (!instance.isEphemeral()) {
+            return writes.registerPersistent(caller, service, instance);
+        }
         var registered = Instances.registered(service, instance);
         // Check the permission first, so that no lease is granted to a client whose registration will be refused.
         registry.require(caller, toWrite(service));
         long ttlSeconds = Math.clamp(Math.ceilDiv(instance.getInstanceHeartBeatTimeOut(), 1000L), 1, TTL_SECONDS_MAX);
-        var lease = instance.isEphemeral() ? writes.grant(caller, ttlSeconds) : CompletableFuture.completedFuture(0L);
-        return lease.thenCompose(id -> writes.write(
-                caller,
-                Instances.node(service),
-                List.of(new RegistryOperation.PutInstance(
-                        registered, Instances.state(instance), id, RegistryOperation.ANY))));
+        return writes.grant(caller, ttlSeconds)
+                .thenCompose(id -> writes.write(
+                        caller,
+                        Instances.node(service),
+                        List.of(new RegistryOperation.PutInstance(
+                                registered, Instances.state(instance), id, RegistryOperation.ANY))));
     }
 
     /// Handles a heartbeat by renewing the lease of the instance.
     ///
-    /// @return whether the instance is still registered
-    public CompletableFuture<Boolean> renew(Caller caller, ServiceId service, Instance address) {
+    /// @return the instance, or empty if it is no longer registered
+    public CompletableFuture<Optional<Instance>> renew(Caller caller, ServiceId service, Instance address) {
         InstanceId id = Instances.id(service, address);
         return registry.read(caller, toWrite(service), keys -> Optional.ofNullable(new RegistryView(keys).instance(id)))
                 .thenCompose(found -> found.map(Registered::value)
                         .filter(each -> each.definition().service().equals(service.registryName()))
-                        .map(this::renew)
-                        .orElseGet(() -> CompletableFuture.completedFuture(false)));
+                        .map(each -> renew(each)
+                                .thenApply(isAlive -> Optional.of(Instances.found(service, each))
+                                        .filter(_ -> isAlive)))
+                        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
     }
 
     private CompletableFuture<Boolean> renew(ServiceInstance instance) {
@@ -229,7 +234,7 @@ public final class Naming {
                 .thenCompose(each -> writes.write(caller, Instances.node(service), each));
     }
 
-    private static ReadPermission toWrite(ServiceId service) {
+    static ReadPermission toWrite(ServiceId service) {
         return ReadPermission.toWrite(RegistryView.serviceName(service.registryName()));
     }
 

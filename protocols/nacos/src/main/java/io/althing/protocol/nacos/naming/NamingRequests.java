@@ -135,11 +135,10 @@ public final class NamingRequests implements AutoCloseable {
 
     private CompletableFuture<Void> changePersistent(
             Caller caller, ServiceId service, Instance instance, boolean isRegistration) {
-        RegistryOperation operation = isRegistration
-                ? new RegistryOperation.PutInstance(
-                        Instances.registered(service, instance), Instances.state(instance), 0, RegistryOperation.ANY)
-                : new RegistryOperation.DeleteInstance(Instances.id(service, instance), RegistryOperation.ANY);
-        return writes.write(caller, Instances.node(service), List.of(operation));
+        var removal = new RegistryOperation.DeleteInstance(Instances.id(service, instance), RegistryOperation.ANY);
+        return isRegistration
+                ? writes.registerPersistent(caller, service, instance)
+                : writes.write(caller, Instances.node(service), List.of(removal));
     }
 
     private CompletableFuture<QueryServiceResponse> query(Call<ServiceQueryRequest> call) {

@@ -181,8 +181,7 @@ final class Registrations implements AutoCloseable {
         List<RegistryOperation> operations = new ArrayList<>();
         for (Instance instance : instances) {
             ids.add(Instances.id(service, instance));
-            operations.add(new RegistryOperation.PutInstance(
-                    Instances.registered(service, instance), Instances.state(instance), lease, RegistryOperation.ANY));
+            operations.add(Instances.put(service, instance, lease));
         }
         long change = registrant.begin(service, ids, lease, operations);
         return writes.write(caller, Instances.node(service), operations)

@@ -1,13 +1,18 @@
 package io.althing.protocol.nacos.naming;
 
+import com.alibaba.nacos.api.naming.pojo.Instance;
 import io.althing.feature.registry.service.SharedNodes;
+import io.althing.feature.registry.service.healthcheck.CheckNetworks;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryResponse;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.model.Check;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.TargetNetworks;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
@@ -28,10 +33,33 @@ final class RegistryWrites {
 
     private final Member member;
     private final StateAccess<RegistryRequest> registry;
+    private final CheckNetworks networks;
 
     RegistryWrites(ProtocolContext context) {
         this.member = context.member();
         this.registry = context.access(RegistryModule.MACHINE);
+        this.networks = context.find(CheckNetworks.class).orElse(new CheckNetworks(TargetNetworks.NONE));
+    }
+
+    /// Registers a persistent instance, with a check of its port if members may connect to it.
+    CompletableFuture<Void> registerPersistent(Caller caller, ServiceId service, Instance instance) {
+        Check check = Instances.portCheck(service, instance);
+        if (networks.allows(instance.getIp())) {
+            // The check starts with the registered health, so that a probe can correct it both ways.
+            instance.setHealthy(true);
+            return write(
+                    caller,
+                    Instances.node(service),
+                    List.of(
+                            Instances.put(service, instance, 0),
+                            new RegistryOperation.PutCheck(check, RegistryOperation.ANY)));
+        }
+        // A check from a time when the address was allowed would now always fail.
+        RegistryOperation put = Instances.put(service, instance, 0);
+        var withoutCheck = List.of(put, new RegistryOperation.DeleteCheck(check.id(), RegistryOperation.ANY));
+        return registry.read(caller, Naming.toWrite(service), keys -> new RegistryView(keys).check(check.id()) != null)
+                .thenCompose(
+                        hasCheck -> write(caller, Instances.node(service), hasCheck ? withoutCheck : List.of(put)));
     }
 
     /// Grants a lease for instances, and returns its id.
