@@ -18,6 +18,8 @@ final class CtlTraining {
             List.of("get", "training"),
             List.of("get", "--prefix", "train/1/", "-o", "json"),
             List.of("lock", "training", "--", "true"),
+            List.of("lock", "show", "training", "-o", "json"),
+            List.of("member", "list"),
             List.of("del", "training"),
             // With a long timeout, ctl uses gRPC's own transport, as it does for TLS and streams. This records
             // those classes.

@@ -41,8 +41,10 @@ import io.althing.client.messaging.Topic;
 import io.althing.client.messaging.Topics;
 import io.althing.client.migration.Migrations;
 import io.althing.client.reconcile.Informer;
+import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.ClientSettings;
 import io.althing.client.rpc.MemberHealth;
+import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import io.althing.client.stack.RemoteStack;
 import io.althing.client.stack.StackAdmin;
@@ -51,6 +53,7 @@ import io.althing.client.tasks.TaskAdmin;
 import io.althing.client.transaction.TransactionAdmin;
 import io.althing.client.transaction.Transactions;
 import io.althing.client.watch.Watches;
+import io.grpc.MethodDescriptor;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -337,6 +340,17 @@ public final class Althing implements AutoCloseable {
     /// Returns the calls for live migrations from other systems.
     public Migrations migrations() {
         return new Migrations(rpc);
+    }
+
+    /// Makes a unary call of the native API for which the SDK has no method of its own. The call is
+    /// treated as a write: it is not repeated if it may have had an effect.
+    ///
+    /// @param method a generated method, such as `ServicesGrpc.getAdjustMethod()`
+    public <Q, A> Answer<A> call(MethodDescriptor<Q, A> method, Q request) {
+        if (method.getType() != MethodDescriptor.MethodType.UNARY) {
+            throw new IllegalArgumentException(method.getFullMethodName() + " is a stream: use a gRPC client for it");
+        }
+        return rpc.call(method, request, RetryMode.WRITE, response -> response);
     }
 
     /// Returns the API for the status, alarms, snapshots and defragmentation of members.

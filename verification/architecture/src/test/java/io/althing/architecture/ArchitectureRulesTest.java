@@ -315,6 +315,8 @@ class ArchitectureRulesTest {
                 "com.google.gson..",
                 "com.fasterxml.jackson..",
                 "com.github.difflib..",
+                // The command `api` passes generated methods to the SDK.
+                "io.grpc",
                 "org.snakeyaml.engine..",
                 "org.apache.zookeeper..",
                 // Signs requests to a broker of RocketMQ.

@@ -42,7 +42,8 @@ public final class MaintenanceCommands {
                 Subcommand.of(
                         "skip-command",
                         () -> new SkipCommand(),
-                        "Make all members skip a command of the log that kills or hangs them."));
+                        "Make all members skip a command of the log that kills or hangs them."),
+                Subcommand.of("api", () -> new ApiCommand(), "Make any call of the native API, with JSON."));
     }
 
     private static final class SkipCommand extends ClusterCommand {

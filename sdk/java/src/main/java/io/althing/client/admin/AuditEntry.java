@@ -1,6 +1,5 @@
 package io.althing.client.admin;
 
-import io.althing.api.v1.AuditRecord;
 import java.time.Instant;
 
 /// An entry of the audit log, which records one administrative change.
@@ -22,18 +21,4 @@ public record AuditEntry(
         String action,
         String subject,
         String detail,
-        String team) {
-
-    static AuditEntry of(AuditRecord wire) {
-        return new AuditEntry(
-                wire.getPlace(),
-                Instant.ofEpochMilli(wire.getAtMillis()),
-                wire.getUser(),
-                wire.getAddress(),
-                wire.getMember(),
-                wire.getAction(),
-                wire.getSubject(),
-                wire.getDetail(),
-                wire.getTeam());
-    }
-}
+        String team) {}

@@ -1,7 +1,10 @@
 package io.althing.client.admin;
 
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.AuditGrpc;
+import io.althing.api.v1.AuditRecord;
 import io.althing.api.v1.ListAuditRequest;
+import io.althing.api.v1.ListAuditResponse;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
@@ -11,6 +14,10 @@ import java.util.List;
 /// not in it. With authentication enabled, reading it needs the role `root` or read permission for
 /// the prefix `althing/audit/`. See docs/operate/access.md.
 public final class AuditLog {
+    private static final Mapping<ListAuditResponse, Page> PAGE = Mapping.of(ListAuditResponse.class, Page.class)
+            .copy("entries", "records")
+            .using(Mapping.of(AuditRecord.class, AuditEntry.class).copy("at", "atMillis"));
+
     private final Rpc rpc;
 
     public AuditLog(Rpc rpc) {
@@ -43,11 +50,6 @@ public final class AuditLog {
                 .setLimit(limit)
                 .setBefore(place)
                 .build();
-        return rpc.call(
-                AuditGrpc.getListMethod(),
-                request,
-                RetryMode.READ,
-                answer -> new Page(
-                        answer.getRecordsList().stream().map(AuditEntry::of).toList(), answer.getMore()));
+        return rpc.call(AuditGrpc.getListMethod(), request, RetryMode.READ, PAGE);
     }
 }

@@ -26,20 +26,4 @@ public record ConsulKey(
     /// The Consul session that holds a lock. `name` and `node` are empty unless the user may read
     /// `session/NODE`.
     public record Holder(String id, String name, String node) {}
-
-    static ConsulKey of(io.althing.api.v1.ConsulKey wire) {
-        var session = wire.getSession();
-        return new ConsulKey(
-                wire.getKey(),
-                Bytes.of(wire.getValue()),
-                wire.getSizeBytes(),
-                wire.getFlags(),
-                wire.getLockIndex(),
-                wire.hasSession()
-                        ? Optional.of(new Holder(session.getId(), session.getName(), session.getNode()))
-                        : Optional.empty(),
-                wire.getCreateIndex(),
-                wire.getModifyIndex(),
-                wire.getFolder());
-    }
 }

@@ -1,5 +1,7 @@
 package io.althing.client.admin;
 
+import com.google.protobuf.ByteString;
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.ConsulChangeResponse;
 import io.althing.api.v1.ConsulKeysGrpc;
 import io.althing.api.v1.DeleteConsulKeyRequest;
@@ -8,6 +10,7 @@ import io.althing.api.v1.ListConsulKeysRequest;
 import io.althing.api.v1.PutConsulKeyRequest;
 import io.althing.client.kv.Bytes;
 import io.althing.client.rpc.Answer;
+import io.althing.client.rpc.Pages;
 import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.stream.Stream;
@@ -19,6 +22,9 @@ public final class ConsulKeys {
     public static final long ANY_INDEX = -1;
 
     private static final int PAGE = 1000;
+    private static final Mapping<io.althing.api.v1.ConsulKey, ConsulKey> KEY = Mapping.of(
+                    io.althing.api.v1.ConsulKey.class, ConsulKey.class)
+            .using(Mapping.of(ByteString.class, Bytes.class, Bytes::of));
 
     private final Rpc rpc;
 
@@ -33,7 +39,7 @@ public final class ConsulKeys {
                 ConsulKeysGrpc.getGetMethod(),
                 GetConsulKeyRequest.newBuilder().setKey(key).build(),
                 RetryMode.READ,
-                ConsulKey::of);
+                KEY);
     }
 
     /// Lists the keys with this prefix that the user may read, in order and without their values.
@@ -47,12 +53,12 @@ public final class ConsulKeys {
                 .setPrefix(prefix)
                 .setSeparator(separator)
                 .setLimit(PAGE);
-        return CoordinationAdmin.pages(page -> rpc.call(
+        return Pages.read(
+                rpc,
                 ConsulKeysGrpc.getListMethod(),
-                request.clone().setPage(page).build(),
-                RetryMode.READ,
-                answer -> new CoordinationAdmin.Page<>(
-                        answer.getKeysList().stream().map(ConsulKey::of).toList(), answer.getNextPage())));
+                page -> request.setPage(page).build(),
+                page -> KEY.applyAll(page.getKeysList()),
+                page -> page.getNextPage());
     }
 
     /// Writes the value and the flags of a key, and returns its [ConsulKey#modifyIndex()]. Fails with

@@ -1,21 +1,27 @@
 package io.althing.client.admin;
 
+import com.google.protobuf.ByteString;
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.Claimant;
 import io.althing.api.v1.CloseSessionRequest;
 import io.althing.api.v1.ForceReleaseRequest;
+import io.althing.api.v1.Holder;
 import io.althing.api.v1.ListRedisLocksRequest;
 import io.althing.api.v1.ListResourcesRequest;
 import io.althing.api.v1.ListSessionsRequest;
+import io.althing.api.v1.ListedResource;
 import io.althing.api.v1.LocksGrpc;
 import io.althing.api.v1.LookRequest;
 import io.althing.api.v1.RedisKeysGrpc;
+import io.althing.api.v1.SessionState;
 import io.althing.api.v1.SessionsGrpc;
+import io.althing.api.v1.Waiter;
+import io.althing.client.kv.Bytes;
 import io.althing.client.rpc.Answer;
+import io.althing.client.rpc.Pages;
 import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Lets operators inspect and release the locks, semaphores, elections and sessions of all clients.
@@ -24,26 +30,37 @@ import java.util.stream.Stream;
 public final class CoordinationAdmin {
     private static final int PAGE = 100;
 
+    private static final Mapping<SessionState, OpenSession> SESSION =
+            Mapping.of(SessionState.class, OpenSession.class).copy("id", "session");
+    private static final Mapping<Holder, HeldResource.Holder> HOLDER = Mapping.of(
+                    Holder.class, HeldResource.Holder.class)
+            .inline("claimant")
+            .compute("isAlone", holder -> holder.getAlone() > 0)
+            .copy("permits", "shared")
+            .using(Mapping.of(ByteString.class, Bytes.class, Bytes::of));
+    private static final Mapping<ListedResource, HeldResource> RESOURCE = Mapping.of(
+                    ListedResource.class, HeldResource.class)
+            .inline("state")
+            .using(HOLDER, Mapping.of(Waiter.class, HeldResource.Waiter.class).inline("claimant"));
+    private static final Mapping<io.althing.api.v1.RedisLock, RedisLock> REDIS_LOCK =
+            Mapping.of(io.althing.api.v1.RedisLock.class, RedisLock.class);
+
     private final Rpc rpc;
 
     public CoordinationAdmin(Rpc rpc) {
         this.rpc = rpc;
     }
 
-    /// One page of a list.
-    ///
-    /// @param next the token of the next page; empty on the last page
-    record Page<T>(List<T> all, String next) {}
-
     /// Lists all open sessions. The stream fetches pages lazily, so consuming it blocks and can
     /// throw as [Answer#await()] does.
     public Stream<OpenSession> sessions() {
-        return pages(page -> rpc.call(
+        var request = ListSessionsRequest.newBuilder().setLimit(PAGE);
+        return Pages.read(
+                rpc,
                 SessionsGrpc.getListMethod(),
-                ListSessionsRequest.newBuilder().setLimit(PAGE).setPage(page).build(),
-                RetryMode.READ,
-                answer -> new Page<>(
-                        answer.getSessionsList().stream().map(OpenSession::of).toList(), answer.getNextPage())));
+                page -> request.setPage(page).build(),
+                page -> SESSION.applyAll(page.getSessionsList()),
+                page -> page.getNextPage());
     }
 
     /// Lists all semaphores, and all other resources that have a holder or a waiter. Each entry
@@ -56,12 +73,12 @@ public final class CoordinationAdmin {
         ListResourcesRequest.Builder request =
                 ListResourcesRequest.newBuilder().setPrefix(prefix).setLimit(PAGE);
         kinds.forEach(each -> request.addKinds(each.toWire()));
-        return pages(page -> rpc.call(
+        return Pages.read(
+                rpc,
                 LocksGrpc.getListMethod(),
-                request.clone().setPage(page).build(),
-                RetryMode.READ,
-                answer -> new Page<>(
-                        answer.getResourcesList().stream().map(HeldResource::of).toList(), answer.getNextPage())));
+                page -> request.setPage(page).build(),
+                page -> RESOURCE.applyAll(page.getResourcesList()),
+                page -> page.getNextPage());
     }
 
     /// Lists the locks of Redis clients that the user may read. The locks are not sorted by name.
@@ -71,31 +88,22 @@ public final class CoordinationAdmin {
     public Stream<RedisLock> redisLocks(String prefix) {
         ListRedisLocksRequest.Builder request =
                 ListRedisLocksRequest.newBuilder().setPrefix(prefix).setLimit(PAGE);
-        return pages(page -> rpc.call(
+        return Pages.read(
+                rpc,
                 RedisKeysGrpc.getListLocksMethod(),
-                request.clone().setPage(page).build(),
-                RetryMode.READ,
-                answer -> new Page<>(
-                        answer.getLocksList().stream().map(RedisLock::of).toList(), answer.getNextPage())));
-    }
-
-    static <T> Stream<T> pages(Function<String, Answer<Page<T>>> ask) {
-        return Stream.iterate(
-                        Optional.of(ask.apply("").await()),
-                        Optional::isPresent,
-                        page -> page.map(Page::next)
-                                .filter(next -> !next.isEmpty())
-                                .map(next -> ask.apply(next).await()))
-                .flatMap(page -> page.stream().flatMap(each -> each.all().stream()));
+                page -> request.setPage(page).build(),
+                page -> REDIS_LOCK.applyAll(page.getLocksList()),
+                page -> page.getNextPage());
     }
 
     /// Returns the state of one resource, with at most 100 holders and 100 waiters.
     public Answer<HeldResource> resource(ResourceKind kind, String name) {
+        var listed = ListedResource.newBuilder().setKind(kind.toWire()).setName(name);
         return rpc.call(
                 LocksGrpc.getLookMethod(),
                 LookRequest.newBuilder().setKind(kind.toWire()).setName(name).build(),
                 RetryMode.READ,
-                answer -> HeldResource.of(kind, name, answer));
+                answer -> RESOURCE.apply(listed.setState(answer).build()));
     }
 
     /// Releases a resource by force and grants it to the next waiter. Completes with the store's

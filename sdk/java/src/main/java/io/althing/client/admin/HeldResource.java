@@ -1,7 +1,5 @@
 package io.althing.client.admin;
 
-import io.althing.api.v1.ListedResource;
-import io.althing.api.v1.ResourceState;
 import io.althing.client.kv.Bytes;
 import java.time.Instant;
 import java.util.List;
@@ -53,46 +51,4 @@ public record HeldResource(
     /// @param permits the number of permits requested; 0 for exclusive access
     public record Waiter(
             long session, String owner, int permits, int priority, Optional<Instant> since, String label) {}
-
-    static HeldResource of(ListedResource wire) {
-        return of(ResourceKind.of(wire.getKind()), wire.getName(), wire.getState());
-    }
-
-    static HeldResource of(ResourceKind kind, String name, ResourceState wire) {
-        return new HeldResource(
-                kind,
-                name,
-                wire.getRevision(),
-                wire.getPermits(),
-                wire.getHoldersTotal(),
-                wire.getWaitingTotal(),
-                wire.getHoldersList().stream().map(HeldResource::holder).toList(),
-                wire.getWaitingList().stream().map(HeldResource::waiter).toList());
-    }
-
-    private static Holder holder(io.althing.api.v1.Holder wire) {
-        return new Holder(
-                wire.getClaimant().getSession(),
-                wire.getClaimant().getOwner(),
-                wire.getToken(),
-                wire.getAlone() > 0,
-                wire.getShared(),
-                Bytes.of(wire.getValue()),
-                moment(wire.getSinceMillis()),
-                wire.getLabel());
-    }
-
-    private static Waiter waiter(io.althing.api.v1.Waiter wire) {
-        return new Waiter(
-                wire.getClaimant().getSession(),
-                wire.getClaimant().getOwner(),
-                wire.getPermits(),
-                wire.getPriority(),
-                moment(wire.getSinceMillis()),
-                wire.getLabel());
-    }
-
-    static Optional<Instant> moment(long sinceMillis) {
-        return sinceMillis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(sinceMillis));
-    }
 }

@@ -69,7 +69,7 @@ public final class Maintenance {
                 ActivityGrpc.getLookMethod(),
                 LookActivityRequest.getDefaultInstance(),
                 RetryMode.READ,
-                MemberActivity::of);
+                MemberActivity.MAPPING);
     }
 
     /// Returns the alarms of all members.

@@ -1,5 +1,7 @@
 package io.althing.client.admin;
 
+import com.google.protobuf.ByteString;
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.LookActivityResponse;
 import io.althing.client.kv.Bytes;
 import io.althing.client.limits.UserUsage;
@@ -29,6 +31,15 @@ public record MemberActivity(
         List<Subscriber> subscribers,
         int subscribersTotal,
         List<UserUsage> users) {
+    static final Mapping<LookActivityResponse, MemberActivity> MAPPING = Mapping.of(
+                    LookActivityResponse.class, MemberActivity.class)
+            .copy("slowFrom", "slowMillis")
+            .copy("slow", "slow")
+            .copy("countedOver", "countedSeconds")
+            .using(Mapping.of(ByteString.class, Bytes.class, Bytes::of))
+            .using(Mapping.of(io.althing.api.v1.UserUsage.class, UserUsage.class, UserUsage::of))
+            .copy("counted", "counted");
+
     public MemberActivity {
         slow = List.copyOf(slow);
         hot = List.copyOf(hot);
@@ -71,44 +82,4 @@ public record MemberActivity(
     /// @param user empty while authentication is disabled
     /// @param since by the member's clock
     public record Subscriber(String service, String client, String user, Instant since) {}
-
-    static MemberActivity of(LookActivityResponse wire) {
-        return new MemberActivity(
-                Duration.ofMillis(wire.getSlowMillis()),
-                wire.getSlowList().stream().map(MemberActivity::slow).toList(),
-                wire.getSlowTotal(),
-                wire.getHotList().stream()
-                        .map(each -> new HotKey(
-                                Bytes.of(each.getKey()), each.getRequests(), each.getError(), each.getWritesPercent()))
-                        .toList(),
-                wire.getCounted(),
-                Duration.ofSeconds(wire.getCountedSeconds()),
-                wire.getSubscribersList().stream()
-                        .map(each -> new Subscriber(
-                                each.getService(),
-                                each.getClient(),
-                                each.getUser(),
-                                Instant.ofEpochMilli(each.getSinceMillis())))
-                        .toList(),
-                wire.getSubscribersTotal(),
-                wire.getUsersList().stream().map(UserUsage::of).toList());
-    }
-
-    private static SlowRequest slow(io.althing.api.v1.SlowRequest wire) {
-        return new SlowRequest(
-                Instant.ofEpochMilli(wire.getAtMillis()),
-                wire.getCall(),
-                Bytes.of(wire.getKey()),
-                wire.getIsPrefix(),
-                wire.getUser(),
-                micros(wire.getTookMicros()),
-                micros(wire.getQueuedMicros()),
-                micros(wire.getCommittedMicros()),
-                micros(wire.getAppliedMicros()),
-                wire.getStatus());
-    }
-
-    private static Duration micros(long micros) {
-        return Duration.ofNanos(micros * 1_000);
-    }
 }

@@ -1,7 +1,9 @@
 package io.althing.client.admin;
 
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.KubernetesGrpc;
 import io.althing.api.v1.ObjectHistoryRequest;
+import io.althing.api.v1.ObjectRevision;
 import io.althing.api.v1.RestoreObjectRequest;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.RetryMode;
@@ -12,6 +14,8 @@ import java.util.List;
 /// Lists and restores the versions that one Kubernetes object has had since the last compaction.
 /// The permissions of the Kubernetes API apply. See docs/kubernetes/README.md.
 public final class ObjectHistory {
+    private static final Mapping<ObjectRevision, Change> CHANGE = Mapping.of(ObjectRevision.class, Change.class);
+
     private final Rpc rpc;
     private final ObjectHistoryRequest object;
 
@@ -49,14 +53,7 @@ public final class ObjectHistory {
                 KubernetesGrpc.getHistoryMethod(),
                 object.toBuilder().setBefore(before).setLimit(limit).build(),
                 RetryMode.READ,
-                response -> response.getChangesList().stream()
-                        .map(each -> new Change(
-                                each.getRevision(),
-                                each.getType(),
-                                Instant.ofEpochMilli(each.getTimeMillis()),
-                                each.getUser(),
-                                each.getYaml()))
-                        .toList());
+                response -> CHANGE.applyAll(response.getChangesList()));
     }
 
     /// Restores the object, except for its status, to its state at a revision. The write passes all

@@ -1,7 +1,5 @@
 package io.althing.client.admin;
 
-import io.althing.api.v1.SessionClaim;
-import io.althing.api.v1.SessionState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -38,23 +36,4 @@ public record OpenSession(
     /// @param token the fencing token of a held resource; for a waiting request, the revision at
     ///     which it was queued
     public record Claim(ResourceKind kind, String name, String owner, long token) {}
-
-    static OpenSession of(SessionState wire) {
-        return new OpenSession(
-                wire.getSession(),
-                wire.getUser(),
-                wire.getLabel(),
-                Duration.ofSeconds(wire.getTtlSeconds()),
-                Duration.ofSeconds(wire.getLockDelaySeconds()),
-                HeldResource.moment(wire.getSinceMillis()),
-                claims(wire.getHoldsList()),
-                claims(wire.getWaitsForList()));
-    }
-
-    private static List<Claim> claims(List<SessionClaim> wire) {
-        return wire.stream()
-                .map(each ->
-                        new Claim(ResourceKind.of(each.getKind()), each.getName(), each.getOwner(), each.getToken()))
-                .toList();
-    }
 }

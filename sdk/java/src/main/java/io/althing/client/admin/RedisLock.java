@@ -14,16 +14,4 @@ import java.util.Optional;
 /// @param since when the lock was acquired
 /// @param expiresAt when the lock expires unless it is renewed; empty if it never expires
 public record RedisLock(
-        int database, String name, List<String> holders, long token, Instant since, Optional<Instant> expiresAt) {
-    static RedisLock of(io.althing.api.v1.RedisLock wire) {
-        return new RedisLock(
-                wire.getDatabase(),
-                wire.getName(),
-                List.copyOf(wire.getHoldersList()),
-                wire.getToken(),
-                Instant.ofEpochMilli(wire.getSinceMillis()),
-                wire.getExpiresAtMillis() == 0
-                        ? Optional.empty()
-                        : Optional.of(Instant.ofEpochMilli(wire.getExpiresAtMillis())));
-    }
-}
+        int database, String name, List<String> holders, long token, Instant since, Optional<Instant> expiresAt) {}

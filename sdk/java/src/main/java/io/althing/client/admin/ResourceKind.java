@@ -10,10 +10,6 @@ public enum ResourceKind {
     ELECTION,
     BARRIER;
 
-    static ResourceKind of(io.althing.api.v1.ResourceKind wire) {
-        return valueOf(wire.name());
-    }
-
     io.althing.api.v1.ResourceKind toWire() {
         return io.althing.api.v1.ResourceKind.valueOf(name());
     }

@@ -1,8 +1,5 @@
 package io.althing.client.admin;
 
-import io.althing.api.v1.ZnodeAcl;
-import io.althing.api.v1.ZnodeKind;
-import io.althing.api.v1.ZnodeStat;
 import io.althing.client.kv.Bytes;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,74 +59,5 @@ public record Znode(String path, Optional<Bytes> data, List<Acl> acl, Kind kind,
         public int createdChildren() {
             return (cversion + childCount) >>> 1;
         }
-
-        static Stat of(ZnodeStat wire) {
-            return new Stat(
-                    wire.getCzxid(),
-                    wire.getMzxid(),
-                    Instant.ofEpochMilli(wire.getCtime()),
-                    Instant.ofEpochMilli(wire.getMtime()),
-                    wire.getVersion(),
-                    wire.getCversion(),
-                    wire.getAversion(),
-                    wire.getEphemeralOwner(),
-                    wire.getDataLength(),
-                    wire.getNumChildren(),
-                    wire.getPzxid());
-        }
-
-        private ZnodeStat toWire() {
-            return ZnodeStat.newBuilder()
-                    .setCzxid(czxid)
-                    .setMzxid(mzxid)
-                    .setCtime(created.toEpochMilli())
-                    .setMtime(modified.toEpochMilli())
-                    .setVersion(version)
-                    .setCversion(cversion)
-                    .setAversion(aversion)
-                    .setEphemeralOwner(ephemeralOwner)
-                    .setDataLength(dataLength)
-                    .setNumChildren(childCount)
-                    .setPzxid(pzxid)
-                    .build();
-        }
-    }
-
-    static Znode of(io.althing.api.v1.Znode wire) {
-        return new Znode(
-                wire.getPath(),
-                wire.hasData() ? Optional.of(Bytes.of(wire.getData())) : Optional.empty(),
-                wire.getAclList().stream()
-                        .map(each -> new Acl(each.getPermissions(), each.getScheme(), each.getId()))
-                        .toList(),
-                // A kind that this version does not know is reported as persistent.
-                wire.getKind() == ZnodeKind.UNRECOGNIZED
-                        ? Kind.PERSISTENT
-                        : Kind.valueOf(wire.getKind().name()),
-                Duration.ofMillis(wire.getTtlMillis()),
-                Stat.of(wire.getStat()));
-    }
-
-    io.althing.api.v1.Znode toWire() {
-        io.althing.api.v1.Znode.Builder wire = io.althing.api.v1.Znode.newBuilder()
-                .setPath(path)
-                .addAllAcl(acl.stream().map(Znode::toWire).toList())
-                .setKind(toWire(kind))
-                .setTtlMillis(ttl.toMillis())
-                .setStat(stat.toWire());
-        data.ifPresent(bytes -> wire.setData(bytes.toByteString()));
-        return wire.build();
-    }
-
-    static ZnodeAcl toWire(Acl acl) {
-        return ZnodeAcl.newBuilder()
-                .setPermissions(acl.permissions())
-                .setScheme(acl.scheme())
-                .setId(acl.id())
-                .build();
-    }
-
-    static ZnodeKind toWire(Kind kind) {
-        return ZnodeKind.valueOf(kind.name());
     }
 }

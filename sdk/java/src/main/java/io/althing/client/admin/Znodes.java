@@ -1,5 +1,7 @@
 package io.althing.client.admin;
 
+import com.google.protobuf.ByteString;
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.BeginZnodeImportRequest;
 import io.althing.api.v1.CreateZnode;
 import io.althing.api.v1.DeleteZnode;
@@ -10,10 +12,13 @@ import io.althing.api.v1.ListZooKeeperSessionsRequest;
 import io.althing.api.v1.SetZnode;
 import io.althing.api.v1.WriteZnodesRequest;
 import io.althing.api.v1.WriteZnodesResponse;
+import io.althing.api.v1.ZnodeKind;
 import io.althing.api.v1.ZnodeOperation;
+import io.althing.api.v1.ZnodeStat;
 import io.althing.api.v1.ZnodesGrpc;
 import io.althing.client.kv.Bytes;
 import io.althing.client.rpc.Answer;
+import io.althing.client.rpc.Pages;
 import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.time.Duration;
@@ -31,10 +36,33 @@ public final class Znodes {
 
     private static final int PAGE = 1000;
 
+    private static final Mapping<ZnodeStat, Znode.Stat> STAT = Mapping.of(ZnodeStat.class, Znode.Stat.class)
+            .copy("created", "ctime")
+            .copy("modified", "mtime")
+            .copy("childCount", "numChildren");
+    private static final Mapping<io.althing.api.v1.Znode, Znode> NODE = Mapping.of(
+                    io.althing.api.v1.Znode.class, Znode.class)
+            .using(STAT, Mapping.of(ByteString.class, Bytes.class, Bytes::of))
+            .using(Mapping.of(ZnodeKind.class, Znode.Kind.class, Znodes::kind));
+    private static final Mapping<Znode, io.althing.api.v1.Znode> NODE_MESSAGE = Mapping.of(
+                    Znode.class, io.althing.api.v1.Znode.class)
+            .using(Mapping.of(Bytes.class, ByteString.class, Bytes::toByteString))
+            .using(Mapping.of(Znode.Stat.class, ZnodeStat.class)
+                    .copy("ctime", "created")
+                    .copy("mtime", "modified")
+                    .copy("numChildren", "childCount"));
+    private static final Mapping<io.althing.api.v1.ZooKeeperSession, ZooKeeperSession> SESSION =
+            Mapping.of(io.althing.api.v1.ZooKeeperSession.class, ZooKeeperSession.class);
+
     private final Rpc rpc;
 
     public Znodes(Rpc rpc) {
         this.rpc = rpc;
+    }
+
+    /// A kind that this version does not know is reported as persistent.
+    private static Znode.Kind kind(ZnodeKind wire) {
+        return wire == ZnodeKind.UNRECOGNIZED ? Znode.Kind.PERSISTENT : Znode.Kind.valueOf(wire.name());
     }
 
     /// Reads a node. Fails with [io.althing.client.error.NotFoundException] if the node does not
@@ -44,7 +72,7 @@ public final class Znodes {
                 ZnodesGrpc.getGetMethod(),
                 GetZnodeRequest.newBuilder().setPath(path).build(),
                 RetryMode.READ,
-                Znode::of);
+                NODE);
     }
 
     /// Lists the children of a node, ordered by name. The stream fetches pages lazily, so consuming
@@ -56,12 +84,12 @@ public final class Znodes {
                 .setPath(path)
                 .setStatOnly(isStatOnly)
                 .setLimit(PAGE);
-        return CoordinationAdmin.pages(page -> rpc.call(
+        return Pages.read(
+                rpc,
                 ZnodesGrpc.getListMethod(),
-                request.clone().setPage(page).build(),
-                RetryMode.READ,
-                answer -> new CoordinationAdmin.Page<>(
-                        answer.getNodesList().stream().map(Znode::of).toList(), answer.getNextPage())));
+                page -> request.setPage(page).build(),
+                page -> NODE.applyAll(page.getNodesList()),
+                page -> page.getNextPage());
     }
 
     /// Creates a node that belongs to no session, and returns its path.
@@ -73,7 +101,7 @@ public final class Znodes {
             String path, Optional<Bytes> data, Znode.Kind kind, Duration ttl, boolean isSequential) {
         CreateZnode.Builder create = CreateZnode.newBuilder()
                 .setPath(path)
-                .setKind(Znode.toWire(kind))
+                .setKind(ZnodeKind.valueOf(kind.name()))
                 .setTtlMillis(ttl.toMillis())
                 .setSequential(isSequential);
         data.ifPresent(bytes -> create.setData(bytes.toByteString()));
@@ -90,7 +118,7 @@ public final class Znodes {
                 SetZnode.newBuilder().setPath(path).setData(data.toByteString()).setVersion(version);
         return write(
                 List.of(ZnodeOperation.newBuilder().setSet(set).build()),
-                answer -> Znode.Stat.of(answer.getResults(0).getStat()));
+                answer -> STAT.apply(answer.getResults(0).getStat()));
     }
 
     /// Deletes these nodes atomically, and returns the zxid, which is ZooKeeper's id of the change.
@@ -136,7 +164,7 @@ public final class Znodes {
     /// @param deleted the paths to delete first, children before their parents
     public Answer<Long> importNodes(List<Znode> nodes, List<String> deleted) {
         ImportZnodesRequest request = ImportZnodesRequest.newBuilder()
-                .addAllNodes(nodes.stream().map(Znode::toWire).toList())
+                .addAllNodes(nodes.stream().map(NODE_MESSAGE).toList())
                 .addAllDeleted(deleted)
                 .build();
         return rpc.call(ZnodesGrpc.getImportNodesMethod(), request, RetryMode.DEDUPLICATED, answer -> answer.getZxid());
@@ -144,17 +172,12 @@ public final class Znodes {
 
     /// Returns the sessions of ZooKeeper's clients. Pages are read as for [#children].
     public Stream<ZooKeeperSession> sessions() {
-        return CoordinationAdmin.pages(page -> rpc.call(
+        var request = ListZooKeeperSessionsRequest.newBuilder().setLimit(PAGE);
+        return Pages.read(
+                rpc,
                 ZnodesGrpc.getListSessionsMethod(),
-                ListZooKeeperSessionsRequest.newBuilder()
-                        .setLimit(PAGE)
-                        .setPage(page)
-                        .build(),
-                RetryMode.READ,
-                answer -> new CoordinationAdmin.Page<>(
-                        answer.getSessionsList().stream()
-                                .map(ZooKeeperSession::of)
-                                .toList(),
-                        answer.getNextPage())));
+                page -> request.setPage(page).build(),
+                page -> SESSION.applyAll(page.getSessionsList()),
+                page -> page.getNextPage());
     }
 }

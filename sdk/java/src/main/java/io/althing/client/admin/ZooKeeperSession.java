@@ -12,13 +12,4 @@ public record ZooKeeperSession(long id, Duration timeout, String client, List<St
     public ZooKeeperSession {
         ephemerals = List.copyOf(ephemerals);
     }
-
-    static ZooKeeperSession of(io.althing.api.v1.ZooKeeperSession wire) {
-        return new ZooKeeperSession(
-                wire.getId(),
-                Duration.ofMillis(wire.getTimeoutMillis()),
-                wire.getClient(),
-                wire.getEphemeralsList(),
-                wire.getEphemeralsTotal());
-    }
 }

@@ -1,16 +1,23 @@
 package io.althing.client.config;
 
 import com.google.protobuf.Message;
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.ChangeCanaryRequest;
 import io.althing.api.v1.ConfigCanary;
 import io.althing.api.v1.ConfigChangeResponse;
+import io.althing.api.v1.ConfigDraft;
 import io.althing.api.v1.ConfigHistoryRequest;
+import io.althing.api.v1.ConfigRelease;
 import io.althing.api.v1.ConfigReport;
+import io.althing.api.v1.ConfigReview;
 import io.althing.api.v1.ConfigsGrpc;
 import io.althing.api.v1.DescribeNamespaceRequest;
 import io.althing.api.v1.EndCanaryRequest;
 import io.althing.api.v1.ListNamespacesRequest;
+import io.althing.api.v1.ListNamespacesResponse;
+import io.althing.api.v1.ListedNamespace;
 import io.althing.api.v1.NamespaceDescription;
+import io.althing.api.v1.NamespaceSettings;
 import io.althing.api.v1.PublishConfigRequest;
 import io.althing.api.v1.PublishedConfig;
 import io.althing.api.v1.PutNamespaceSettingsRequest;
@@ -40,6 +47,49 @@ public final class ConfigAdmin {
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    private static final Mapping<io.althing.api.v1.ConfigFile, ConfigFile> FILE =
+            Mapping.of(io.althing.api.v1.ConfigFile.class, ConfigFile.class, ConfigFile::of);
+    private static final Mapping<ConfigRelease, Release> RELEASE = Mapping.of(ConfigRelease.class, Release.class)
+            .copy("revision", "release")
+            .copy("time", "note.millis")
+            .inline("note")
+            .using(FILE);
+    private static final Mapping<ConfigReview, ConfigDrafts.Review> REVIEW = Mapping.of(
+                    ConfigReview.class, ConfigDrafts.Review.class)
+            .copy("isApproval", "approved")
+            .copy("time", "note.millis")
+            .copy("comment", "note.reason")
+            .inline("note");
+    private static final Mapping<ConfigDraft, ConfigDrafts.Draft> DRAFT = Mapping.of(
+                    ConfigDraft.class, ConfigDrafts.Draft.class)
+            .copy("revision", "draft")
+            .copy("time", "note.millis")
+            .inline("note")
+            .nullable("releaseAt")
+            .using(FILE, REVIEW);
+    private static final Mapping<ConfigReport, ClientState> CLIENT = Mapping.of(ConfigReport.class, ClientState.class)
+            .copy("client", "client.id")
+            .copy("time", "millis")
+            .inline("client");
+    private static final Mapping<NamespaceDescription, Description> DESCRIPTION = Mapping.of(
+                    NamespaceDescription.class, Description.class)
+            .compute("releases", wire -> wire.hasRelease() ? List.of(RELEASE.apply(wire.getRelease())) : List.of())
+            .copy("clients", "reports")
+            .nullable("draft")
+            .using(DRAFT, CLIENT)
+            .using(Mapping.of(ConfigCanary.class, Canary.class)
+                    .nullable("promoteAt")
+                    .using(RELEASE))
+            .using(Mapping.of(NamespaceSettings.class, ConfigSettings.class).nullable("parent"));
+    private static final Mapping<ListNamespacesResponse, Page> PAGE = Mapping.of(
+                    ListNamespacesResponse.class, Page.class)
+            .copy("next", "nextPage")
+            .using(Mapping.of(ListedNamespace.class, Summary.class).copy("name", "namespace"));
+    private static final Mapping<CanaryRule, io.althing.api.v1.CanaryRule> RULE =
+            Mapping.of(CanaryRule.class, io.althing.api.v1.CanaryRule.class);
+    private static final Mapping<ConfigSettings, NamespaceSettings> SETTINGS =
+            Mapping.of(ConfigSettings.class, NamespaceSettings.class);
+
     private final Rpc rpc;
 
     public ConfigAdmin(Rpc rpc) {
@@ -64,19 +114,6 @@ public final class ConfigAdmin {
             labels = List.copyOf(labels);
             zones = List.copyOf(zones);
         }
-
-        static CanaryRule of(io.althing.api.v1.CanaryRule wire) {
-            return new CanaryRule(wire.getIpsList(), wire.getLabelsList(), wire.getZonesList(), wire.getPercent());
-        }
-
-        io.althing.api.v1.CanaryRule toWire() {
-            return io.althing.api.v1.CanaryRule.newBuilder()
-                    .addAllIps(ips)
-                    .addAllLabels(labels)
-                    .addAllZones(zones)
-                    .setPercent(percent)
-                    .build();
-        }
     }
 
     /// A published version of a namespace's file.
@@ -94,19 +131,7 @@ public final class ConfigAdmin {
             List<String> authors,
             String user,
             Instant time,
-            String reason) {
-        static Release of(io.althing.api.v1.ConfigRelease wire) {
-            return new Release(
-                    wire.getRelease(),
-                    wire.getKind().name(),
-                    wire.getSource(),
-                    ConfigFile.of(wire.getFile()),
-                    wire.getAuthorsList(),
-                    wire.getNote().getUser(),
-                    Instant.ofEpochMilli(wire.getNote().getMillis()),
-                    wire.getNote().getReason());
-        }
-    }
+            String reason) {}
 
     /// A release that only the clients selected by `rule` receive.
     ///
@@ -120,17 +145,7 @@ public final class ConfigAdmin {
             CanaryRule rule,
             int haltAfterFailures,
             @Nullable Instant promoteAt,
-            String haltReason) {
-        static Canary of(ConfigCanary wire) {
-            return new Canary(
-                    wire.getName(),
-                    Release.of(wire.getRelease()),
-                    CanaryRule.of(wire.getRule()),
-                    wire.getHaltAfterFailures(),
-                    instant(wire.getPromoteAtMillis()),
-                    wire.getHaltReason());
-        }
-    }
+            String haltReason) {}
 
     /// The status of a release at one client.
     ///
@@ -145,19 +160,7 @@ public final class ConfigAdmin {
             long release,
             String status,
             String message,
-            Instant time) {
-        static ClientState of(ConfigReport wire) {
-            return new ClientState(
-                    wire.getClient().getId(),
-                    wire.getClient().getIp(),
-                    wire.getClient().getZone(),
-                    wire.getClient().getLabelsList(),
-                    wire.getRelease(),
-                    wire.getStatus().name(),
-                    wire.getMessage(),
-                    Instant.ofEpochMilli(wire.getMillis()));
-        }
-    }
+            Instant time) {}
 
     /// The parts of a namespace's state that the caller may read.
     ///
@@ -177,21 +180,6 @@ public final class ConfigAdmin {
             canaries = List.copyOf(canaries);
             clients = List.copyOf(clients);
         }
-
-        static Description of(NamespaceDescription wire) {
-            return new Description(
-                    wire.hasRelease() ? List.of(Release.of(wire.getRelease())) : List.of(),
-                    wire.getCanariesList().stream().map(Canary::of).toList(),
-                    wire.getReportsList().stream().map(ClientState::of).toList(),
-                    wire.hasDraft() ? ConfigDrafts.Draft.of(wire.getDraft()) : null,
-                    ConfigSettings.of(wire.getSettings()),
-                    wire.getSettingsRevision());
-        }
-    }
-
-    /// Converts epoch milliseconds to an instant, and 0 to null.
-    static @Nullable Instant instant(long millis) {
-        return millis == 0 ? null : Instant.ofEpochMilli(millis);
     }
 
     /// A summary of a namespace, as [ConfigAdmin#list] returns it.
@@ -280,7 +268,7 @@ public final class ConfigAdmin {
                 .setNamespace(name.toWire())
                 .setName(canary)
                 .setFile(file.toWire())
-                .setRule(rule.toWire())
+                .setRule(RULE.apply(rule))
                 .setHaltAfterFailures(haltAfterFailures)
                 .setPromoteAfterMillis(promoteAfter.toMillis())
                 .setReason(reason)
@@ -294,7 +282,7 @@ public final class ConfigAdmin {
         ChangeCanaryRequest request = ChangeCanaryRequest.newBuilder()
                 .setNamespace(name.toWire())
                 .setName(canary)
-                .setRule(rule.toWire())
+                .setRule(RULE.apply(rule))
                 .setReason(reason)
                 .setRequest(newNumber())
                 .build();
@@ -325,20 +313,7 @@ public final class ConfigAdmin {
                 .addAllNames(names)
                 .setPage(page)
                 .build();
-        return rpc.call(
-                ConfigsGrpc.getListMethod(),
-                request,
-                RetryMode.READ,
-                answer -> new Page(
-                        answer.getNamespacesList().stream()
-                                .map(each -> new Summary(
-                                        ConfigName.of(each.getNamespace()),
-                                        each.getRelease(),
-                                        each.getHasDraft(),
-                                        each.getCanaries(),
-                                        each.getClients()))
-                                .toList(),
-                        answer.getNextPage()));
+        return rpc.call(ConfigsGrpc.getListMethod(), request, RetryMode.READ, PAGE);
     }
 
     /// Returns the current release, canaries, draft and settings, and which client has which
@@ -347,7 +322,7 @@ public final class ConfigAdmin {
         DescribeNamespaceRequest request = DescribeNamespaceRequest.newBuilder()
                 .setNamespace(name.toWire())
                 .build();
-        return rpc.call(ConfigsGrpc.getDescribeMethod(), request, RetryMode.READ, Description::of);
+        return rpc.call(ConfigsGrpc.getDescribeMethod(), request, RetryMode.READ, DESCRIPTION);
     }
 
     /// Replaces all settings of a namespace, and returns the revision of the change.
@@ -357,7 +332,7 @@ public final class ConfigAdmin {
     public Answer<Long> saveSettings(ConfigName name, ConfigSettings settings, long ifRevision, String reason) {
         PutNamespaceSettingsRequest.Builder request = PutNamespaceSettingsRequest.newBuilder()
                 .setNamespace(name.toWire())
-                .setSettings(settings.toWire())
+                .setSettings(SETTINGS.apply(settings))
                 .setReason(reason)
                 .setRequest(newNumber());
         return change(
@@ -379,6 +354,6 @@ public final class ConfigAdmin {
                 ConfigsGrpc.getHistoryMethod(),
                 request,
                 RetryMode.READ,
-                answer -> answer.getReleasesList().stream().map(Release::of).toList());
+                answer -> answer.getReleasesList().stream().map(RELEASE).toList());
     }
 }

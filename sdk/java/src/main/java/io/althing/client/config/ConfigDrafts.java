@@ -1,12 +1,12 @@
 package io.althing.client.config;
 
-import io.althing.api.v1.ConfigDraft;
-import io.althing.api.v1.ConfigReview;
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.ConfigsGrpc;
 import io.althing.api.v1.DeleteDraftRequest;
 import io.althing.api.v1.ReleaseDraftRequest;
 import io.althing.api.v1.ReviewDraftRequest;
 import io.althing.api.v1.SaveDraftRequest;
+import io.althing.api.v1.SaveDraftResponse;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// Edits, reviews and releases drafts. A draft is a proposed next release of a namespace. Each
 /// namespace has at most one draft.
 public final class ConfigDrafts {
+    private static final Mapping<SaveDraftResponse, Saved> SAVED =
+            Mapping.of(SaveDraftResponse.class, Saved.class).copy("revision", "draft");
+
     private final Rpc rpc;
 
     ConfigDrafts(Rpc rpc) {
@@ -62,32 +65,10 @@ public final class ConfigDrafts {
                     .map(Review::user)
                     .toList();
         }
-
-        static Draft of(ConfigDraft wire) {
-            return new Draft(
-                    wire.getDraft(),
-                    ConfigFile.of(wire.getFile()),
-                    wire.getBase(),
-                    wire.getAuthorsList(),
-                    wire.getNote().getUser(),
-                    Instant.ofEpochMilli(wire.getNote().getMillis()),
-                    wire.getNote().getReason(),
-                    wire.getReviewsList().stream().map(Review::of).toList(),
-                    ConfigAdmin.instant(wire.getReleaseAtMillis()),
-                    wire.getProblem());
-        }
     }
 
     /// An approval or rejection of a draft.
-    public record Review(boolean isApproval, String user, Instant time, String comment) {
-        static Review of(ConfigReview wire) {
-            return new Review(
-                    wire.getApproved(),
-                    wire.getNote().getUser(),
-                    Instant.ofEpochMilli(wire.getNote().getMillis()),
-                    wire.getNote().getReason());
-        }
-    }
+    public record Review(boolean isApproval, String user, Instant time, String comment) {}
 
     /// The result of saving a draft. The last four components describe a concurrent change, if
     /// there was one.
@@ -120,16 +101,7 @@ public final class ConfigDrafts {
                 .setReason(reason)
                 .setRequest(ConfigAdmin.newNumber())
                 .build();
-        return rpc.call(
-                ConfigsGrpc.getSaveDraftMethod(),
-                request,
-                RetryMode.DEDUPLICATED,
-                answer -> new Saved(
-                        answer.getDraft(),
-                        answer.getMerged(),
-                        answer.getCurrent(),
-                        answer.getConflicts(),
-                        answer.getChangedBy()));
+        return rpc.call(ConfigsGrpc.getSaveDraftMethod(), request, RetryMode.DEDUPLICATED, SAVED);
     }
 
     /// Approves or rejects a draft. The authors of a draft cannot review it.

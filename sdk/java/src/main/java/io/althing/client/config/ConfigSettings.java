@@ -1,6 +1,5 @@
 package io.althing.client.config;
 
-import io.althing.api.v1.NamespaceSettings;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of a namespace. They apply for every [ConfigName#cluster()].
@@ -17,24 +16,4 @@ public record ConfigSettings(
         @Nullable ConfigName parent,
         int approvals,
         int releasesKept,
-        String schema) {
-    static ConfigSettings of(NamespaceSettings wire) {
-        return new ConfigSettings(
-                wire.getDescription(),
-                wire.getPublic(),
-                wire.hasParent() ? ConfigName.of(wire.getParent()) : null,
-                wire.getApprovals(),
-                wire.getReleasesKept(),
-                wire.getSchema());
-    }
-
-    NamespaceSettings toWire() {
-        NamespaceSettings.Builder wire = NamespaceSettings.newBuilder()
-                .setDescription(description)
-                .setPublic(isPublic)
-                .setApprovals(approvals)
-                .setReleasesKept(releasesKept)
-                .setSchema(schema);
-        return (parent == null ? wire : wire.setParent(parent.toWire())).build();
-    }
-}
+        String schema) {}

@@ -1,5 +1,6 @@
 package io.althing.client.discovery;
 
+import io.althing.api.mapping.Mapping;
 import java.time.Duration;
 
 /// A health check that the members of the cluster run against an instance. An instance is PASSING
@@ -11,6 +12,11 @@ import java.time.Duration;
 /// @param timeout the timeout of one run; at most the interval
 /// @param failures how many runs in a row must fail before the instance is CRITICAL
 public record HealthCheck(Kind kind, String target, Duration interval, Duration timeout, int failures) {
+    private static final Mapping<HealthCheck, io.althing.api.v1.HealthCheck> MESSAGE = Mapping.of(
+                    HealthCheck.class, io.althing.api.v1.HealthCheck.class)
+            .copy("failuresBeforeCritical", "failures")
+            .omit("successesBeforePassing");
+
     private static final Duration INTERVAL = Duration.ofSeconds(10);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int FAILURES = 2;
@@ -49,17 +55,6 @@ public record HealthCheck(Kind kind, String target, Duration interval, Duration 
     }
 
     io.althing.api.v1.HealthCheck toWire() {
-        io.althing.api.v1.HealthCheck.Kind wireKind = switch (kind) {
-            case HTTP -> io.althing.api.v1.HealthCheck.Kind.HTTP;
-            case TCP -> io.althing.api.v1.HealthCheck.Kind.TCP;
-            case GRPC -> io.althing.api.v1.HealthCheck.Kind.GRPC;
-        };
-        return io.althing.api.v1.HealthCheck.newBuilder()
-                .setKind(wireKind)
-                .setTarget(target)
-                .setIntervalMillis(interval.toMillis())
-                .setTimeoutMillis(timeout.toMillis())
-                .setFailuresBeforeCritical(failures)
-                .build();
+        return MESSAGE.apply(this);
     }
 }

@@ -1,21 +1,25 @@
 package io.althing.client.discovery;
 
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.AdjustInstanceRequest;
 import io.althing.api.v1.DatacentersGrpc;
 import io.althing.api.v1.DeregisterInstanceRequest;
 import io.althing.api.v1.DrainInstanceRequest;
+import io.althing.api.v1.InstanceHealth;
 import io.althing.api.v1.InstanceId;
 import io.althing.api.v1.ListDatacentersRequest;
+import io.althing.api.v1.ListDatacentersResponse;
 import io.althing.api.v1.ListInstancesRequest;
 import io.althing.api.v1.ListNodesRequest;
 import io.althing.api.v1.ListServicesRequest;
+import io.althing.api.v1.ListedNode;
+import io.althing.api.v1.ListedService;
 import io.althing.api.v1.ServicesGrpc;
 import io.althing.api.v1.SetInstanceStateRequest;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -23,6 +27,17 @@ import java.util.OptionalInt;
 /// Lets operators list services and change any instance. Applications use [Services] to register
 /// themselves and to find others.
 public final class ServiceAdmin {
+    private static final Mapping<InstanceHealth, ServiceInstance.Health> HEALTH =
+            Mapping.of(InstanceHealth.class, ServiceInstance.Health.class, ServiceInstance::health);
+    private static final Mapping<ListedService, ServiceSummary> SERVICE =
+            Mapping.of(ListedService.class, ServiceSummary.class);
+    private static final Mapping<ListedNode, RegisteredNode> NODE =
+            Mapping.of(ListedNode.class, RegisteredNode.class).using(HEALTH);
+    private static final Mapping<io.althing.api.v1.FailingCheck, FailingCheck> CHECK =
+            Mapping.of(io.althing.api.v1.FailingCheck.class, FailingCheck.class).using(HEALTH);
+    private static final Mapping<ListDatacentersResponse, Datacenters> DATACENTERS =
+            Mapping.of(ListDatacentersResponse.class, Datacenters.class);
+
     private final Rpc rpc;
 
     public ServiceAdmin(Rpc rpc) {
@@ -117,10 +132,7 @@ public final class ServiceAdmin {
                         .setDatacenter(datacenter)
                         .build(),
                 RetryMode.READ,
-                answer -> answer.getServicesList().stream()
-                        .map(each -> new ServiceSummary(
-                                each.getName(), each.getTagsList(), each.getInstances(), each.getAvailable()))
-                        .toList());
+                answer -> SERVICE.applyAll(answer.getServicesList()));
     }
 
     /// Returns the instances of a service, whatever their state. The list is empty if there is no
@@ -149,9 +161,7 @@ public final class ServiceAdmin {
                                 .filter(each -> each.getOverdue())
                                 .map(each -> ServiceInstance.of(each, datacenter))
                                 .toList(),
-                        answer.getFailingList().stream()
-                                .map(ServiceAdmin::failing)
-                                .toList(),
+                        CHECK.applyAll(answer.getFailingList()),
                         Duration.ofMillis(answer.getStaleMillis())));
     }
 
@@ -183,28 +193,7 @@ public final class ServiceAdmin {
                 DatacentersGrpc.getListMethod(),
                 ListDatacentersRequest.getDefaultInstance(),
                 RetryMode.READ,
-                answer -> new Datacenters(
-                        answer.getLocal(),
-                        answer.getOthersList().stream()
-                                .map(each -> new Datacenter(
-                                        each.getName(),
-                                        each.getHasCopy(),
-                                        Duration.ofMillis(each.getAgeMillis()),
-                                        Duration.of(each.getRoundTripMicros(), ChronoUnit.MICROS),
-                                        each.getServices(),
-                                        each.getInstances(),
-                                        each.getProblem()))
-                                .toList()));
-    }
-
-    private static FailingCheck failing(io.althing.api.v1.FailingCheck wire) {
-        return new FailingCheck(
-                wire.getNode(),
-                wire.getInstance(),
-                wire.getTitle(),
-                ServiceInstance.health(wire.getHealth()),
-                wire.getOutput(),
-                wire.getNotes());
+                DATACENTERS);
     }
 
     /// Returns the registered nodes that the caller may read.
@@ -216,17 +205,7 @@ public final class ServiceAdmin {
                 ServicesGrpc.getListNodesMethod(),
                 ListNodesRequest.newBuilder().setLabel(label).build(),
                 RetryMode.READ,
-                answer -> answer.getNodesList().stream()
-                        .map(each -> new RegisteredNode(
-                                each.getName(),
-                                each.getAddress(),
-                                each.getLabelsMap(),
-                                each.getInstances(),
-                                ServiceInstance.health(each.getHealth()),
-                                each.getFailingList().stream()
-                                        .map(ServiceAdmin::failing)
-                                        .toList()))
-                        .toList());
+                answer -> NODE.applyAll(answer.getNodesList()));
     }
 
     /// Registers an instance that stays until it is removed, without heartbeats. Returns the name

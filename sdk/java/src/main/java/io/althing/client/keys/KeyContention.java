@@ -1,6 +1,8 @@
 package io.althing.client.keys;
 
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.ListKeyTransactionsResponse;
+import io.althing.api.v1.OpenKeyTransaction;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
@@ -10,6 +12,13 @@ import java.util.List;
 ///
 /// @param now the cluster's current time
 public record KeyContention(List<Open> transactions, List<Conflicted> conflicts, Instant now) {
+    static final Mapping<ListKeyTransactionsResponse, KeyContention> MAPPING = Mapping.of(
+                    ListKeyTransactionsResponse.class, KeyContention.class)
+            .copy("now", "timeMillis")
+            .using(Mapping.of(OpenKeyTransaction.class, Open.class)
+                    .compute("id", open -> shortId(open.getTransaction().getId()))
+                    .compute("waitsFor", open -> shortId(open.getWaitsFor())));
+
     /// A transaction that holds or waits for locks.
     ///
     /// @param id the first six digits of its id, as deadlock messages show them
@@ -31,30 +40,6 @@ public record KeyContention(List<Open> transactions, List<Conflicted> conflicts,
 
     /// A key with its number of conflicts and the time of the last conflict.
     public record Conflicted(String key, boolean isSharded, long conflicts, Instant last) {}
-
-    static KeyContention of(ListKeyTransactionsResponse list) {
-        return new KeyContention(
-                list.getTransactionsList().stream()
-                        .map(open -> new Open(
-                                shortId(open.getTransaction().getId()),
-                                open.getLabel(),
-                                open.getUser(),
-                                Instant.ofEpochMilli(open.getSinceMillis()),
-                                open.getLockCount(),
-                                List.copyOf(open.getLockedKeysList()),
-                                open.getWaitsForKey(),
-                                shortId(open.getWaitsFor()),
-                                open.getPrimaryCluster()))
-                        .toList(),
-                list.getConflictsList().stream()
-                        .map(key -> new Conflicted(
-                                key.getKey(),
-                                key.getSharded(),
-                                key.getConflicts(),
-                                Instant.ofEpochMilli(key.getLastMillis())))
-                        .toList(),
-                Instant.ofEpochMilli(list.getTimeMillis()));
-    }
 
     private static String shortId(long id) {
         return id == 0 ? "" : HexFormat.of().toHexDigits(id).substring(0, 6);

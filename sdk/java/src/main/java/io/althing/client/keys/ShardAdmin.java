@@ -56,7 +56,7 @@ public final class ShardAdmin {
     /// @param cluster the cluster's name; empty for the connected cluster, which works without a
     ///     shard map
     public KeyContention contention(String cluster) {
-        return KeyContention.of(transactions(cluster));
+        return KeyContention.MAPPING.apply(transactions(cluster));
     }
 
     private ListKeyTransactionsResponse transactions(String cluster) {

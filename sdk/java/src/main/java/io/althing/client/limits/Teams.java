@@ -1,11 +1,13 @@
 package io.althing.client.limits;
 
 import com.google.protobuf.ByteString;
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.ListTeamsRequest;
 import io.althing.api.v1.ReadTeamDataRequest;
 import io.althing.api.v1.TeamChange;
 import io.althing.api.v1.TeamDetails;
 import io.althing.api.v1.TeamName;
+import io.althing.api.v1.TeamSummary;
 import io.althing.api.v1.TeamsGrpc;
 import io.althing.api.v1.WriteTeamDataRequest;
 import io.althing.client.rpc.Answer;
@@ -13,7 +15,6 @@ import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Adds, shows and deletes teams. A team has its own names in every feature, and the ordinary roles
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// [io.althing.client.admin.Access], and its limits with [Limits#setForTeam]. See
 /// docs/operate/teams.md.
 public final class Teams {
+    private static final Mapping<TeamSummary, Summary> SUMMARY = Mapping.of(TeamSummary.class, Summary.class);
+    private static final Mapping<TeamDetails, Details> DETAILS = Mapping.of(TeamDetails.class, Details.class)
+            .compute("usage", team -> UserUsage.byKind(team.getUsageList()));
 
     /// One team in a list.
     ///
@@ -100,18 +104,12 @@ public final class Teams {
                 TeamsGrpc.getListMethod(),
                 ListTeamsRequest.getDefaultInstance(),
                 RetryMode.READ,
-                wire -> wire.getTeamsList().stream()
-                        .map(each -> new Summary(
-                                each.getName(),
-                                List.copyOf(each.getOwnRolesList()),
-                                each.getUsers(),
-                                each.getStoredBytes()))
-                        .toList());
+                wire -> SUMMARY.applyAll(wire.getTeamsList()));
     }
 
     /// Describes a team. Only its members and root may call this.
     public Answer<Details> get(String name) {
-        return rpc.call(TeamsGrpc.getGetMethod(), request(name), RetryMode.READ, Teams::details);
+        return rpc.call(TeamsGrpc.getGetMethod(), request(name), RetryMode.READ, DETAILS);
     }
 
     /// Reads a page of a team's rows, as `ctl team export` does. Only root may call this.
@@ -155,26 +153,6 @@ public final class Teams {
                 request.build(),
                 RetryMode.READ,
                 wire -> new DataWritten(wire.getDone(), wire.getChanged(), wire.getLeftMap()));
-    }
-
-    private static Details details(TeamDetails wire) {
-        Map<String, UserUsage.Use> usage = new TreeMap<>();
-        wire.getUsageList()
-                .forEach(each -> usage.put(
-                        each.getLimit(),
-                        new UserUsage.Use(each.getUsed(), each.getMax(), each.getDelayed(), each.getRefused())));
-        return new Details(
-                wire.getName(),
-                wire.getUsersList().stream()
-                        .map(each -> new User(each.getName(), List.copyOf(each.getRolesList())))
-                        .toList(),
-                LimitKind.known(usage),
-                wire.getAreasList().stream()
-                        .map(each -> new Area(
-                                each.getName(), each.getIsProtocol(), each.getUsage(), List.copyOf(each.getKeysList())))
-                        .toList(),
-                wire.getIsOutdated(),
-                wire.getIsFrozen());
     }
 
     private static TeamName request(String name) {

@@ -1,6 +1,8 @@
 package io.althing.client.limits;
 
+import io.althing.api.v1.LimitUsage;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// One user's resource usage at one member.
@@ -15,10 +17,13 @@ public record UserUsage(String user, Map<LimitKind, Use> limits) {
 
     /// Converts the message of the native API.
     public static UserUsage of(io.althing.api.v1.UserUsage wire) {
+        return new UserUsage(wire.getUser(), byKind(wire.getLimitsList()));
+    }
+
+    static Map<LimitKind, Use> byKind(List<LimitUsage> limits) {
         Map<String, Use> uses = new HashMap<>();
-        wire.getLimitsList()
-                .forEach(each -> uses.put(
-                        each.getLimit(), new Use(each.getUsed(), each.getMax(), each.getDelayed(), each.getRefused())));
-        return new UserUsage(wire.getUser(), LimitKind.known(uses));
+        limits.forEach(each -> uses.put(
+                each.getLimit(), new Use(each.getUsed(), each.getMax(), each.getDelayed(), each.getRefused())));
+        return LimitKind.known(uses);
     }
 }

@@ -1,18 +1,18 @@
 package io.althing.client.login;
 
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.ChangeOwnPasswordRequest;
 import io.althing.api.v1.CreateTokenRequest;
 import io.althing.api.v1.IssuedToken;
 import io.althing.api.v1.ListTokensRequest;
+import io.althing.api.v1.ListTokensResponse;
 import io.althing.api.v1.LoginsGrpc;
 import io.althing.api.v1.RevokeTokenRequest;
 import io.althing.api.v1.RotateTokenRequest;
-import io.althing.api.v1.TokenInfo;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 
 /// Manages tokens, and changes the password of this client's user. A token is a secret that
@@ -22,6 +22,10 @@ import java.util.List;
 /// In all methods, the user [#SELF] stands for the user of this client.
 public final class Logins {
     public static final String SELF = "";
+
+    private static final Mapping<IssuedToken, NewToken> ISSUED = Mapping.of(IssuedToken.class, NewToken.class);
+    private static final Mapping<ListTokensResponse, Listing> LISTING =
+            Mapping.of(ListTokensResponse.class, Listing.class).copy("isIncomplete", "more");
 
     /// The tokens of several users.
     ///
@@ -55,7 +59,7 @@ public final class Logins {
                 LoginsGrpc.getCreateTokenMethod(),
                 request.setTtlSeconds(seconds(life)).build(),
                 RetryMode.WRITE,
-                Logins::issued);
+                ISSUED);
     }
 
     /// Gives a token a new secret.
@@ -69,7 +73,7 @@ public final class Logins {
                 .setTtlSeconds(seconds(life))
                 .setOverlapSeconds(seconds(overlap))
                 .build();
-        return rpc.call(LoginsGrpc.getRotateTokenMethod(), request, RetryMode.WRITE, Logins::issued);
+        return rpc.call(LoginsGrpc.getRotateTokenMethod(), request, RetryMode.WRITE, ISSUED);
     }
 
     /// Revokes a token, and ends the connections and watches that use it. Completes with the name.
@@ -87,7 +91,7 @@ public final class Logins {
                 LoginsGrpc.getListTokensMethod(),
                 ListTokensRequest.newBuilder().setUser(user).build(),
                 RetryMode.READ,
-                response -> response.getTokensList().stream().map(Logins::token).toList());
+                LISTING.andThen(Listing::tokens));
     }
 
     /// Returns the tokens of all users whose tokens this client may manage, sorted by user.
@@ -96,8 +100,7 @@ public final class Logins {
                 LoginsGrpc.getListTokensMethod(),
                 ListTokensRequest.newBuilder().setAll(true).build(),
                 RetryMode.READ,
-                response -> new Listing(
-                        response.getTokensList().stream().map(Logins::token).toList(), response.getMore()));
+                LISTING);
     }
 
     /// Changes the password of this client's user, and completes with true. If this client has
@@ -116,19 +119,5 @@ public final class Logins {
             throw new IllegalArgumentException("a duration must not be negative, but is " + duration);
         }
         return duration.plusNanos(999_999_999).toSeconds();
-    }
-
-    private static NewToken issued(IssuedToken wire) {
-        return new NewToken(token(wire.getToken()), wire.getSecret());
-    }
-
-    private static Token token(TokenInfo wire) {
-        return new Token(
-                wire.getUser(),
-                wire.getName(),
-                Token.Kind.valueOf(wire.getKind().name()),
-                Instant.ofEpochMilli(wire.getCreatedMillis()),
-                Instant.ofEpochMilli(wire.getExpiresMillis()),
-                wire.getCurrent());
     }
 }

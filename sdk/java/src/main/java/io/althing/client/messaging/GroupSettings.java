@@ -44,23 +44,4 @@ public record GroupSettings(String name, boolean isOrdered, int maxAttempts, Dur
     public GroupSettings delays(Duration first, Duration max) {
         return new GroupSettings(name, isOrdered, maxAttempts, first, max);
     }
-
-    io.althing.api.v1.ConsumerGroup toWire() {
-        return io.althing.api.v1.ConsumerGroup.newBuilder()
-                .setName(name)
-                .setOrdered(isOrdered)
-                .setMaxAttempts(maxAttempts)
-                .setFirstDelayMillis(firstDelay.toMillis())
-                .setMaxDelayMillis(maxDelay.toMillis())
-                .build();
-    }
-
-    static GroupSettings of(io.althing.api.v1.ConsumerGroup wire) {
-        return new GroupSettings(
-                wire.getName(),
-                wire.getOrdered(),
-                wire.getMaxAttempts(),
-                Duration.ofMillis(wire.getFirstDelayMillis()),
-                Duration.ofMillis(wire.getMaxDelayMillis()));
-    }
 }

@@ -1,5 +1,7 @@
 package io.althing.client.messaging;
 
+import io.althing.api.mapping.Mapping;
+import io.althing.api.v1.ConsumerGroup;
 import io.althing.api.v1.DeleteGroupRequest;
 import io.althing.api.v1.DeleteTopicRequest;
 import io.althing.api.v1.FindMessagesRequest;
@@ -8,7 +10,6 @@ import io.althing.api.v1.ListGroupsRequest;
 import io.althing.api.v1.ListTopicsRequest;
 import io.althing.api.v1.MessagingChangeResponse;
 import io.althing.api.v1.MessagingGrpc;
-import io.althing.api.v1.QueueDescription;
 import io.althing.api.v1.ReplayDeadLettersRequest;
 import io.althing.api.v1.ReplayDeadLettersResponse;
 import io.althing.api.v1.SaveGroupRequest;
@@ -26,6 +27,15 @@ import org.jspecify.annotations.Nullable;
 /// Lets operators and their tools create, inspect and change topics and consumer groups.
 /// Applications use [Topic]. Methods that make a change complete with its revision.
 public final class MessagingAdmin {
+    private static final Mapping<TopicDescription, TopicState> TOPIC =
+            Mapping.of(TopicDescription.class, TopicState.class).copy("settings", "topic");
+    private static final Mapping<GroupDescription, GroupState> GROUP =
+            Mapping.of(GroupDescription.class, GroupState.class).copy("settings", "group");
+    private static final Mapping<TopicSettings, io.althing.api.v1.Topic> TOPIC_SETTINGS =
+            Mapping.of(TopicSettings.class, io.althing.api.v1.Topic.class);
+    private static final Mapping<GroupSettings, ConsumerGroup> GROUP_SETTINGS =
+            Mapping.of(GroupSettings.class, ConsumerGroup.class);
+
     private final Rpc rpc;
 
     public MessagingAdmin(Rpc rpc) {
@@ -50,14 +60,6 @@ public final class MessagingAdmin {
         public long sizeBytes() {
             return queues.stream().mapToLong(QueueState::sizeBytes).sum();
         }
-
-        static TopicState of(TopicDescription wire) {
-            return new TopicState(
-                    TopicSettings.of(wire.getTopic()),
-                    wire.getQueuesList().stream().map(QueueState::of).toList(),
-                    wire.getGroupsList().stream().map(SubscriptionState::of).toList(),
-                    wire.getCreateRevision());
-        }
     }
 
     /// The state of one of a topic's queues.
@@ -65,23 +67,12 @@ public final class MessagingAdmin {
     /// @param queue the queue's number, starting at 0
     /// @param firstOffset the offset of the oldest retained message
     /// @param nextOffset the offset that the next published message will get
-    public record QueueState(int queue, long firstOffset, long nextOffset, long sizeBytes) {
-        static QueueState of(QueueDescription wire) {
-            return new QueueState(wire.getQueue(), wire.getFirstOffset(), wire.getNextOffset(), wire.getSizeBytes());
-        }
-    }
+    public record QueueState(int queue, long firstOffset, long nextOffset, long sizeBytes) {}
 
     /// The state of a consumer group.
     ///
     /// @param topics the group's subscription to each topic that it has read
-    public record GroupState(GroupSettings settings, List<SubscriptionState> topics, long deadLetters) {
-        static GroupState of(GroupDescription wire) {
-            return new GroupState(
-                    GroupSettings.of(wire.getGroup()),
-                    wire.getTopicsList().stream().map(SubscriptionState::of).toList(),
-                    wire.getDeadLetters());
-        }
-    }
+    public record GroupState(GroupSettings settings, List<SubscriptionState> topics, long deadLetters) {}
 
     /// The result of creating a topic or a group.
     ///
@@ -115,7 +106,7 @@ public final class MessagingAdmin {
 
     private Answer<MessagingChangeResponse> save(TopicSettings topic, boolean isNew) {
         SaveTopicRequest request = SaveTopicRequest.newBuilder()
-                .setTopic(topic.toWire())
+                .setTopic(TOPIC_SETTINGS.apply(topic))
                 .setOnlyNew(isNew)
                 .build();
         return rpc.call(MessagingGrpc.getSaveTopicMethod(), request, RetryMode.DEDUPLICATED, response -> response);
@@ -137,18 +128,14 @@ public final class MessagingAdmin {
                 MessagingGrpc.getListTopicsMethod(),
                 request,
                 RetryMode.READ,
-                found -> new Page<>(
-                        found.getTopicsList().stream().map(TopicState::of).toList(), found.getNextPage()));
+                found -> new Page<>(TOPIC.applyAll(found.getTopicsList()), found.getNextPage()));
     }
 
     public Answer<TopicState> topic(String name) {
         ListTopicsRequest request =
                 ListTopicsRequest.newBuilder().setTopic(name).build();
         return rpc.call(
-                MessagingGrpc.getListTopicsMethod(),
-                request,
-                RetryMode.READ,
-                found -> TopicState.of(found.getTopics(0)));
+                MessagingGrpc.getListTopicsMethod(), request, RetryMode.READ, found -> TOPIC.apply(found.getTopics(0)));
     }
 
     /// Returns one page of the stored messages that have an id. A page can be empty although more
@@ -199,7 +186,7 @@ public final class MessagingAdmin {
 
     private Answer<MessagingChangeResponse> save(GroupSettings group, boolean isNew) {
         SaveGroupRequest request = SaveGroupRequest.newBuilder()
-                .setGroup(group.toWire())
+                .setGroup(GROUP_SETTINGS.apply(group))
                 .setOnlyNew(isNew)
                 .build();
         return rpc.call(MessagingGrpc.getSaveGroupMethod(), request, RetryMode.DEDUPLICATED, response -> response);
@@ -221,18 +208,14 @@ public final class MessagingAdmin {
                 MessagingGrpc.getListGroupsMethod(),
                 request,
                 RetryMode.READ,
-                found -> new Page<>(
-                        found.getGroupsList().stream().map(GroupState::of).toList(), found.getNextPage()));
+                found -> new Page<>(GROUP.applyAll(found.getGroupsList()), found.getNextPage()));
     }
 
     public Answer<GroupState> group(String name) {
         ListGroupsRequest request =
                 ListGroupsRequest.newBuilder().setGroup(name).build();
         return rpc.call(
-                MessagingGrpc.getListGroupsMethod(),
-                request,
-                RetryMode.READ,
-                found -> GroupState.of(found.getGroups(0)));
+                MessagingGrpc.getListGroupsMethod(), request, RetryMode.READ, found -> GROUP.apply(found.getGroups(0)));
     }
 
     /// Moves a group's position in a topic to the first message that is not older than `time`. The

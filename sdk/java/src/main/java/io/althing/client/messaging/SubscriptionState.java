@@ -1,6 +1,5 @@
 package io.althing.client.messaging;
 
-import io.althing.api.v1.SubscriptionDescription;
 import java.util.List;
 
 /// The backlog and position of one consumer group in one topic.
@@ -20,17 +19,4 @@ public record SubscriptionState(
         int blocked,
         int consumers,
         String filter,
-        List<Long> offsets) {
-    static SubscriptionState of(SubscriptionDescription wire) {
-        return new SubscriptionState(
-                wire.getTopic(),
-                wire.getGroup(),
-                wire.getWaiting(),
-                wire.getDelivered(),
-                wire.getRetries(),
-                wire.getBlocked(),
-                wire.getConsumers(),
-                wire.getFilter(),
-                List.copyOf(wire.getOffsetsList()));
-    }
-}
+        List<Long> offsets) {}

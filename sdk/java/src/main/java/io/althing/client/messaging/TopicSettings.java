@@ -1,6 +1,5 @@
 package io.althing.client.messaging;
 
-import io.althing.api.v1.TopicType;
 import java.time.Duration;
 
 /// The settings of a topic. Immutable.
@@ -77,28 +76,5 @@ public record TopicSettings(
     /// @param bytes their maximum total size, at most [#retentionBytes()]; 0 for no limit
     public TopicSettings quota(long messages, long bytes) {
         return new TopicSettings(name, type, queues, retention, retentionBytes, messages, bytes);
-    }
-
-    io.althing.api.v1.Topic toWire() {
-        return io.althing.api.v1.Topic.newBuilder()
-                .setName(name)
-                .setType(TopicType.valueOf(type.name()))
-                .setQueues(queues)
-                .setRetentionMillis(retention.toMillis())
-                .setRetentionBytes(retentionBytes)
-                .setQuotaMessages(quotaMessages)
-                .setQuotaBytes(quotaBytes)
-                .build();
-    }
-
-    static TopicSettings of(io.althing.api.v1.Topic wire) {
-        return new TopicSettings(
-                wire.getName(),
-                Type.valueOf(wire.getType().name()),
-                wire.getQueues(),
-                Duration.ofMillis(wire.getRetentionMillis()),
-                wire.getRetentionBytes(),
-                wire.getQuotaMessages(),
-                wire.getQuotaBytes());
     }
 }

@@ -1,5 +1,6 @@
 package io.althing.client.rpc;
 
+import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -24,5 +25,15 @@ public final class Pages {
                                 .map(request)
                                 .map(Answer::await))
                 .flatMap(page -> items.apply(page.orElseThrow()).stream());
+    }
+
+    /// Returns the items of all pages of a method that only reads.
+    public static <Q, P, T> Stream<T> read(
+            Rpc rpc,
+            MethodDescriptor<Q, P> method,
+            Function<String, Q> request,
+            Function<P, List<T>> items,
+            Function<P, String> nextToken) {
+        return stream(token -> rpc.call(method, request.apply(token), RetryMode.READ, page -> page), items, nextToken);
     }
 }

@@ -1,10 +1,12 @@
 package io.althing.client.stack;
 
 import com.google.protobuf.ByteString;
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.GetRunRequest;
 import io.althing.api.v1.ReadJournalRequest;
 import io.althing.api.v1.ReadStateRequest;
 import io.althing.api.v1.ReportDriftRequest;
+import io.althing.api.v1.RunStep;
 import io.althing.api.v1.StackRequest;
 import io.althing.api.v1.StackRunPage;
 import io.althing.api.v1.StacksGrpc;
@@ -38,6 +40,15 @@ import java.util.function.Function;
 /// Thread-safe. The methods block, because most of them need several requests. They throw an
 /// [io.althing.client.error.AlthingException] if a request fails.
 public final class RemoteStack {
+    private static final Mapping<io.althing.api.v1.StackDetails, StackDetails> DETAILS = Mapping.of(
+                    io.althing.api.v1.StackDetails.class, StackDetails.class)
+            .using(StackSummary.MAPPING, StackSummary.Holder.MAPPING);
+    private static final Mapping<RunStep, StackRun.Progress> STEP = Mapping.of(RunStep.class, StackRun.Progress.class);
+    private static final Mapping<io.althing.api.v1.StackPlan, StackPlan> PLAN =
+            Mapping.of(io.althing.api.v1.StackPlan.class, StackPlan.class);
+    private static final Mapping<io.althing.api.v1.StackDrift, StackDrift> DRIFT =
+            Mapping.of(io.althing.api.v1.StackDrift.class, StackDrift.class);
+
     private static final int CHUNK_BYTES = 512 << 10;
     private static final int DRIFTED_MAX = 100;
     private static final int LINE_CHARS_MAX = 500;
@@ -65,7 +76,7 @@ public final class RemoteStack {
     ///
     /// @throws NotFoundException if it was never locked or written
     public StackDetails describe() {
-        return StackDetails.of(get(StacksGrpc.getDescribeMethod(), request(0)));
+        return DETAILS.apply(get(StacksGrpc.getDescribeMethod(), request(0)));
     }
 
     /// Returns the current state with its sensitive values; empty if there is none.
@@ -166,7 +177,7 @@ public final class RemoteStack {
         var request = GetRunRequest.newBuilder().setName(name).setNumber(run);
         do {
             StackRunPage page = get(StacksGrpc.getGetRunMethod(), request.build());
-            page.getStepsList().forEach(step -> steps.add(StackRun.Progress.of(step)));
+            page.getStepsList().forEach(step -> steps.add(STEP.apply(step)));
             request.setNumber(page.getRun().getNumber()).setPage(page.getNextPage());
         } while (!request.getPage().isEmpty());
         return steps;
@@ -193,7 +204,7 @@ public final class RemoteStack {
     ///
     /// @throws NotFoundException if it is not one of the last 20
     public StackPlan plan(long number) {
-        return StackPlan.of(get(StacksGrpc.getGetPlanMethod(), request(number)));
+        return PLAN.apply(get(StacksGrpc.getGetPlanMethod(), request(number)));
     }
 
     /// Stores the result of a drift check.
@@ -232,7 +243,7 @@ public final class RemoteStack {
     ///
     /// @throws NotFoundException if no agent has checked the stack
     public StackDrift drift() {
-        return StackDrift.of(get(StacksGrpc.getGetDriftMethod(), request(0)));
+        return DRIFT.apply(get(StacksGrpc.getGetDriftMethod(), request(0)));
     }
 
     private StackRequest request(long number) {

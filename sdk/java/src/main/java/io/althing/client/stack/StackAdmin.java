@@ -49,7 +49,7 @@ public final class StackAdmin {
     private Answer<List<StackSummary>> list(ListStacksRequest request, List<StackSummary> found) {
         var page = rpc.call(StacksGrpc.getListMethod(), request, RetryMode.READ, Function.identity());
         return page.then(response -> {
-            response.getStacksList().forEach(each -> found.add(StackSummary.of(each)));
+            found.addAll(StackSummary.MAPPING.applyAll(response.getStacksList()));
             return response.getNextPage().isEmpty()
                     ? page.map(last -> found)
                     : list(request.toBuilder().setPage(response.getNextPage()).build(), found);

@@ -1,6 +1,5 @@
 package io.althing.client.stack;
 
-import io.althing.api.v1.StackEvent;
 import java.time.Instant;
 import java.util.List;
 
@@ -22,26 +21,5 @@ public record StackDetails(
     /// @param who the client that held the affected lock
     /// @param operation the operation for which that lock was held
     public record Event(
-            String kind, Instant time, String user, String lockId, String who, String operation, String detail) {
-        static Event of(StackEvent event) {
-            return new Event(
-                    event.getKind().name(),
-                    Instant.ofEpochMilli(event.getTimeMillis()),
-                    event.getUser(),
-                    event.getLockId(),
-                    event.getWho(),
-                    event.getOperation(),
-                    event.getDetail());
-        }
-    }
-
-    static StackDetails of(io.althing.api.v1.StackDetails details) {
-        return new StackDetails(
-                StackSummary.of(details.getSummary()),
-                details.getWaitersList().stream().map(StackSummary.Holder::of).toList(),
-                details.getVersionsList().stream().map(StackSummary.Version::of).toList(),
-                details.getEventsList().stream().map(Event::of).toList(),
-                details.getRunsList().stream().map(StackRun::of).toList(),
-                details.getPlansList().stream().map(StackPlan::of).toList());
-    }
+            String kind, Instant time, String user, String lockId, String who, String operation, String detail) {}
 }

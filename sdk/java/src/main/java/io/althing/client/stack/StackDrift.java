@@ -21,16 +21,4 @@ public record StackDrift(
         List<String> resources,
         String error,
         long plan,
-        String text) {
-    static StackDrift of(io.althing.api.v1.StackDrift drift) {
-        return new StackDrift(
-                drift.getAgent(),
-                Instant.ofEpochMilli(drift.getCheckedMillis()),
-                StackFields.time(drift.getSinceMillis()),
-                drift.getCount(),
-                List.copyOf(drift.getResourcesList()),
-                drift.getError(),
-                drift.getPlan(),
-                drift.getText());
-    }
-}
+        String text) {}

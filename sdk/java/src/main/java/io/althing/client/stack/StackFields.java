@@ -1,18 +1,12 @@
 package io.althing.client.stack;
 
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.util.Optional;
 
 /// Conversions for the fields of `stacks.proto`.
 final class StackFields {
     private static final int TEXT_BYTES_MAX = 500 << 10;
 
     private StackFields() {}
-
-    static Optional<Instant> time(long millis) {
-        return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
-    }
 
     /// Returns as much of the text of a plan as the cluster accepts.
     static String planText(String text) {

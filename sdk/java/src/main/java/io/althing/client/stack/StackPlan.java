@@ -29,18 +29,4 @@ public record StackPlan(
         /// The plan is obsolete, because the state or the drift changed before it was applied.
         SUPERSEDED
     }
-
-    static StackPlan of(io.althing.api.v1.StackPlan plan) {
-        return new StackPlan(
-                plan.getNumber(),
-                Status.valueOf(plan.getStatus().name()),
-                plan.getDigest(),
-                plan.getSerial(),
-                plan.getSummary(),
-                plan.getUser(),
-                Instant.ofEpochMilli(plan.getTimeMillis()),
-                plan.getReviewer(),
-                StackFields.time(plan.getReviewedMillis()),
-                plan.getText());
-    }
 }

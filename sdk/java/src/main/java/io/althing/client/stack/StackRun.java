@@ -1,6 +1,5 @@
 package io.althing.client.stack;
 
-import io.althing.api.v1.RunStep;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -54,30 +53,5 @@ public record StackRun(
             StepStatus status,
             String detail,
             Optional<Instant> started,
-            Optional<Instant> finished) {
-        static Progress of(RunStep step) {
-            return new Progress(
-                    step.getId(),
-                    step.getAddress(),
-                    step.getAction(),
-                    List.copyOf(step.getDependenciesList()),
-                    StepStatus.valueOf(step.getStatus().name()),
-                    step.getDetail(),
-                    StackFields.time(step.getStartedMillis()),
-                    StackFields.time(step.getFinishedMillis()));
-        }
-    }
-
-    static StackRun of(io.althing.api.v1.StackRun run) {
-        return new StackRun(
-                run.getNumber(),
-                Status.valueOf(run.getStatus().name()),
-                run.getOperation(),
-                run.getUser(),
-                run.getWho(),
-                Instant.ofEpochMilli(run.getStartedMillis()),
-                StackFields.time(run.getFinishedMillis()),
-                run.getSummary(),
-                run.getSteps());
-    }
+            Optional<Instant> finished) {}
 }

@@ -1,7 +1,7 @@
 package io.althing.client.stack;
 
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.StateLock;
-import io.althing.api.v1.StateVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -30,6 +30,11 @@ public record StackSummary(
         Duration lockExpiry,
         boolean requiresLock,
         boolean allowsPush) {
+    static final Mapping<io.althing.api.v1.StackSummary, StackSummary> MAPPING = Mapping.of(
+                    io.althing.api.v1.StackSummary.class, StackSummary.class)
+            .inline("policy")
+            .using(Holder.MAPPING);
+
     /// The metadata of one version of a state.
     ///
     /// @param resources the number of instances of resources and data sources
@@ -47,22 +52,7 @@ public record StackSummary(
             String user,
             String who,
             String operation,
-            long restoredFrom) {
-        static Version of(StateVersion version) {
-            return new Version(
-                    version.getNumber(),
-                    version.getLineage(),
-                    version.getSerial(),
-                    version.getSizeBytes(),
-                    version.getResources(),
-                    version.getEncrypted(),
-                    Instant.ofEpochMilli(version.getTimeMillis()),
-                    version.getUser(),
-                    version.getWho(),
-                    version.getOperation(),
-                    version.getRestoredFrom());
-        }
-    }
+            long restoredFrom) {}
 
     /// A client that holds the lock or waits for it.
     ///
@@ -81,37 +71,12 @@ public record StackSummary(
             Optional<Instant> expires,
             long lease,
             long token) {
-        static Holder of(StateLock lock) {
-            return new Holder(
-                    lock.getId(),
-                    lock.getWho(),
-                    lock.getOperation(),
-                    lock.getUser(),
-                    lock.getAddress(),
-                    Instant.ofEpochMilli(lock.getSinceMillis()),
-                    StackFields.time(lock.getExpiresAtMillis()),
-                    lock.getLease(),
-                    lock.getToken());
-        }
+        static final Mapping<StateLock, Holder> MAPPING =
+                Mapping.of(StateLock.class, Holder.class).copy("expires", "expiresAtMillis");
     }
 
     /// Returns whether an apply has ended without writing all that it did into the state.
     public boolean isInterrupted() {
         return journalRecords > 0 && lock.isEmpty();
-    }
-
-    static StackSummary of(io.althing.api.v1.StackSummary stack) {
-        return new StackSummary(
-                stack.getName(),
-                stack.hasState() ? Optional.of(Version.of(stack.getState())) : Optional.empty(),
-                stack.hasLock() ? Optional.of(Holder.of(stack.getLock())) : Optional.empty(),
-                stack.getWaiting(),
-                stack.getJournalRecords(),
-                stack.hasRun() ? Optional.of(StackRun.of(stack.getRun())) : Optional.empty(),
-                stack.getPendingPlans(),
-                stack.hasDrift() ? Optional.of(StackDrift.of(stack.getDrift())) : Optional.empty(),
-                Duration.ofMillis(stack.getPolicy().getLockExpiryMillis()),
-                stack.getPolicy().getRequiresLock(),
-                stack.getPolicy().getAllowsPush());
     }
 }

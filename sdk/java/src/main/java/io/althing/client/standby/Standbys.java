@@ -1,9 +1,13 @@
 package io.althing.client.standby;
 
+import io.althing.api.mapping.Mapping;
+import io.althing.api.v1.KnownStandby;
 import io.althing.api.v1.PromoteStandbyRequest;
+import io.althing.api.v1.PromoteStandbyResponse;
 import io.althing.api.v1.RejoinStandbyRequest;
 import io.althing.api.v1.StandbyProgress;
 import io.althing.api.v1.StandbyStatusRequest;
+import io.althing.api.v1.StandbyStatusResponse;
 import io.althing.api.v1.StandbysGrpc;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.RetryMode;
@@ -16,6 +20,14 @@ import java.util.Optional;
 /// Shows the role of a cluster among its sites, and promotes a standby. docs/operate/standby.md
 /// describes the procedures. All calls except [#status] need the role `root`.
 public final class Standbys {
+    private static final Mapping<StandbyStatusResponse, Status> STATUS = Mapping.of(
+                    StandbyStatusResponse.class, Status.class)
+            .using(Mapping.of(StandbyProgress.class, Progress.class).copy("completeUntil", "completeMillis"))
+            .using(Mapping.of(KnownStandby.class, Known.class).copy("silence", "silentMillis"));
+    private static final Mapping<PromoteStandbyResponse, Promoted> PROMOTED = Mapping.of(
+                    PromoteStandbyResponse.class, Promoted.class)
+            .copy("hasLostNothing", "lostNothing")
+            .copy("completeUntil", "completeMillis");
 
     /// Longer than a promotion waits for its primary and, by default, for locks.
     private static final Duration PROMOTION_TIMEOUT = Duration.ofMinutes(10);
@@ -104,48 +116,7 @@ public final class Standbys {
 
     public Answer<Status> status() {
         return rpc.call(
-                StandbysGrpc.getStatusMethod(),
-                StandbyStatusRequest.getDefaultInstance(),
-                RetryMode.READ,
-                answer -> new Status(
-                        Role.valueOf(answer.getRole().name()),
-                        answer.getCluster(),
-                        answer.getRevision(),
-                        answer.getSource(),
-                        answer.getPrimaryUrlsList(),
-                        answer.hasProgress() ? Optional.of(progress(answer.getProgress())) : Optional.empty(),
-                        answer.getStandbysList().stream()
-                                .map(each -> new Known(
-                                        each.getCluster(),
-                                        each.getClientUrlsList(),
-                                        lag(each.getLagMillis()),
-                                        Duration.ofMillis(each.getSilentMillis())))
-                                .toList(),
-                        answer.getOldPrimaryUnconfirmed(),
-                        Duration.ofMillis(answer.getLockWaitMillis())));
-    }
-
-    private static Progress progress(StandbyProgress of) {
-        return new Progress(
-                of.getHasData(),
-                lag(of.getLagMillis()),
-                time(of.getCompleteMillis()),
-                of.getMissingRevisions(),
-                of.getIndex(),
-                of.getCheckedIndex(),
-                of.getDiverged(),
-                of.getMismatches(),
-                of.getProblem(),
-                of.getCopyBytes(),
-                of.getCopyReceivedBytes());
-    }
-
-    private static Optional<Duration> lag(long millis) {
-        return millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis));
-    }
-
-    private static Optional<Instant> time(long millis) {
-        return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
+                StandbysGrpc.getStatusMethod(), StandbyStatusRequest.getDefaultInstance(), RetryMode.READ, STATUS);
     }
 
     /// Makes this standby the primary in a planned switch, which loses nothing. It fails unless the
@@ -170,15 +141,7 @@ public final class Standbys {
 
     private Answer<Promoted> promote(PromoteStandbyRequest request) {
         return rpc.waiting(PROMOTION_TIMEOUT.plusMillis(Math.max(0, request.getLockWaitMillis())))
-                .call(
-                        StandbysGrpc.getPromoteMethod(),
-                        request,
-                        RetryMode.WRITE,
-                        answer -> new Promoted(
-                                answer.getLostNothing(),
-                                answer.getLastRevision(),
-                                time(answer.getCompleteMillis()),
-                                answer.getRevision()));
+                .call(StandbysGrpc.getPromoteMethod(), request, RetryMode.WRITE, PROMOTED);
     }
 
     /// Makes a retired primary a standby, or lets a standby follow another cluster. A full copy

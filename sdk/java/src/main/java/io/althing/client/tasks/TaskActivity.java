@@ -1,10 +1,10 @@
 package io.althing.client.tasks;
 
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.ListTaskReportsResponse;
 import io.althing.api.v1.TaskCall;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /// A sample of the calls and objects that drivers and workers have reported to one member.
@@ -12,6 +12,8 @@ import java.util.List;
 ///
 /// @param calls the calls, the most recently reported first
 public record TaskActivity(List<TaskActivity.ReportedCall> calls, List<TaskActivity.ReportedObject> objects) {
+    private static final Mapping<TaskCall, ReportedCall> CALL = Mapping.of(TaskCall.class, ReportedCall.class);
+
     /// One call of a task or of an actor's method.
     ///
     /// @param actor the actor's id
@@ -29,22 +31,7 @@ public record TaskActivity(List<TaskActivity.ReportedCall> calls, List<TaskActiv
             Duration duration,
             int attempt,
             String callSite,
-            String error) {
-        private static ReportedCall of(TaskCall call) {
-            return new ReportedCall(
-                    call.getJob(),
-                    call.getName(),
-                    call.getActor(),
-                    call.getState(),
-                    call.getCaller(),
-                    call.getWorker(),
-                    Instant.EPOCH.plus(call.getStartMicros(), ChronoUnit.MICROS),
-                    Duration.of(call.getDurationMicros(), ChronoUnit.MICROS),
-                    call.getAttempt(),
-                    call.getCallSite(),
-                    call.getError());
-        }
-    }
+            String error) {}
 
     /// An object that a process of a job has reported.
     ///
@@ -56,7 +43,7 @@ public record TaskActivity(List<TaskActivity.ReportedCall> calls, List<TaskActiv
 
     static TaskActivity of(ListTaskReportsResponse response) {
         return new TaskActivity(
-                response.getCallsList().stream().map(ReportedCall::of).toList(),
+                response.getCallsList().stream().map(CALL).toList(),
                 response.getProcessesList().stream()
                         .flatMap(process -> process.getObjectsList().stream()
                                 .map(object -> new ReportedObject(

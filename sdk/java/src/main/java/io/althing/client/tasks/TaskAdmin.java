@@ -1,7 +1,11 @@
 package io.althing.client.tasks;
 
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.ListTaskReportsRequest;
 import io.althing.api.v1.StopActorRequest;
+import io.althing.api.v1.TaskActor;
+import io.althing.api.v1.TaskPlacementGroup;
+import io.althing.api.v1.TaskView;
 import io.althing.api.v1.TasksGrpc;
 import io.althing.api.v1.ViewTasksRequest;
 import io.althing.client.rpc.Answer;
@@ -12,6 +16,12 @@ import io.althing.client.rpc.Rpc;
 /// authentication enabled, the user needs the permission for the key `task-workers/POOL`, or for
 /// `task-workers` in the pool `default`.
 public final class TaskAdmin {
+    private static final Mapping<TaskView, TaskState> STATE = Mapping.of(TaskView.class, TaskState.class)
+            .using(Mapping.of(TaskActor.class, TaskState.Actor.class).inline("definition"))
+            .using(Mapping.of(TaskPlacementGroup.class, TaskState.Group.class)
+                    .inline("definition")
+                    .compute("bundles", group -> group.getDefinition().getBundlesCount()));
+
     private final Rpc rpc;
     private final String pool;
 
@@ -36,7 +46,7 @@ public final class TaskAdmin {
                 TasksGrpc.getViewMethod(),
                 ViewTasksRequest.newBuilder().setPool(pool).build(),
                 RetryMode.READ,
-                TaskState::of);
+                STATE);
     }
 
     /// Returns the recent calls and existing objects that the responding member knows of.

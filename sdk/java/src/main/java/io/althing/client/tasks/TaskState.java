@@ -1,11 +1,7 @@
 package io.althing.client.tasks;
 
-import io.althing.api.v1.TaskActor;
-import io.althing.api.v1.TaskPlacementGroup;
-import io.althing.api.v1.TaskView;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /// The replicated state of tasks and actors at one revision. Strings that have no value are empty.
 ///
@@ -37,61 +33,14 @@ public record TaskState(List<Node> nodes, List<Job> jobs, List<Actor> actors, Li
             long incarnation,
             int restarts,
             String node,
-            String reason) {
-        private static Actor of(TaskActor actor) {
-            var definition = actor.getDefinition();
-            return new Actor(
-                    definition.getId(),
-                    definition.getJob(),
-                    definition.getNamespace(),
-                    definition.getName(),
-                    definition.getClassName(),
-                    definition.getDetached(),
-                    new TreeMap<>(definition.getResourcesMap()),
-                    actor.getPhase().name(),
-                    actor.getIncarnation(),
-                    actor.getRestarts(),
-                    actor.getNode(),
-                    actor.getReason());
-        }
-    }
+            String reason) {}
 
     /// A placement group, which reserves bundles of resources on nodes.
     ///
     /// @param nodes the id of each bundle's node; empty while the group waits for placement, and
     ///     after its removal
     public record Group(
-            String id, int job, String name, String strategy, int bundles, List<String> nodes, boolean isRemoved) {
-        private static Group of(TaskPlacementGroup group) {
-            var definition = group.getDefinition();
-            return new Group(
-                    definition.getId(),
-                    definition.getJob(),
-                    definition.getName(),
-                    definition.getStrategy().name(),
-                    definition.getBundlesCount(),
-                    List.copyOf(group.getNodesList()),
-                    group.getRemoved());
-        }
-    }
-
-    static TaskState of(TaskView view) {
-        return new TaskState(
-                view.getNodesList().stream()
-                        .map(node -> new Node(
-                                node.getId(),
-                                node.getName(),
-                                node.getAddress(),
-                                new TreeMap<>(node.getResourcesMap()),
-                                new TreeMap<>(node.getLabelsMap())))
-                        .toList(),
-                view.getJobsList().stream()
-                        .map(job -> new Job(
-                                job.getId(), job.getNamespace(), List.copyOf(job.getCodePathList()), job.getEnded()))
-                        .toList(),
-                view.getActorsList().stream().map(Actor::of).toList(),
-                view.getGroupsList().stream().map(Group::of).toList());
-    }
+            String id, int job, String name, String strategy, int bundles, List<String> nodes, boolean isRemoved) {}
 
     /// Returns the name of a node; empty if it is not listed.
     public String nameOfNode(String id) {

@@ -11,6 +11,7 @@ import static io.althing.feature.stacks.state.StackTables.STEPS;
 import static io.althing.feature.stacks.state.StackTables.VERSIONS;
 import static io.althing.feature.stacks.state.StackTables.WAITERS;
 
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.RunStep;
 import io.althing.api.v1.StackDetails;
 import io.althing.api.v1.StackDrift;
@@ -38,6 +39,21 @@ import io.althing.store.module.KeyspaceView;
 
 /// Converts the stored rows of stacks into the messages of `stacks.proto`.
 final class StackMessages {
+    private static final Mapping<Policy, StackPolicy> POLICY = Mapping.of(Policy.class, StackPolicy.class);
+    private static final Mapping<Version, StateVersion> VERSION = Mapping.of(Version.class, StateVersion.class)
+            .inline("content", "writer")
+            .omit("number");
+    private static final Mapping<Event, StackEvent> EVENT =
+            Mapping.of(Event.class, StackEvent.class).inline("client").copy("lockId", "client.id");
+    private static final Mapping<Run, StackRun> RUN =
+            Mapping.of(Run.class, StackRun.class).omit("number", "steps");
+    private static final Mapping<Step, RunStep> STEP =
+            Mapping.of(Step.class, RunStep.class).omit("id");
+    private static final Mapping<Plan, StackPlan> PLAN =
+            Mapping.of(Plan.class, StackPlan.class).omit("number", "text");
+    private static final Mapping<Drift, StackDrift> DRIFT =
+            Mapping.of(Drift.class, StackDrift.class).omit("text");
+
     private StackMessages() {}
 
     static StackSummary summary(KeyspaceView keys, String name) {
@@ -50,10 +66,7 @@ final class StackMessages {
                 .setWaiting(WAITERS.where(name).count(keys))
                 .setJournalRecords(JOURNAL.where(name).count(keys))
                 .setPendingPlans(pendingPlans(keys, name))
-                .setPolicy(StackPolicy.newBuilder()
-                        .setLockExpiryMillis(policy.lockExpiryMillis())
-                        .setRequiresLock(policy.requiresLock())
-                        .setAllowsPush(policy.allowsPush()));
+                .setPolicy(POLICY.apply(policy));
         VERSIONS.where(name)
                 .rows(keys, 1)
                 .forEach(row -> summary.setState(version(row.key().number(), row.value())));
@@ -84,7 +97,7 @@ final class StackMessages {
         VERSIONS.where(name)
                 .scan(keys)
                 .forEach(row -> details.addVersions(version(row.key().number(), row.value())));
-        EVENTS.where(name).scan(keys).forEach(row -> details.addEvents(event(row.value())));
+        EVENTS.where(name).scan(keys).forEach(row -> details.addEvents(EVENT.apply(row.value())));
         RUNS.where(name).scan(keys).forEach(row -> details.addRuns(run(keys, row.key(), row.value())));
         PLANS.where(name)
                 .scan(keys)
@@ -93,21 +106,7 @@ final class StackMessages {
     }
 
     static StateVersion version(long number, Version version) {
-        var content = version.content();
-        return StateVersion.newBuilder()
-                .setNumber(number)
-                .setLineage(content.lineage())
-                .setSerial(content.serial())
-                .setSizeBytes(content.sizeBytes())
-                .setChunks(content.chunks())
-                .setResources(content.resources())
-                .setEncrypted(content.isEncrypted())
-                .setTimeMillis(version.timeMillis())
-                .setUser(version.writer().user())
-                .setWho(version.writer().who())
-                .setOperation(version.writer().operation())
-                .setRestoredFrom(version.restoredFrom())
-                .build();
+        return VERSION.apply(version).toBuilder().setNumber(number).build();
     }
 
     static StateLock.Builder lock(Client client, long sinceMillis) {
@@ -120,64 +119,21 @@ final class StackMessages {
                 .setSinceMillis(sinceMillis);
     }
 
-    private static StackEvent.Builder event(Event event) {
-        return StackEvent.newBuilder()
-                .setKind(StackEvent.Kind.valueOf(event.kind().name()))
-                .setTimeMillis(event.timeMillis())
-                .setUser(event.user())
-                .setLockId(event.client().id())
-                .setWho(event.client().who())
-                .setOperation(event.client().operation())
-                .setDetail(event.detail());
-    }
-
     static StackRun.Builder run(KeyspaceView keys, Entry key, Run run) {
-        return StackRun.newBuilder()
+        return RUN.apply(run).toBuilder()
                 .setNumber(key.number())
-                .setStatus(StackRun.Status.valueOf(run.status().name()))
-                .setOperation(run.operation())
-                .setUser(run.user())
-                .setWho(run.who())
-                .setStartedMillis(run.startedMillis())
-                .setFinishedMillis(run.finishedMillis())
-                .setSummary(run.summary())
                 .setSteps(STEPS.where(key.name(), key.number()).count(keys));
     }
 
     static RunStep step(String id, Step step) {
-        return RunStep.newBuilder()
-                .setId(id)
-                .setAddress(step.address())
-                .setAction(step.action())
-                .addAllDependencies(step.dependencies())
-                .setStatus(RunStep.Status.valueOf(step.status().name()))
-                .setDetail(step.detail())
-                .setStartedMillis(step.startedMillis())
-                .setFinishedMillis(step.finishedMillis())
-                .build();
+        return STEP.apply(step).toBuilder().setId(id).build();
     }
 
     static StackPlan.Builder plan(long number, Plan plan) {
-        return StackPlan.newBuilder()
-                .setNumber(number)
-                .setStatus(StackPlan.Status.valueOf(plan.status().name()))
-                .setDigest(plan.digest())
-                .setSerial(plan.serial())
-                .setSummary(plan.summary())
-                .setUser(plan.user())
-                .setTimeMillis(plan.timeMillis())
-                .setReviewer(plan.reviewer())
-                .setReviewedMillis(plan.reviewedMillis());
+        return PLAN.apply(plan).toBuilder().setNumber(number);
     }
 
     static StackDrift.Builder drift(Drift drift) {
-        return StackDrift.newBuilder()
-                .setAgent(drift.agent())
-                .setCheckedMillis(drift.checkedMillis())
-                .setSinceMillis(drift.sinceMillis())
-                .setCount(drift.count())
-                .addAllResources(drift.resources())
-                .setError(drift.error())
-                .setPlan(drift.plan());
+        return DRIFT.apply(drift).toBuilder();
     }
 }

@@ -4,6 +4,7 @@ import static io.althing.platform.authentication.AuthenticationInterceptor.curre
 import static io.althing.platform.grpc.UnaryResponses.respond;
 
 import com.google.protobuf.ByteString;
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.AppendJournalRequest;
 import io.althing.api.v1.CompareStatesRequest;
 import io.althing.api.v1.GetRunRequest;
@@ -56,6 +57,9 @@ import java.util.function.Function;
 /// Implements the gRPC service `althing.v1.Stacks` for states, locks, journals, runs, plans and
 /// drift reports.
 public final class StacksService extends StacksGrpc.StacksImplBase {
+    private static final Mapping<SetStackPolicyRequest, StackChange.SetPolicy> SET_POLICY =
+            Mapping.of(SetStackPolicyRequest.class, StackChange.SetPolicy.class);
+
     @Limit(of = "records for the journal of a stack in one request", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     private static final int BATCH_BYTES_MAX = 1 << 20;
 
@@ -155,13 +159,7 @@ public final class StacksService extends StacksGrpc.StacksImplBase {
 
     @Override
     public void setPolicy(SetStackPolicyRequest request, StreamObserver<StackChanged> call) {
-        change(
-                call,
-                request.getName(),
-                new StackChange.SetPolicy(
-                        request.hasLockExpiryMillis() ? request.getLockExpiryMillis() : null,
-                        request.hasRequiresLock() ? request.getRequiresLock() : null,
-                        request.hasAllowsPush() ? request.getAllowsPush() : null));
+        change(call, request.getName(), SET_POLICY.apply(request));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.althing.feature.zookeeper.service;
 
 import com.google.protobuf.ByteString;
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.CreateZnode;
 import io.althing.api.v1.Znode;
 import io.althing.api.v1.ZnodeAcl;
@@ -21,13 +22,18 @@ import org.jspecify.annotations.Nullable;
 
 /// Converts between the gRPC messages for znodes and the types of the state machine.
 final class ZnodeMessages {
+    private static final Mapping<NodeStat, ZnodeStat> STAT =
+            Mapping.of(NodeStat.class, ZnodeStat.class).copy("numChildren", "childCount");
+    private static final Mapping<AclEntry, ZnodeAcl> ACL = Mapping.of(AclEntry.class, ZnodeAcl.class);
+    private static final Mapping<NodeKind, ZnodeKind> KIND_MESSAGE = Mapping.of(NodeKind.class, ZnodeKind.class);
+
     private ZnodeMessages() {}
 
     static Znode node(
             String path, io.althing.feature.zookeeper.state.Znode node, List<AclEntry> acl, boolean isStatOnly) {
         var message = Znode.newBuilder()
                 .setPath(path)
-                .setKind(kind(node.kind()))
+                .setKind(KIND_MESSAGE.apply(node.kind()))
                 .setTtlMillis(node.ttlMillis())
                 .setStat(stat(node.stat()));
         if (isStatOnly) {
@@ -37,29 +43,11 @@ final class ZnodeMessages {
         if (data != null) {
             message.setData(ByteStrings.toByteString(data));
         }
-        for (AclEntry each : acl) {
-            message.addAcl(ZnodeAcl.newBuilder()
-                    .setPermissions(each.permissions())
-                    .setScheme(each.scheme())
-                    .setId(each.id()));
-        }
-        return message.build();
+        return message.addAllAcl(ACL.applyAll(acl)).build();
     }
 
     static ZnodeStat stat(NodeStat stat) {
-        return ZnodeStat.newBuilder()
-                .setCzxid(stat.czxid())
-                .setMzxid(stat.mzxid())
-                .setCtime(stat.ctimeMillis())
-                .setMtime(stat.mtimeMillis())
-                .setVersion(stat.version())
-                .setCversion(stat.cversion())
-                .setAversion(stat.aversion())
-                .setEphemeralOwner(stat.ephemeralOwner())
-                .setDataLength(stat.dataLength())
-                .setNumChildren(stat.childCount())
-                .setPzxid(stat.pzxid())
-                .build();
+        return STAT.apply(stat);
     }
 
     static TreeOperation operation(ZnodeOperation message) {
@@ -126,15 +114,6 @@ final class ZnodeMessages {
         return entries.stream()
                 .map(each -> new AclEntry(each.getPermissions(), each.getScheme(), each.getId()))
                 .toList();
-    }
-
-    private static ZnodeKind kind(NodeKind kind) {
-        return switch (kind) {
-            case PERSISTENT -> ZnodeKind.PERSISTENT;
-            case EPHEMERAL -> ZnodeKind.EPHEMERAL;
-            case CONTAINER -> ZnodeKind.CONTAINER;
-            case TTL -> ZnodeKind.TTL;
-        };
     }
 
     private static NodeKind kind(ZnodeKind kind) {

@@ -1,11 +1,14 @@
 package io.althing.feature.config.service.nativeapi;
 
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.ClientConfig;
 import io.althing.api.v1.ConfigFile;
 import io.althing.api.v1.ConfigFormat;
 import io.althing.api.v1.ConfigNamespace;
 import io.althing.api.v1.ConfigSource;
 import io.althing.api.v1.ConfigStatus;
+import io.althing.api.v1.StartCanaryRequest;
+import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.EffectiveConfig;
 import io.althing.feature.config.state.model.CanaryRule;
 import io.althing.feature.config.state.model.ConfigClient;
@@ -21,6 +24,26 @@ import java.util.TreeSet;
 /// Converts between the configuration's model and the gRPC messages that several calls share.
 /// Methods that read a message throw an [IllegalArgumentException] if the message is not valid.
 final class ConfigMessages {
+    private static final Mapping<ConfigFormat, FileFormat> FORMAT = Mapping.of(ConfigFormat.class, FileFormat.class);
+    static final Mapping<ConfigStatus, ReportStatus> STATUS = Mapping.of(ConfigStatus.class, ReportStatus.class);
+    static final Mapping<io.althing.api.v1.CanaryRule, CanaryRule> RULE =
+            Mapping.of(io.althing.api.v1.CanaryRule.class, CanaryRule.class);
+    private static final Mapping<FileFormat, ConfigFormat> FORMAT_MESSAGE =
+            Mapping.of(FileFormat.class, ConfigFormat.class);
+    static final Mapping<CanaryRule, io.althing.api.v1.CanaryRule> RULE_MESSAGE =
+            Mapping.of(CanaryRule.class, io.althing.api.v1.CanaryRule.class);
+    private static final Mapping<ConfigNamespace, NamespaceId> NAMESPACE =
+            Mapping.of(ConfigNamespace.class, NamespaceId.class, ConfigMessages::namespace);
+    static final Mapping<io.althing.api.v1.NamespaceSettings, NamespaceSettings> SETTINGS = Mapping.of(
+                    io.althing.api.v1.NamespaceSettings.class, NamespaceSettings.class)
+            .nullable("parent")
+            .using(NAMESPACE);
+    static final Mapping<StartCanaryRequest, ConfigOperation.StartCanary> START_CANARY = Mapping.of(
+                    StartCanaryRequest.class, ConfigOperation.StartCanary.class)
+            .compute("name", request -> canary(request.getName()))
+            .compute("checkedSettings", _ -> 0L)
+            .using(NAMESPACE, Mapping.of(ConfigFile.class, NamespaceFile.class, ConfigMessages::file));
+
     private ConfigMessages() {}
 
     static NamespaceId namespace(ConfigNamespace message) {
@@ -48,34 +71,9 @@ final class ConfigMessages {
 
     static NamespaceFile file(ConfigFile message) {
         var file = new NamespaceFile(
-                format(message.getFormat()), message.getText(), new TreeMap<>(message.getLabelsMap()));
+                FORMAT.apply(message.getFormat()), message.getText(), new TreeMap<>(message.getLabelsMap()));
         file.validate();
         return file;
-    }
-
-    private static FileFormat format(ConfigFormat format) {
-        return switch (format) {
-            case PROPERTIES -> FileFormat.PROPERTIES;
-            case YAML -> FileFormat.YAML;
-            case JSON -> FileFormat.JSON;
-            case TOML -> FileFormat.TOML;
-            case XML -> FileFormat.XML;
-            case HTML -> FileFormat.HTML;
-            case TEXT -> FileFormat.TEXT;
-            case UNRECOGNIZED -> throw new IllegalArgumentException("unknown file format: upgrade the server");
-        };
-    }
-
-    private static ConfigFormat message(FileFormat format) {
-        return switch (format) {
-            case PROPERTIES -> ConfigFormat.PROPERTIES;
-            case YAML -> ConfigFormat.YAML;
-            case JSON -> ConfigFormat.JSON;
-            case TOML -> ConfigFormat.TOML;
-            case XML -> ConfigFormat.XML;
-            case HTML -> ConfigFormat.HTML;
-            case TEXT -> ConfigFormat.TEXT;
-        };
     }
 
     /// Converts a file to its message.
@@ -84,7 +82,7 @@ final class ConfigMessages {
     ///     the labels
     static ConfigFile message(NamespaceFile file, boolean hasText) {
         return ConfigFile.newBuilder()
-                .setFormat(message(file.format()))
+                .setFormat(FORMAT_MESSAGE.apply(file.format()))
                 .setText(hasText ? file.text() : "")
                 .putAllLabels(file.labels())
                 .build();
@@ -99,15 +97,6 @@ final class ConfigMessages {
         var origin = caller.origin();
         String ip = message.getIp().isEmpty() && origin != null ? origin.address() : message.getIp();
         return ConfigClient.checked(message.getId(), ip, message.getZone(), new TreeSet<>(message.getLabelsList()));
-    }
-
-    static io.althing.api.v1.ConfigClient message(ConfigClient client) {
-        return io.althing.api.v1.ConfigClient.newBuilder()
-                .setId(client.id())
-                .setIp(client.ip())
-                .setZone(client.zone())
-                .addAllLabels(client.labels())
-                .build();
     }
 
     /// Converts the configuration that a client receives to its message.
@@ -127,62 +116,7 @@ final class ConfigMessages {
         return message.build();
     }
 
-    static CanaryRule rule(io.althing.api.v1.CanaryRule message) {
-        return new CanaryRule(
-                new TreeSet<>(message.getIpsList()),
-                new TreeSet<>(message.getLabelsList()),
-                new TreeSet<>(message.getZonesList()),
-                message.getPercent());
-    }
-
-    static io.althing.api.v1.CanaryRule message(CanaryRule rule) {
-        return io.althing.api.v1.CanaryRule.newBuilder()
-                .addAllIps(rule.ips())
-                .addAllLabels(rule.labels())
-                .addAllZones(rule.zones())
-                .setPercent(rule.percent())
-                .build();
-    }
-
-    static NamespaceSettings settings(io.althing.api.v1.NamespaceSettings message) {
-        return new NamespaceSettings(
-                message.getDescription(),
-                message.getPublic(),
-                message.hasParent() ? namespace(message.getParent()) : null,
-                message.getApprovals(),
-                message.getReleasesKept(),
-                message.getSchema());
-    }
-
-    static io.althing.api.v1.NamespaceSettings message(NamespaceSettings settings) {
-        var message = io.althing.api.v1.NamespaceSettings.newBuilder()
-                .setDescription(settings.description())
-                .setPublic(settings.isPublic())
-                .setApprovals(settings.approvals())
-                .setReleasesKept(settings.releasesKept())
-                .setSchema(settings.schema());
-        var parent = settings.parent();
-        return parent == null
-                ? message.build()
-                : message.setParent(message(parent)).build();
-    }
-
-    static ReportStatus status(ConfigStatus status) {
-        return switch (status) {
-            case SENT -> ReportStatus.SENT;
-            case APPLIED -> ReportStatus.APPLIED;
-            case REFUSED -> ReportStatus.REFUSED;
-            case UNHEALTHY -> ReportStatus.UNHEALTHY;
-            case UNRECOGNIZED -> throw new IllegalArgumentException("unknown status in the report: upgrade the server");
-        };
-    }
-
-    static ConfigStatus message(ReportStatus status) {
-        return switch (status) {
-            case SENT -> ConfigStatus.SENT;
-            case APPLIED -> ConfigStatus.APPLIED;
-            case REFUSED -> ConfigStatus.REFUSED;
-            case UNHEALTHY -> ConfigStatus.UNHEALTHY;
-        };
+    static String canary(String name) {
+        return name.isEmpty() ? "canary" : name;
     }
 }

@@ -58,7 +58,6 @@ import java.util.function.Supplier;
 /// configuration, and people edit and release it.
 public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements AutoCloseable {
     private static final int PROGRESS_SECONDS = 2;
-    private static final String CANARY = "canary";
 
     private final ConfigAccess access;
     private final CommonResponses common;
@@ -139,7 +138,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                                     ConfigMessages.namespace(each.getSource().getNamespace()),
                                     client,
                                     each.getSource().getRelease(),
-                                    ConfigMessages.status(each.getStatus()),
+                                    ConfigMessages.STATUS.apply(each.getStatus()),
                                     each.getMessage(),
                                     request.getLease()))
                             .toList());
@@ -221,19 +220,8 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                     request.getReason(),
                     request.getRequest(),
                     request,
-                    new ConfigOperation.StartCanary(
-                            ConfigMessages.namespace(request.getNamespace()),
-                            canary(request.getName()),
-                            ConfigMessages.file(request.getFile()),
-                            ConfigMessages.rule(request.getRule()),
-                            request.getHaltAfterFailures(),
-                            request.getPromoteAfterMillis(),
-                            0));
+                    ConfigMessages.START_CANARY.apply(request));
         });
-    }
-
-    private static String canary(String name) {
-        return name.isEmpty() ? CANARY : name;
     }
 
     @Override
@@ -247,8 +235,8 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                     request,
                     new ConfigOperation.ChangeCanaryRule(
                             ConfigMessages.namespace(request.getNamespace()),
-                            canary(request.getName()),
-                            ConfigMessages.rule(request.getRule())));
+                            ConfigMessages.canary(request.getName()),
+                            ConfigMessages.RULE.apply(request.getRule())));
         });
     }
 
@@ -266,7 +254,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                     request,
                     new ConfigOperation.EndCanary(
                             ConfigMessages.namespace(request.getNamespace()),
-                            canary(request.getName()),
+                            ConfigMessages.canary(request.getName()),
                             request.getPromote()));
         });
     }
@@ -335,7 +323,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
                     request,
                     new ConfigOperation.PutSettings(
                             ConfigMessages.namespace(request.getNamespace()),
-                            ConfigMessages.settings(request.getSettings()),
+                            ConfigMessages.SETTINGS.apply(request.getSettings()),
                             request.hasIfRevision() ? request.getIfRevision() : ConfigOperation.ANY));
         });
     }

@@ -1,10 +1,10 @@
 package io.althing.feature.config.service.nativeapi;
 
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.ConfigCanary;
 import io.althing.api.v1.ConfigDraft;
 import io.althing.api.v1.ConfigHistoryRequest;
 import io.althing.api.v1.ConfigHistoryResponse;
-import io.althing.api.v1.ConfigNote;
 import io.althing.api.v1.ConfigRelease;
 import io.althing.api.v1.ConfigReport;
 import io.althing.api.v1.ConfigReview;
@@ -16,14 +16,14 @@ import io.althing.feature.config.service.ConfigAccess;
 import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.ConfigReader;
 import io.althing.feature.config.state.model.Canary;
-import io.althing.feature.config.state.model.ChangeNote;
 import io.althing.feature.config.state.model.ClientReport;
 import io.althing.feature.config.state.model.CurrentReleases;
 import io.althing.feature.config.state.model.Draft;
+import io.althing.feature.config.state.model.DraftReview;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.feature.config.state.model.NamespaceSettings;
 import io.althing.feature.config.state.model.Release;
-import io.althing.feature.config.state.model.ReleaseKind;
 import io.althing.platform.grpc.PageLimit;
 import io.althing.store.auth.Caller;
 import java.util.List;
@@ -32,6 +32,20 @@ import java.util.List;
 ///
 /// @param caller the caller, who receives only the data that it may read
 record NamespaceListing(ConfigAccess access, ConfigReader reader, Caller caller) {
+    private static final Mapping<Release, ConfigRelease> RELEASE = Mapping.of(Release.class, ConfigRelease.class)
+            .copy("release", "revision")
+            .omit("file");
+    private static final Mapping<Canary, ConfigCanary> CANARY =
+            Mapping.of(Canary.class, ConfigCanary.class).omit("release", "promoteAtMillis");
+    private static final Mapping<Draft, ConfigDraft> DRAFT = Mapping.of(Draft.class, ConfigDraft.class)
+            .copy("draft", "revision")
+            .copy("releaseAtMillis", "schedule.atMillis")
+            .using(Mapping.of(DraftReview.class, ConfigReview.class).copy("approved", "isApproval"));
+    private static final Mapping<ClientReport, ConfigReport> REPORT =
+            Mapping.of(ClientReport.class, ConfigReport.class);
+    private static final Mapping<NamespaceSettings, io.althing.api.v1.NamespaceSettings> SETTINGS =
+            Mapping.of(NamespaceSettings.class, io.althing.api.v1.NamespaceSettings.class);
+
     private static final int RELEASES = 20;
     private static final int RELEASES_MAX = 100;
 
@@ -69,14 +83,13 @@ record NamespaceListing(ConfigAccess access, ConfigReader reader, Caller caller)
             message.setRelease(message(release, true));
         }
         current.canaries().forEach(canary -> message.addCanaries(message(id, canary)));
-        reader.reports(id).forEach(report -> message.addReports(message(report)));
+        reader.reports(id).forEach(report -> message.addReports(REPORT.apply(report)));
         var draft = access.mayRead(caller, ConfigPermission.DRAFT, id) ? reader.draft(id) : null;
         if (draft != null) {
-            message.setDraft(message(draft));
+            message.setDraft(DRAFT.apply(draft));
         }
         if (access.mayRead(caller, ConfigPermission.SETTINGS, id)) {
-            message.setSettings(ConfigMessages.message(reader.settings(id)))
-                    .setSettingsRevision(reader.settingsRevision(id));
+            message.setSettings(SETTINGS.apply(reader.settings(id))).setSettingsRevision(reader.settingsRevision(id));
         }
         return message.build();
     }
@@ -101,12 +114,7 @@ record NamespaceListing(ConfigAccess access, ConfigReader reader, Caller caller)
     }
 
     private ConfigCanary message(NamespaceId id, Canary canary) {
-        var message = ConfigCanary.newBuilder()
-                .setName(canary.name())
-                .setRule(ConfigMessages.message(canary.rule()))
-                .setHaltAfterFailures(canary.haltAfterFailures())
-                .setPromoteAtMillis(reader.promotionDateMillis(canary))
-                .setHaltReason(canary.haltReason());
+        var message = CANARY.apply(canary).toBuilder().setPromoteAtMillis(reader.promotionDateMillis(canary));
         var release = reader.release(id, canary.release());
         return release == null
                 ? message.build()
@@ -114,59 +122,8 @@ record NamespaceListing(ConfigAccess access, ConfigReader reader, Caller caller)
     }
 
     static ConfigRelease message(Release release, boolean hasText) {
-        return ConfigRelease.newBuilder()
-                .setRelease(release.revision())
-                .setKind(message(release.kind()))
-                .setSource(release.source())
+        return RELEASE.apply(release).toBuilder()
                 .setFile(ConfigMessages.message(release.file(), hasText))
-                .addAllAuthors(release.authors())
-                .setNote(message(release.note()))
-                .build();
-    }
-
-    private static ConfigRelease.Kind message(ReleaseKind kind) {
-        return switch (kind) {
-            case PUBLISHED -> ConfigRelease.Kind.PUBLISHED;
-            case ROLLBACK -> ConfigRelease.Kind.ROLLBACK;
-            case CANARY -> ConfigRelease.Kind.CANARY;
-            case PROMOTION -> ConfigRelease.Kind.PROMOTION;
-            case REMOVAL -> ConfigRelease.Kind.REMOVAL;
-        };
-    }
-
-    private static ConfigNote message(ChangeNote note) {
-        return ConfigNote.newBuilder()
-                .setUser(note.user())
-                .setMillis(note.millis())
-                .setReason(note.reason())
-                .build();
-    }
-
-    private static ConfigDraft message(Draft draft) {
-        var message = ConfigDraft.newBuilder()
-                .setDraft(draft.revision())
-                .setFile(ConfigMessages.message(draft.file(), true))
-                .setBase(draft.base())
-                .addAllAuthors(draft.authors())
-                .setNote(message(draft.note()))
-                .setProblem(draft.problem());
-        draft.reviews()
-                .forEach(review -> message.addReviews(ConfigReview.newBuilder()
-                        .setApproved(review.isApproval())
-                        .setNote(message(review.note()))));
-        var schedule = draft.schedule();
-        return schedule == null
-                ? message.build()
-                : message.setReleaseAtMillis(schedule.atMillis()).build();
-    }
-
-    private static ConfigReport message(ClientReport report) {
-        return ConfigReport.newBuilder()
-                .setClient(ConfigMessages.message(report.client()))
-                .setRelease(report.release())
-                .setStatus(ConfigMessages.message(report.status()))
-                .setMessage(report.message())
-                .setMillis(report.millis())
                 .build();
     }
 }

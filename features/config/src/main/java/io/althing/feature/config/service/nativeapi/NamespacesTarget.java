@@ -158,7 +158,7 @@ public record NamespacesTarget(String kind, boolean isApollo) implements Migrati
                 .forEach(canary -> config.addCanaries(MigratedCanary.newBuilder()
                         .setName(canary.name())
                         .setFile(ConfigMessages.message(canary.file(), true))
-                        .setRule(ConfigMessages.message(canary.rule()))));
+                        .setRule(ConfigMessages.RULE_MESSAGE.apply(canary.rule()))));
         return config;
     }
 
@@ -193,7 +193,7 @@ public record NamespacesTarget(String kind, boolean isApollo) implements Migrati
                         .map(each -> new NamespaceCopy.CopiedCanary(
                                 each.getName(),
                                 ConfigMessages.file(each.getFile()),
-                                ConfigMessages.rule(each.getRule())))
+                                ConfigMessages.RULE.apply(each.getRule())))
                         .toList(),
                 file(config.hasDraft(), config.getDraft()),
                 file(config.hasBranch(), config.getBranch()),

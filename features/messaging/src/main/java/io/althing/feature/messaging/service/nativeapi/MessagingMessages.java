@@ -1,5 +1,6 @@
 package io.althing.feature.messaging.service.nativeapi;
 
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.MessagePosition;
 import io.althing.api.v1.PublishRequest;
 import io.althing.api.v1.ReceivedMessage;
@@ -28,6 +29,10 @@ import java.util.concurrent.TimeUnit;
 ///
 /// The methods throw an [IllegalArgumentException] for a request that cannot be converted.
 final class MessagingMessages {
+    private static final Mapping<Topic, io.althing.api.v1.Topic> TOPIC =
+            Mapping.of(Topic.class, io.althing.api.v1.Topic.class);
+    private static final Mapping<ConsumerGroup, io.althing.api.v1.ConsumerGroup> GROUP =
+            Mapping.of(ConsumerGroup.class, io.althing.api.v1.ConsumerGroup.class);
 
     private MessagingMessages() {}
 
@@ -46,15 +51,7 @@ final class MessagingMessages {
     }
 
     static io.althing.api.v1.Topic wire(Topic topic) {
-        return io.althing.api.v1.Topic.newBuilder()
-                .setName(topic.name())
-                .setType(io.althing.api.v1.TopicType.valueOf(topic.type().name()))
-                .setQueues(topic.queues())
-                .setRetentionMillis(topic.retentionMillis())
-                .setRetentionBytes(topic.retentionBytes())
-                .setQuotaMessages(topic.quotaMessages())
-                .setQuotaBytes(topic.quotaBytes())
-                .build();
+        return TOPIC.apply(topic);
     }
 
     static ConsumerGroup group(io.althing.api.v1.ConsumerGroup group) {
@@ -68,13 +65,7 @@ final class MessagingMessages {
     }
 
     static io.althing.api.v1.ConsumerGroup wire(ConsumerGroup group) {
-        return io.althing.api.v1.ConsumerGroup.newBuilder()
-                .setName(group.name())
-                .setOrdered(group.isOrdered())
-                .setMaxAttempts(group.maxAttempts())
-                .setFirstDelayMillis(group.firstDelayMillis())
-                .setMaxDelayMillis(group.maxDelayMillis())
-                .build();
+        return GROUP.apply(group);
     }
 
     /// Returns `otherwise` if the value is 0, which in the API means that the field is not set.
