@@ -2,7 +2,7 @@ package io.althing.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonParser;
+import io.althing.cli.terminal.JsonInput;
 import io.althing.cli.CliRunner.Ran;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
@@ -71,10 +71,9 @@ class LostMajorityTest {
     private static String token(int member, String user) {
         HttpResponse<String> response = login(member, user, "secret");
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        return JsonParser.parseString(response.body())
-                .getAsJsonObject()
+        return JsonInput.parse(response.body())
                 .get("token")
-                .getAsString();
+                .asText();
     }
 
     private static void awaitLeaderLoss(int member) {

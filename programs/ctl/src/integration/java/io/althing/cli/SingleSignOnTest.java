@@ -4,8 +4,8 @@ import static io.althing.testkit.sso.VaultProvider.ALTHING;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.cli.terminal.JsonInput;
 import com.nimbusds.jose.jwk.JWKSet;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
@@ -123,18 +123,16 @@ class SingleSignOnTest {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    private static JsonObject part(String token, int index) {
-        return JsonParser.parseString(new String(Base64.getUrlDecoder().decode(token.split("\\.", -1)[index]), UTF_8))
-                .getAsJsonObject();
+    private static JsonNode part(String token, int index) {
+        return JsonInput.parse(new String(Base64.getUrlDecoder().decode(token.split("\\.", -1)[index]), UTF_8));
     }
 
-    private static JsonObject begin() {
-        return JsonParser.parseString(send("POST /sso/begin {'redirect_uri':'http://127.0.0.1/callback'}", "")
-                        .substring(4))
-                .getAsJsonObject();
+    private static JsonNode begin() {
+        return JsonInput.parse(send("POST /sso/begin {'redirect_uri':'http://127.0.0.1/callback'}", "")
+                        .substring(4));
     }
 
-    private static String finish(String redirect, JsonObject challenge) {
+    private static String finish(String redirect, JsonNode challenge) {
         String code = redirect.replaceFirst(".*code=([^&]*).*", "$1");
         return send(
                 "POST /sso/finish {'redirect_uri':'http://127.0.0.1/callback','code':'" + code + "','verifier':"
@@ -181,8 +179,8 @@ class SingleSignOnTest {
     void aCodeIsUselessWithoutItsVerifierAndItsNonce() {
         provider.setGroups("cy", "readers");
         provider.signInAs("cy");
-        JsonObject own = begin();
-        String url = own.get("url").getAsString();
+        JsonNode own = begin();
+        String url = own.get("url").asText();
 
         assertThat(finish(redirectOf(url), begin())).startsWith("401").contains("the provider has refused");
         assertThat(finish(redirectOf(url.replace("nonce=", "nonce=other")), own))
@@ -227,10 +225,10 @@ class SingleSignOnTest {
     @Test
     void forgedAndForeignTokensAreRefused() throws Exception {
         String real = idToken("mallory", "readers");
-        JsonObject claims = part(real, 1);
-        claims.add("groups", JsonParser.parseString("[ops]"));
+        JsonNode claims = part(real, 1);
+        claims.withArrayProperty("groups").removeAll().add("ops");
         String raised = "." + encoded(claims.toString());
-        String keyId = part(real, 0).get("kid").getAsString();
+        String keyId = part(real, 0).get("kid").asText();
         String confused = encoded("{'alg':'HS256','kid':'" + keyId + "'}") + raised;
         var mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(

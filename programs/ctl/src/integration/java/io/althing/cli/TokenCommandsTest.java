@@ -3,8 +3,8 @@ package io.althing.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.cli.terminal.JsonInput;
 import io.althing.testkit.TestCluster;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,25 +40,23 @@ class TokenCommandsTest {
         return ran.out().strip();
     }
 
-    private static Duration life(JsonObject token) {
+    private static Duration life(JsonNode token) {
         return Duration.between(
-                Instant.parse(token.get("created").getAsString()),
-                Instant.parse(token.get("expires").getAsString()));
+                Instant.parse(token.get("created").asText()),
+                Instant.parse(token.get("expires").asText()));
     }
 
     @Test
     void aTokenIsCreatedListedRotatedAndRevoked() {
         String first = ok("ann:a", "token", "create", "ci", "--ttl", "12h");
-        JsonObject listed = JsonParser.parseString(ok("ann:" + first, "token", "list", "-o", "json"))
-                .getAsJsonObject();
+        JsonNode listed = JsonInput.parse(ok("ann:" + first, "token", "list", "-o", "json"));
         assertThat(listed.toString())
                 .contains("\"user\":\"ann\",\"name\":\"ci\",\"kind\":\"program\"", "\"current\":true");
         assertThat(life(listed)).hasHours(12);
 
-        JsonObject rotated = JsonParser.parseString(
-                        ok("root:root", "token", "rotate", "ci", "--for", "ann", "-o", "json"))
-                .getAsJsonObject();
-        String second = rotated.get("secret").getAsString();
+        JsonNode rotated = JsonInput.parse(
+                        ok("root:root", "token", "rotate", "ci", "--for", "ann", "-o", "json"));
+        String second = rotated.get("secret").asText();
         assertThat(life(rotated)).hasHours(12);
         assertThat(ok("ann:" + first, "token", "list")).contains("replaced (in use)");
         assertThat(ok("root:root", "token", "list", "--all")).contains("ann");

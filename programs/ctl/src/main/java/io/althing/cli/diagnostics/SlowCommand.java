@@ -64,7 +64,7 @@ public final class SlowCommand extends Command {
             return;
         }
         listing(rows)
-                .json(row -> Json.from(row.slow()).with("member", row.member()))
+                .json(row -> Json.from(row.slow()).with("member", row.member()).beginWith("at", "atMillis", "member"))
                 .column("TIME", row -> row.slow().at())
                 .fields("member")
                 .column("TOOK", row -> time(row.slow().took()))

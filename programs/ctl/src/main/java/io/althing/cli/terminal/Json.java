@@ -1,5 +1,6 @@
 package io.althing.cli.terminal;
 
+import java.util.SequencedMap;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// The methods change this object and return it. The class uses only Jackson's streaming API,
 /// because creating an `ObjectMapper` takes longer than most commands.
 public final class Json {
-    private final Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    private final SequencedMap<String, @Nullable Object> fields = new LinkedHashMap<>();
 
     public static Json of(String name, @Nullable Object value) {
         return new Json().with(name, value);
@@ -76,11 +77,11 @@ public final class Json {
         return StableFields.apply(record, json);
     }
 
-    /// Returns the entries of a map in the order of their keys, which are strings or constants.
+    /// Returns the entries of a map in alphabetical order. Its keys are strings or constants.
     public static Json from(Map<?, ?> map) {
         var json = new Json();
-        new TreeMap<>(map).forEach((key, value) -> json.with(String.valueOf(plain(key)), value));
-        return json;
+        map.forEach((key, value) -> json.with(String.valueOf(plain(key)), value));
+return json.beginWith(json.fields.keySet().stream().sorted().toArray(String[]::new));
     }
 
     public static Json from(JsonNode object) {
@@ -113,7 +114,10 @@ public final class Json {
         return fields.get(name);
     }
 
-    Json without(String... names) {
+    /// Moves these fields to the front.
+public Json beginWith(String... names) { List.of(names).reversed().forEach(name -> fields.putFirst(name, get(name))); return this; }
+
+Json without(String... names) {
         List.of(names).forEach(fields::remove);
         return this;
     }
