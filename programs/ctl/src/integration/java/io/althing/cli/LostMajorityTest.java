@@ -2,8 +2,8 @@ package io.althing.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.cli.terminal.JsonInput;
 import io.althing.cli.CliRunner.Ran;
+import io.althing.cli.terminal.JsonInput;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
 import io.althing.testkit.TestCluster;
@@ -71,9 +71,7 @@ class LostMajorityTest {
     private static String token(int member, String user) {
         HttpResponse<String> response = login(member, user, "secret");
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        return JsonInput.parse(response.body())
-                .get("token")
-                .asText();
+        return JsonInput.parse(response.body()).get("token").asText();
     }
 
     private static void awaitLeaderLoss(int member) {

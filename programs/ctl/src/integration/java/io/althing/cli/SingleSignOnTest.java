@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.althing.cli.terminal.JsonInput;
 import com.nimbusds.jose.jwk.JWKSet;
+import io.althing.cli.terminal.JsonInput;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.sso.VaultProvider;
@@ -129,7 +129,7 @@ class SingleSignOnTest {
 
     private static JsonNode begin() {
         return JsonInput.parse(send("POST /sso/begin {'redirect_uri':'http://127.0.0.1/callback'}", "")
-                        .substring(4));
+                .substring(4));
     }
 
     private static String finish(String redirect, JsonNode challenge) {

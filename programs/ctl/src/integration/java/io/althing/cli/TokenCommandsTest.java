@@ -54,8 +54,7 @@ class TokenCommandsTest {
                 .contains("\"user\":\"ann\",\"name\":\"ci\",\"kind\":\"program\"", "\"current\":true");
         assertThat(life(listed)).hasHours(12);
 
-        JsonNode rotated = JsonInput.parse(
-                        ok("root:root", "token", "rotate", "ci", "--for", "ann", "-o", "json"));
+        JsonNode rotated = JsonInput.parse(ok("root:root", "token", "rotate", "ci", "--for", "ann", "-o", "json"));
         String second = rotated.get("secret").asText();
         assertThat(life(rotated)).hasHours(12);
         assertThat(ok("ann:" + first, "token", "list")).contains("replaced (in use)");

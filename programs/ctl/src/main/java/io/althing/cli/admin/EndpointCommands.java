@@ -37,8 +37,8 @@ public final class EndpointCommands {
                 Subcommand.of(
                         "hashkv",
                         HashKv::new,
-                        "Show a hash of etcd's keys at each member. Healthy members have equal hashes at the same revision."
-                                + " The hash does not cover the data of other features."));
+                        "Show a hash of etcd's keys at each member. Healthy members have equal hashes"
+                                + " at the same revision. The hash does not cover the data of other features."));
     }
 
     private static final class Health extends Command {

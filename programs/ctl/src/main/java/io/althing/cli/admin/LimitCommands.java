@@ -52,7 +52,8 @@ public final class LimitCommands {
                 Subcommand.of(
                         "usage",
                         UsageCommand::new,
-                        "Show what each user has used at all members in the last 10 to 20 seconds, and which limits slow it."));
+                        "Show what each user has used at all members in the last 10 to 20 seconds, and"
+                                + " which limits slow it."));
     }
 
     private static long parse(LimitKind kind, String text) {

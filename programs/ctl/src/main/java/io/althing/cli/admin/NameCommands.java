@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/// Base classes for the `delete` and `list` commands, which are the same for users and roles.
+/// The `delete` and `list` commands, which are the same for users and roles.
 final class NameCommands {
     private NameCommands() {}
 

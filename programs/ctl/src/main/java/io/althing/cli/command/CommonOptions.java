@@ -158,22 +158,7 @@ public final class CommonOptions implements HasArguments {
     /// @param what the action, such as `delete the user ann`
     /// @param isSure whether `--yes` was given, in which case nothing is asked
     public void confirm(String what, boolean isSure) {
-        confirm(terminal(), what, isSure);
-    }
-
-    static void confirm(Terminal terminal, String what, boolean isSure) {
-        if (isSure) {
-            return;
-        }
-        String question = Character.toUpperCase(what.charAt(0)) + what.substring(1);
-        String answer = terminal.input().ask(question + "? [y/N] ");
-        if (answer == null) {
-            throw CommandFailure.misused(
-                    "this would " + what + ", and there is no terminal to ask at: use --yes to confirm it");
-        }
-        if (!answer.strip().equalsIgnoreCase("y") && !answer.strip().equalsIgnoreCase("yes")) {
-            throw CommandFailure.failed("nothing was done, because it was not confirmed");
-        }
+        ConfirmOption.confirm(terminal(), what, isSure);
     }
 
     /// Converts a command-line argument to bytes. With `--escaped`, escape sequences such as `\n`

@@ -230,7 +230,7 @@ public final class ContextCommands {
         public Integer call() {
             ContextFile contextFile = read();
             check(contextFile, name);
-            CommonOptions.confirm(terminal, "delete the context " + name, confirmOption.isConfirmed());
+            ConfirmOption.confirm(terminal, "delete the context " + name, confirmOption.isConfirmed());
             SortedMap<String, ClusterContext> all = new TreeMap<>(contextFile.all());
             all.remove(name);
             String current = contextFile.current().equals(name) ? "" : contextFile.current();

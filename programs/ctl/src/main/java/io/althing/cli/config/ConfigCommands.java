@@ -2,6 +2,8 @@ package io.althing.cli.config;
 
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.Subcommand;
+import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /// Builds the group of `config` commands.
@@ -10,6 +12,11 @@ public final class ConfigCommands {
 
     public static CommandLine of() {
         return CommandGroup.of(
+                Stream.of(releases(), drafts(), files()).flatMap(List::stream).toArray());
+    }
+
+    private static List<Subcommand> releases() {
+        return List.of(
                 Subcommand.of(
                         "publish",
                         PublishConfigCommand::new,
@@ -31,7 +38,8 @@ public final class ConfigCommands {
                 Subcommand.of(
                         "diff",
                         DiffCommand::new,
-                        "Show what an import of a folder would change; or, with --app, what has changed between two releases."),
+                        "Show what an import of a folder would change; or, with --app, what has changed"
+                                + " between two releases."),
                 Subcommand.of(
                         "rollback",
                         ReleaseCommands.Rollback::new,
@@ -44,7 +52,11 @@ public final class ConfigCommands {
                 Subcommand.of(
                         "end-canary",
                         ReleaseCommands.EndCanary::new,
-                        "End a canary: its clients get the release of the others again."),
+                        "End a canary: its clients get the release of the others again."));
+    }
+
+    private static List<Subcommand> drafts() {
+        return List.of(
                 Subcommand.of(
                         "edit",
                         DraftCommands.Edit::new,
@@ -54,7 +66,11 @@ public final class ConfigCommands {
                 Subcommand.of(
                         "release",
                         DraftCommands.ReleaseDraft::new,
-                        "Release the draft for all clients, now or at a time."),
+                        "Release the draft for all clients, now or at a time."));
+    }
+
+    private static List<Subcommand> files() {
+        return List.of(
                 Subcommand.of(
                         "render",
                         RenderCommand::new,
@@ -68,6 +84,7 @@ public final class ConfigCommands {
                         "import",
                         FolderCommands.Import::new,
                         "Release the files of a folder that differ from the current releases, together."
-                                + " `config diff FOLDER` shows them before. Namespaces without a file in the folder stay."));
+                                + " `config diff FOLDER` shows them before. Namespaces without a file in the"
+                                + " folder stay."));
     }
 }

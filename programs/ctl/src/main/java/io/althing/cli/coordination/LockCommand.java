@@ -38,7 +38,8 @@ public final class LockCommand extends Command {
                 Subcommand.of(
                         "list",
                         LockListCommand::new,
-                        "Show locks, semaphores, elections and barriers that are held or waited for, and Redis' locks."),
+                        "Show locks, semaphores, elections and barriers that are held or waited for,"
+                                + " and Redis' locks."),
                 Subcommand.of(
                         "show",
                         LockShowCommand::new,
@@ -46,10 +47,9 @@ public final class LockCommand extends Command {
                 Subcommand.of(
                         "release",
                         LockReleaseCommand::new,
-                        "Release a lock of another client by force, and grant it to the next waiter. The holder learns"
-                                + " of it"
-                                + " with its next heartbeat; until then only a check of its fencing token stops its writes. The"
-                                + " audit log records the release."));
+                        "Release a lock of another client by force, and grant it to the next waiter."
+                                + " The holder learns of it with its next heartbeat; until then only a check of"
+                                + " its fencing token stops its writes. The audit log records the release."));
     }
 
     @Override

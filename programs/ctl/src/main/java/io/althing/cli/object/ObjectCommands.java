@@ -31,7 +31,8 @@ public final class ObjectCommands {
                 Subcommand.of(
                         "restore",
                         Restore::new,
-                        "Write an object again as it was at a revision, except for its status. The object may be deleted."));
+                        "Write an object again as it was at a revision, except for its status. The"
+                                + " object may be deleted."));
     }
 
     private abstract static class AboutObject extends ClusterCommand {

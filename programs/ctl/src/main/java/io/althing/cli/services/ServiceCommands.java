@@ -39,8 +39,8 @@ public final class ServiceCommands {
                 Subcommand.of(
                         "adjust",
                         InstanceCommands.Adjust::new,
-                        "Change the weight and the labels of an instance. The change stays when its program registers"
-                                + " again."),
+                        "Change the weight and the labels of an instance. The change stays when its"
+                                + " program registers again."),
                 Subcommand.of(
                         "drain",
                         InstanceCommands.Drain::new,
@@ -54,13 +54,13 @@ public final class ServiceCommands {
                 Subcommand.of(
                         "watch",
                         WatchServiceCommand::new,
-                        "Show the instances of a service and their changes, until Ctrl-C. Changes in quick succession"
-                                + " are combined."),
+                        "Show the instances of a service and their changes, until Ctrl-C. Changes in"
+                                + " quick succession are combined."),
                 Subcommand.of(
                         "subscribers",
                         SubscribersCommand::new,
-                        "Show the clients that subscribe to services, and so learn of each change at once. Needs the role"
-                                + " root."));
+                        "Show the clients that subscribe to services, and so learn of each change at"
+                                + " once. Needs the role root."));
     }
 
     private static final class ListServices extends ClusterCommand {

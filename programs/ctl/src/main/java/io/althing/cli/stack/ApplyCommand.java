@@ -6,6 +6,7 @@ import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.stacks.engine.ApplyResult;
 import io.althing.stacks.engine.Stack;
+import io.althing.stacks.engine.StoredOutputs;
 import io.althing.stacks.plan.Plan;
 import io.althing.stacks.plan.SavedPlan;
 import io.althing.stacks.state.ApplyListener;
@@ -76,7 +77,7 @@ final class ApplyCommand extends StackCommand implements ApplyListener {
             }
             if (!result.outputs().isEmpty() && !commonOptions.isStructured()) {
                 commonOptions.print("\nOutputs:\n");
-                printOutputs(result.outputs());
+                result.outputs().forEach((name, stored) -> printOutput(name, StoredOutputs.decode(stored)));
             }
         }
     }

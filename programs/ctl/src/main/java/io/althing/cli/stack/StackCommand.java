@@ -9,12 +9,10 @@ import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.StackException;
-import io.althing.stacks.engine.StoredOutputs;
 import io.althing.stacks.plan.OutputChange;
 import io.althing.stacks.plan.Plan;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 
 /// The base class of the `stack` commands that use a stack's state. If a command fails, it prints
@@ -88,12 +86,9 @@ abstract class StackCommand extends ClusterCommand {
         return JsonInput.parse(HclJson.encode(value).toString());
     }
 
-    /// Prints the outputs of a stack. The values of sensitive outputs are hidden.
-    protected void printOutputs(Map<String, com.google.gson.JsonObject> outputs) {
-        outputs.forEach((name, output) -> {
-            Value value = StoredOutputs.decode(output);
-            printOutput(name, value, name + " = " + (value.isSensitive() ? value : HclJson.encode(value)));
-        });
+    /// Prints an output of a stack. A sensitive value is hidden.
+    protected void printOutput(String name, Value value) {
+        printOutput(name, value, name + " = " + (value.isSensitive() ? value : HclJson.encode(value)));
     }
 
     protected void printOutput(String name, Value value, String human) {

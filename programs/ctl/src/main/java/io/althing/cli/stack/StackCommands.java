@@ -161,7 +161,7 @@ public final class StackCommands {
         protected void execute(Althing althing) {
             StateFile state = StateFile.parse(althing.stack(stack.name()).read().orElseThrow(this::noState));
             if (raw.isEmpty()) {
-                printOutputs(state.outputs());
+                state.outputs().forEach((name, stored) -> printOutput(name, StoredOutputs.decode(stored)));
                 return;
             }
             var output = state.outputs().get(raw);

@@ -42,8 +42,8 @@ public final class StateCommands {
                 Subcommand.of(
                         "push",
                         StateChangeCommands.Push::new,
-                        "Write a state from a file, under the lock. It needs the same lineage and a higher serial, unless"
-                                + " `state policy --allow-push` came before."),
+                        "Write a state from a file, under the lock. It needs the same lineage and a"
+                                + " higher serial, unless `state policy --allow-push` came before."),
                 Subcommand.of(
                         "restore",
                         StateChangeCommands.Restore::new,

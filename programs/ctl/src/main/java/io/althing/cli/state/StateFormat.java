@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Formats stacks, their locks and their runs as text and as JSON.
+/// Formats stacks, their locks and their runs as text.
 final class StateFormat {
     private StateFormat() {}
 

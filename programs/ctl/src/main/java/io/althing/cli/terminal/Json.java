@@ -1,6 +1,5 @@
 package io.althing.cli.terminal;
 
-import java.util.SequencedMap;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
@@ -22,7 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.SequencedMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +80,7 @@ public final class Json {
     public static Json from(Map<?, ?> map) {
         var json = new Json();
         map.forEach((key, value) -> json.with(String.valueOf(plain(key)), value));
-return json.beginWith(json.fields.keySet().stream().sorted().toArray(String[]::new));
+        return json.beginWith(json.fields.keySet().stream().sorted().toArray(String[]::new));
     }
 
     public static Json from(JsonNode object) {
@@ -115,9 +114,12 @@ return json.beginWith(json.fields.keySet().stream().sorted().toArray(String[]::n
     }
 
     /// Moves these fields to the front.
-public Json beginWith(String... names) { List.of(names).reversed().forEach(name -> fields.putFirst(name, get(name))); return this; }
+    public Json beginWith(String... names) {
+        List.of(names).reversed().forEach(name -> fields.putFirst(name, get(name)));
+        return this;
+    }
 
-Json without(String... names) {
+    Json without(String... names) {
         List.of(names).forEach(fields::remove);
         return this;
     }

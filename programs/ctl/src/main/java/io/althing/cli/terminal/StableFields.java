@@ -96,12 +96,16 @@ final class StableFields {
 
     private static Json locks(Record record, Json json) {
         return switch (record) {
-            case HeldResource resource -> json.with("permits", resource.permits() > 0 ? resource.permits() : null).beginWith("kind", "name", "revision", "permits", "holdersTotal", "holders");
+            case HeldResource resource ->
+                json.with("permits", resource.permits() > 0 ? resource.permits() : null)
+                        .beginWith("kind", "name", "revision", "permits", "holdersTotal", "holders");
             case HeldResource.Holder holder ->
                 inEpochMillis(hexadecimal(json, "", "session"), "since")
                         .replace("alone", "shared", !holder.isAlone())
-                        .with("value", holder.value().isEmpty() ? null : holder.value()).beginWith("session", "token", "shared", "permits");
-            case HeldResource.Waiter _ -> inEpochMillis(hexadecimal(json, "", "session"), "since").beginWith("session", "priority", "permits");
+                        .with("value", holder.value().isEmpty() ? null : holder.value())
+                        .beginWith("session", "token", "shared", "permits");
+            case HeldResource.Waiter _ ->
+                inEpochMillis(hexadecimal(json, "", "session"), "since").beginWith("session", "priority", "permits");
             case RedisLock _ -> Json.of("kind", "redis").withAll(inEpochMillis(json, "since", "expiresAt"));
             case OpenSession session -> {
                 var queued = session.waitsFor().stream()

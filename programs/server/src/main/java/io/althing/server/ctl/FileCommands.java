@@ -57,7 +57,8 @@ public final class FileCommands {
                                 Subcommand.of(
                                         "save",
                                         SnapshotSaveCommand::new,
-                                        "Save a snapshot of one member. It is encrypted if the member has a master key."),
+                                        "Save a snapshot of one member. It is encrypted if the member"
+                                                + " has a master key."),
                                 SnapshotRestoreCommand.of(serveFlagParser.get(), terminal),
                                 new SnapshotStatusCommand(terminal),
                                 SnapshotDecryptCommand.of(terminal)),

@@ -41,7 +41,8 @@ public final class LiveCommands {
                         "recover",
                         ReplacedItems::new,
                         "List the items that a follower has replaced, or write them into the cluster.",
-                        "The follower keeps them for 30 days in ~/.local/state/althing/replaced, or below $XDG_STATE_HOME."),
+                        "The follower keeps them for 30 days in ~/.local/state/althing/replaced, or"
+                                + " below $XDG_STATE_HOME."),
                 Subcommand.of(
                         "finish",
                         FinishCommand::new,
