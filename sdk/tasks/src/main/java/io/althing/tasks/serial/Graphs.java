@@ -6,7 +6,6 @@ import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.util.DefaultClassResolver;
-import com.esotericsoftware.kryo.util.DefaultInstantiatorStrategy;
 import java.io.Externalizable;
 import java.io.Serializable;
 import java.math.BigDecimal;
@@ -32,7 +31,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import org.objenesis.strategy.StdInstantiatorStrategy;
 
 /// Serialises object graphs with Kryo. Not thread-safe. Kryo cannot access private fields of JDK
 /// classes without JVM flags, so [JavaForm] serialises those classes.
@@ -105,7 +103,6 @@ final class Graphs {
         kryo.setRegistrationRequired(false);
         kryo.setOptimizedGenerics(false);
         kryo.setClassLoader(allowList.loader());
-        kryo.setInstantiatorStrategy(new DefaultInstantiatorStrategy(new StdInstantiatorStrategy()));
     }
 
     byte[] write(byte tag, Object value) {

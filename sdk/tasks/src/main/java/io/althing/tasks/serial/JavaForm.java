@@ -121,7 +121,14 @@ final class JavaForm extends Serializer<Object> {
         /// class pass the original object to Kryo.
         void writeWithParts(Object value) throws IOException {
             Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-            List<Object> replaced = new ArrayList<>(partsOf(value));
+            List<Object> replaced = partsOf(value);
+            for (int i = 0; i < replaced.size(); i++) {
+                // An immutable collection stays in this stream, so its elements are parts too.
+                Object each = replaced.get(i);
+                if (each != null && ImmutableForm.TYPES.contains(each.getClass()) && seen.add(each)) {
+                    replaced.addAll(partsOf(each));
+                }
+            }
             replaced.removeIf(each -> each == null || !IS_REPLACED.get(each.getClass()) || !seen.add(each));
             writeInt(replaced.size());
             for (Object each : replaced) {
@@ -132,15 +139,24 @@ final class JavaForm extends Serializer<Object> {
             writeObject(value);
         }
 
-        private static Collection<?> partsOf(Object value) throws IOException {
-            if (!AllowList.isJdk(value.getClass())) {
-                return fieldsOf(value);
-            } else if (value instanceof Map<?, ?> map) {
-                return map.values();
-            } else if (value instanceof AtomicReference<?> reference) {
-                return Collections.singleton(reference.get());
+        private static List<Object> partsOf(Object value) throws IOException {
+            List<Object> parts = fieldsOf(value);
+            Class<?> jdkType = value.getClass();
+            while (!AllowList.isJdk(jdkType)) {
+                jdkType = jdkType.getSuperclass();
             }
-            return value instanceof Collection<?> elements ? elements : List.of();
+            if (!Serializable.class.isAssignableFrom(jdkType)) {
+                // A collection of the user's own design can compute or load its elements, so it is not iterated.
+                return parts;
+            }
+            if (value instanceof Map<?, ?> map) {
+                parts.addAll(map.values());
+            } else if (value instanceof AtomicReference<?> reference) {
+                parts.add(reference.get());
+            } else if (value instanceof Collection<?> elements) {
+                parts.addAll(elements);
+            }
+            return parts;
         }
 
         private static List<Object> fieldsOf(Object value) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.Serializable;
 import java.math.BigDecimal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -93,6 +94,38 @@ class MarshallerTest {
                 new Target(Cycle.class, url, named))) {
             assertThat(values.read(values.write(value))).isEqualTo(value).hasToString(value.toString());
         }
+    }
+
+    static class Cached {
+        transient int size = 5;
+    }
+
+    @SuppressWarnings("serial") // The class has only one version.
+    static final class Counted extends Cached implements Serializable {
+        transient int count = 5;
+        final transient List<String> texts = new ArrayList<>();
+    }
+
+    @Test
+    void transientFieldsAreInitialisedOnlyByASuperclassThatIsNotSerializable() {
+        assertThat(values.read(values.write(new Cached()))).extracting("size").isEqualTo(0);
+        assertThat(values.read(values.write(new Counted())))
+                .extracting("size", "count", "texts")
+                .containsExactly(5, 0, null);
+    }
+
+    private static Object capturing(String text) {
+        return new Object() {
+            @Override
+            public String toString() {
+                return text;
+            }
+        };
+    }
+
+    @Test
+    void anInnerClassKeepsWhatItHasCaptured() {
+        assertThat(values.read(values.write(capturing("kept")))).hasToString("kept");
     }
 
     @Test

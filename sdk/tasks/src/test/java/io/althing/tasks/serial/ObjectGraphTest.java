@@ -48,6 +48,7 @@ class ObjectGraphTest {
             part -> Arrays.asList(part, part),
             part -> Collections.synchronizedMap(new HashMap<>(Map.of(1, part))),
             AtomicReference::new,
+            Subclassed::new,
             Hooked::new);
     private static final List<Function<Object, Object>> IMMUTABLE_HOLDERS = List.of(
             part -> List.of(part),
@@ -77,6 +78,13 @@ class ObjectGraphTest {
 
         private void readObject(ObjectInputStream in) throws IOException, ClassNotFoundException {
             in.defaultReadObject();
+        }
+    }
+
+    @SuppressWarnings("serial") // The class has only one version.
+    static final class Subclassed extends ArrayList<Object> {
+        Subclassed(Object part) {
+            add(part);
         }
     }
 
@@ -181,6 +189,8 @@ class ObjectGraphTest {
                 Node bank = new Node();
                 bank.left = shared;
                 bank.right = holder.apply(shared);
+                assertSameShape(bank, copyOf(bank), new IdentityHashMap<>(), 0);
+                bank.right = holder.apply(List.of(shared));
                 assertSameShape(bank, copyOf(bank), new IdentityHashMap<>(), 0);
             });
         }
