@@ -1,7 +1,7 @@
 package io.althing.compatibility.redis;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.althing.platform.differential.Difference;
+import io.althing.platform.differential.Differential;
 import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.redis.RespClient;
 import io.althing.testkit.redis.ValkeyProcess;
@@ -9,8 +9,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Valkey.
 @Tag("extended")
 class CommandDifferentialTest {
-    private static final int ROUNDS = 40 * Integer.getInteger("althing.effort", 1);
+    private static final int ROUNDS = 40;
     private static final int PIPELINED = 100;
     private static final int SCRIPTS = 10;
 
@@ -33,27 +31,27 @@ class CommandDifferentialTest {
     @ValueSource(ints = {2, 3})
     void repliesAreEqual(int version) throws IOException {
         Path program = ForeignPrograms.find("valkey-server");
-        var differences = new TreeMap<String, String>();
+
         try (var valkey = ValkeyProcess.start(program, folder);
                 var real = new RespClient(valkey.port());
                 var ours = SharedRedis.connect(version - 2)) {
             for (var client : List.of(real, ours)) {
                 client.run("HELLO " + version);
             }
-            for (int round = 0; round < ROUNDS; round++) {
-                var commands = new ArrayList<>(List.of(List.of("flushall")));
-                var random = new RandomCommands(version * 1_000_000L + round);
-                for (int i = 0; i < PIPELINED; i++) {
-                    commands.addAll(random.next());
-                }
-                var scripts = new RandomScripts(version * 1_000_000L + round);
-                for (int i = 0; i < SCRIPTS; i++) {
-                    commands.add(scripts.next());
-                }
-                compare(commands, real, ours, differences);
-            }
+            Differential.of(random -> generate(random.nextLong() + version), groups -> compare(groups, real, ours))
+                    .shrinkingBy(Differential::shorterLists)
+                    .check(ROUNDS);
         }
-        assertThat(String.join("\n", differences.values())).isEmpty();
+    }
+
+    /// Returns groups of commands. A transaction is one group, so that shrinking leaves none open.
+    private static List<List<List<String>>> generate(long seed) {
+        return Stream.concat(
+                        Stream.generate(new RandomCommands(seed)::next).limit(PIPELINED),
+                        Stream.generate(new RandomScripts(seed)::next)
+                                .limit(SCRIPTS)
+                                .map(script -> List.of(script)))
+                .toList();
     }
 
     /// Sorts the elements of a reply. The markers of its arrays and sets are kept among them.
@@ -61,14 +59,15 @@ class CommandDifferentialTest {
         return Stream.of(reply.split(", |\\[|]", -1)).sorted().collect(Collectors.joining(" "));
     }
 
-    /// Notes the first difference: later ones can follow from it.
-    private static void compare(
-            List<List<String>> commands, RespClient real, RespClient ours, Map<String, String> differences)
+    /// Returns the first difference: later ones can follow from it.
+    private static List<Difference> compare(List<List<List<String>>> groups, RespClient real, RespClient ours)
             throws IOException {
+        var commands = new ArrayList<>(List.of(List.of("flushall")));
+        groups.forEach(commands::addAll);
         String bytes = commands.stream().map(RespClient::encode).collect(Collectors.joining());
         real.send(bytes);
         ours.send(bytes);
-        boolean isEqual = true;
+        List<Difference> first = List.of();
         for (int i = 0; i < commands.size(); i++) {
             // Valkey has dropped or replaced the name of Redis in these errors, and omits a script's SHA-1.
             String expected = real.read()
@@ -79,14 +78,10 @@ class CommandDifferentialTest {
                 expected = sorted(expected);
                 actual = sorted(actual);
             }
-            if (isEqual && !actual.equals(expected)) {
-                isEqual = false;
-                List<List<String>> last =
-                        commands.subList(commands.get(i).getFirst().equals("exec") ? Math.max(0, i - 6) : i, i + 1);
-                differences.putIfAbsent(
-                        commands.get(i).getFirst() + expected,
-                        last + "\n  Valkey: " + expected + "\n  member: " + actual);
+            if (first.isEmpty()) {
+                first = Difference.between(String.join(" ", commands.get(i)), expected, actual);
             }
         }
+        return first;
     }
 }

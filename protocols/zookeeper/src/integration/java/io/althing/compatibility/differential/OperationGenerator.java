@@ -52,8 +52,8 @@ final class OperationGenerator {
     private final Random random;
     private final int clients;
 
-    OperationGenerator(long seed, int clients) {
-        this.random = new Random(seed);
+    OperationGenerator(Random random, int clients) {
+        this.random = random;
         this.clients = clients;
     }
 

@@ -15,6 +15,7 @@ import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.patch.Patches;
 import io.althing.feature.kubernetes.resource.Resource;
+import io.althing.platform.differential.ListedDifferences;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -27,7 +28,6 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -141,12 +141,9 @@ class ValidationDifferentialTest {
         for (int i = 0; i < examples.size(); i++) {
             mutate(examples.get(i), prefix + "-" + i, isChosen);
         }
-        Pattern intended = Pattern.compile(new String(read("intended-differences.txt"), UTF_8)
-                .lines()
-                .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                .collect(Collectors.joining("|")));
+        var intended = ListedDifferences.read(getClass(), "intended-differences.txt");
         int all = differences.size();
-        differences.removeIf(intended.asPredicate());
+        differences.removeIf(intended::allows);
         System.out.printf(
                 "%d requests for %d objects: %d rejected by kube-apiserver, %d intended differences%n",
                 comparisons, examples.size(), rejections, all - differences.size());
