@@ -161,9 +161,12 @@ class ClassicClientTest {
         var reply = new FutureTask<>(() -> asking.request(message("questions", "ping"), LONG.toMillis()));
         Thread.ofVirtual().start(reply);
 
-        answering.send(MessageUtil.createReplyMessage(take(received, 1).getFirst(), "pong".getBytes(UTF_8)));
+        var answer = MessageUtil.createReplyMessage(take(received, 1).getFirst(), "pong".getBytes(UTF_8));
+        answer.setFlag(7);
+        answering.send(answer);
 
         assertThat(ClassicClients.body(reply.get())).isEqualTo("pong");
+        assertThat(reply.get()).extracting("flag", "bornHostString").containsExactly(7, "127.0.0.1");
     }
 
     private List<Long> offsets(String topic) {

@@ -30,8 +30,8 @@ public final class ClusterCommands implements UnaryOperator<String> {
     private final TestCluster cluster;
     private final RestartingCluster restart;
 
-    public ClusterCommands(boolean createsTopics) {
-        cluster = start(TestCluster.inJvm(3, "--bcrypt-cost=4", "--rocketmq-create-topics=" + createsTopics));
+    public ClusterCommands(int members, boolean createsTopics) {
+        cluster = start(TestCluster.inJvm(members, "--bcrypt-cost=4", "--rocketmq-create-topics=" + createsTopics));
         restart = new RestartingCluster(cluster);
     }
 

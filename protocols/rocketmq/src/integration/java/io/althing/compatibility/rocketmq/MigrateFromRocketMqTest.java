@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.UtilAll;
@@ -35,7 +36,9 @@ import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `ctl migrate from rocketmq`.
@@ -177,17 +180,27 @@ class MigrateFromRocketMqTest {
     }
 
     @Test
+    @Tag("thorough")
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void whatARealBrokerHasMovesWhileItRunsAndFromItsFiles() throws Exception {
-        try (var broker = new RealBroker(folder);
+        String settings = """
+                brokerName=broker-a
+                mappedFileSizeCommitLog=65536
+                diskMaxUsedSpaceRatio=95
+                osPageCacheBusyTimeOutMills=60000
+                waitTimeMillsInSendQueue=60000
+                """;
+        try (var broker = RealBroker.start("rocketmq", settings, folder);
                 var second = new RocketMqCluster()) {
-            fill(broker);
-            String delayed = broker.hasTimers() ? "delayed messages +2 +2" : "delayed messages +1 +1";
-            assertThat(migrate(0, cluster, "--from", broker.nameServer, "--dry-run"))
-                    .contains("nothing was written");
-            assertThat(migrate(0, cluster, "--from", broker.nameServer)).containsPattern(delayed);
-            broker.stop();
-            assertThat(migrate(0, second, broker.store.toString())).containsPattern(delayed);
-            assertThat(migrate(0, second, broker.store.toString())).contains("wrote 0 items");
+            String nameServer = broker.endpoints().getFirst();
+            String store = folder.resolve("store").toString();
+            fill(nameServer);
+            String delayed = "delayed messages +2 +2";
+            assertThat(migrate(0, cluster, "--from", nameServer, "--dry-run")).contains("nothing was written");
+            assertThat(migrate(0, cluster, "--from", nameServer)).containsPattern(delayed);
+            broker.stop(1);
+            assertThat(migrate(0, second, store)).containsPattern(delayed);
+            assertThat(migrate(0, second, store)).contains("wrote 0 items");
 
             for (RocketMqCluster target : List.of(cluster, second)) {
                 try (var clients = new ClassicClients(target.nameServers())) {
@@ -213,8 +226,8 @@ class MigrateFromRocketMqTest {
 
     /// Two queues with 200 messages each, of which one group has consumed 50 and another 199;
     /// messages for later; a dead letter.
-    private static void fill(RealBroker broker) throws Exception {
-        try (var clients = new ClassicClients(broker.nameServer)) {
+    private static void fill(String nameServer) throws Exception {
+        try (var clients = new ClassicClients(nameServer)) {
             var admin = clients.configure(new DefaultMQAdminExt(60_000), DefaultMQAdminExt::shutdown);
             admin.start();
             var producer = clients.producer("orders", 2);
@@ -229,11 +242,10 @@ class MigrateFromRocketMqTest {
             var later = message("orders", "later");
             later.setDelayTimeLevel(18);
             producer.send(later);
-            if (broker.hasTimers()) {
-                var timed = message("orders", "in an hour");
-                timed.setDelayTimeSec(3_600);
-                producer.send(timed);
-            }
+
+            var timed = message("orders", "in an hour");
+            timed.setDelayTimeSec(3_600);
+            producer.send(timed);
             String address = admin.examineTopicRouteInfo("orders")
                     .getBrokerDatas()
                     .getFirst()

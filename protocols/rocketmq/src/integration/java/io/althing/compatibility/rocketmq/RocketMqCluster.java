@@ -16,7 +16,7 @@ import org.apache.rocketmq.client.apis.ClientConfiguration;
 import org.apache.rocketmq.client.apis.ClientConfigurationBuilder;
 import org.apache.rocketmq.client.apis.ClientServiceProvider;
 
-/// Three members that serve RocketMQ's clients. Client and server have classes with the same names, so
+/// Members that serve RocketMQ's clients. Client and server have classes with the same names, so
 /// the members run with a class loader of their own.
 final class RocketMqCluster implements AutoCloseable {
     static final ClientServiceProvider PROVIDER;
@@ -42,6 +42,10 @@ final class RocketMqCluster implements AutoCloseable {
     }
 
     RocketMqCluster(boolean createsTopics) throws Exception {
+        this(3, createsTopics);
+    }
+
+    RocketMqCluster(int members, boolean createsTopics) throws Exception {
         loader = new URLClassLoader(classPath(), ClassLoader.getPlatformClassLoader());
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
@@ -49,8 +53,8 @@ final class RocketMqCluster implements AutoCloseable {
         try {
             @SuppressWarnings("unchecked") // a class of the JDK
             var loaded = (UnaryOperator<String>) loader.loadClass(ClusterCommands.class.getName())
-                    .getDeclaredConstructor(boolean.class)
-                    .newInstance(createsTopics);
+                    .getDeclaredConstructor(int.class, boolean.class)
+                    .newInstance(members, createsTopics);
             commands = loaded;
         } finally {
             thread.setContextClassLoader(before);

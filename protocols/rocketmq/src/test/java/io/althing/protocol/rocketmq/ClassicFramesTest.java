@@ -2,13 +2,17 @@ package io.althing.protocol.rocketmq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.feature.messaging.state.model.Position;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.ScopeHandler;
+import io.althing.protocol.rocketmq.remoting.PhysicalOffset;
 import io.althing.protocol.rocketmq.remoting.RemotingCodec;
 import io.althing.protocol.rocketmq.remoting.RemotingFrame;
 import io.althing.protocol.rocketmq.remoting.RemotingJson;
 import io.althing.protocol.rocketmq.remoting.RemotingRequest;
 import io.althing.protocol.rocketmq.remoting.RemotingResult;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import io.althing.store.memory.HeapShare;
 import io.netty.bootstrap.ServerBootstrap;
@@ -180,6 +184,99 @@ class ClassicFramesTest {
         for (String policy : List.of("customizedRetryPolicy", "exponentialRetryPolicy")) {
             assertThat(saveGroup(Map.of(policy, Map.of())).remark()).contains("groupRetryPolicy is not supported");
         }
+    }
+
+    /// Returns the pulled messages as text, in which each property reads `name=value;`.
+    private String pullFrom(String topic) throws IOException {
+        pull.putAll(Map.of("topic", topic, "maxMsgNums", "32"));
+        return new String(ask(RemotingRequest.PULL, pull, Bytes.EMPTY).body().array(), StandardCharsets.ISO_8859_1)
+                .replace('\1', '=')
+                .replace('\2', ';');
+    }
+
+    private RemotingFrame sendTo(String topic, String properties) throws IOException {
+        String encoded = properties.replace('=', '\1').replace(';', '\2');
+        return ask(RemotingRequest.SEND_SHORT, Map.of("a", "shop", "b", topic, "e", "0", "i", encoded), Bytes.EMPTY);
+    }
+
+    private static String physicalOffset(RemotingFrame sent) {
+        return Long.toString(Long.parseLong(sent.text("msgId").substring(16), 16));
+    }
+
+    @Test
+    void aCommittedMessageHasThePropertiesFromWhichClientsDeriveItsTransactionId() throws IOException {
+        String offset = physicalOffset(sendTo("orders", "TRAN_MSG=true;PGROUP=shop;CLUSTER=DefaultCluster"));
+        assertThat(pullFrom("orders")).isEmpty();
+        ask(RemotingRequest.END_TRANSACTION, Map.of("commitLogOffset", offset, "commitOrRollback", "8"), Bytes.EMPTY);
+        String pulled = pullFrom("orders");
+        assertThat(pulled)
+                .contains("TRAN_MSG=true;", "PGROUP=shop;", "CLUSTER=DefaultCluster;")
+                .doesNotContain("rocketmq.");
+        assertThat((int) pulled.charAt(39)).as("the last byte of sysFlag").isEqualTo(8);
+    }
+
+    @Test
+    void forwardingTheMessageOfAnotherProducersTransactionBeginsNoTransaction() throws IOException {
+        sendTo("orders", "TRAN_MSG=true;PGROUP=bank;CLUSTER=DefaultCluster;TAGS=copy");
+        assertThat(pullFrom("orders")).contains("TAGS=copy;").doesNotContain("TRAN_MSG");
+    }
+
+    private RemotingFrame sendBatch(int size, String shared) throws IOException {
+        var batch = Unpooled.buffer();
+        for (int i = 0; i < size; i++) {
+            byte[] properties = ("UNIQ_KEY\1id" + i).getBytes(StandardCharsets.UTF_8);
+            batch.writeZero(5 * Integer.BYTES).writeShort(properties.length).writeBytes(properties);
+        }
+        return ask(
+                RemotingRequest.SEND_BATCH,
+                Map.of("b", "orders", "e", "0", "i", shared),
+                Bytes.wrap(ByteBufUtil.getBytes(batch)));
+    }
+
+    @Test
+    void eachMessageGetsThePropertiesOfItsBatchAndKeepsItsId() throws IOException {
+        sendBatch(2, "trace\1t\2UNIQ_KEY\1batch");
+        assertThat(pullFrom("orders")).containsSubsequence("UNIQ_KEY=id0;", "trace=t;", "UNIQ_KEY=id1;", "trace=t;");
+        assertThat(sendBatch(1_000, "trace\1" + "t".repeat(10_000)).remark()).contains("too large to copy");
+    }
+
+    @Test
+    void aNewMessageForARetryTopicIsStoredAtOnce() throws IOException {
+        fixture.member.write(new Command.RaiseFeatureLevel(FeatureLevel.SECOND), _ -> {});
+        sendTo("%RETRY%mail", "TAGS=first;RECONSUME_TIME=1");
+        assertThat(sendTo("%RETRY%mail", "TAGS=second").fields()).containsEntry("queueOffset", "1");
+        assertThat(pullFrom("%RETRY%mail"))
+                .contains("TAGS=first;", "RECONSUME_TIME=1;")
+                .doesNotContain("RETRY_TOPIC");
+        assertThat(sendTo("%RETRY%mail", "TRAN_MSG=true").remark()).contains("takes no transactions");
+    }
+
+    private void giveUp(String topic, String offset) throws IOException {
+        ask(
+                RemotingRequest.SEND_BACK,
+                Map.of("group", "mail", "originTopic", topic, "offset", offset, "delayLevel", "-1"),
+                Bytes.EMPTY);
+    }
+
+    @Test
+    void aMessageThatIsSentBackTwiceNamesItsFirstTopicAndPosition() throws IOException {
+        RemotingFrame sent = sendTo("orders", "UNIQ_KEY=id");
+        giveUp("orders", physicalOffset(sent));
+        giveUp(
+                "%DLQ%mail",
+                Long.toString(PhysicalOffset.of("mail.dead-letters", new Position(0, 0))
+                        .value()));
+        pull.put("queueOffset", "1");
+        assertThat(pullFrom("%DLQ%mail"))
+                .contains("RETRY_TOPIC=orders;", "DELAY=0;", "ORIGIN_MESSAGE_ID=" + sent.text("msgId"));
+    }
+
+    @Test
+    void aConditionCanNameTheKeys() throws IOException {
+        sendTo("orders", "KEYS=one");
+        sendTo("orders", "KEYS=two");
+        pull.putAll(Map.of("sysFlag", "4", "expressionType", "SQL92", "subscription", "KEYS = 'two'"));
+        assertThat(pullFrom("orders")).contains("KEYS=two;").doesNotContain("KEYS=one;");
     }
 
     @Test

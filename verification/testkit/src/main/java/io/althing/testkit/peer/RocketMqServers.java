@@ -54,6 +54,10 @@ public record RocketMqServers(MavenClassPath release, String brokerSettings, Lis
 
     /// Waits for the name server. Otherwise the broker would register only half a minute later.
     private PeerServers startNameServer(Path folder) throws IOException {
+        // RocketMQ 4 does not start without these files.
+        Path logging = Files.createDirectories(folder.resolve("conf"));
+        Files.writeString(logging.resolve("logback_namesrv.xml"), "<configuration/>");
+        Files.writeString(logging.resolve("logback_broker.xml"), "<configuration/>");
         int port = FreePorts.take(1).getFirst();
         Files.writeString(folder.resolve("names.conf"), "bindAddress=127.0.0.1\nlistenPort=" + port);
         ChildProgram server = java(folder, "namesrv.NamesrvStartup").arguments("-c", "names.conf");

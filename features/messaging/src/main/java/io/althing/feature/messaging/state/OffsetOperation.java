@@ -71,7 +71,8 @@ public sealed interface OffsetOperation extends MessagingOperation {
     }
 
     /// Sends a message that a consumer could not process to the group's retry topic,
-    /// [ConsumerGroup#retries], or turns it into a dead letter.
+    /// [ConsumerGroup#retries], or turns it into a dead letter. From feature level 2 on, the result
+    /// for a message without a delay is [MessagingResponse.Published].
     ///
     /// @param topic the topic that the message was originally sent to
     /// @param retries the new value of the property [Message#RETRIES]

@@ -25,6 +25,7 @@ import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Refusal;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,7 +61,9 @@ final class OffsetWriter {
             case LockQueues lock -> {
                 return new MessagingResponse.Locked(lock(lock));
             }
-            case SendBack back -> sendBack(back);
+            case SendBack back -> {
+                return sendBack(back);
+            }
         }
         return new MessagingResponse.Completed();
     }
@@ -147,7 +150,7 @@ final class OffsetWriter {
         return queue.queue() >= 0 && queue.queue() < queues;
     }
 
-    private void sendBack(SendBack back) {
+    private Result sendBack(SendBack back) {
         // The consumer cannot get past the message until it is sent back.
         keys.useQuotaReserve();
         createGroup(back.group());
@@ -155,6 +158,8 @@ final class OffsetWriter {
         var retries = retries(back.group());
         if (back.delayMillis() < 0) {
             new QueueWriter(keys).addDeadLetter(back.group(), message);
+        } else if (back.delayMillis() == 0 && keys.featureLevel() >= FeatureLevel.SECOND) {
+            return new MessagingResponse.Published(writer.send(retries, 0, List.of(message)), 0, 0, false);
         } else {
             MessagingTables.SCHEDULED.put(
                     keys,
@@ -162,6 +167,7 @@ final class OffsetWriter {
                             keys.time(), Math.min(back.delayMillis(), Delays.RETRY_MAX), writer.number()),
                     new MessagingTables.ScheduledMessage(retries.name(), message, null, 0));
         }
+        return new MessagingResponse.Completed();
     }
 
     private Topic retries(String group) {

@@ -15,10 +15,15 @@ import io.althing.protocol.rocketmq.remoting.ClassicMessages;
 import io.althing.protocol.rocketmq.remoting.ClassicNames;
 import io.althing.protocol.rocketmq.remoting.ClassicProperties;
 import io.althing.protocol.rocketmq.remoting.RemotingRequest;
+import io.althing.protocol.rocketmq.wire.BornAddress;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.Team;
+import java.net.Inet4Address;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Forwards replies to a producer that uses RocketMQ's request-reply pattern. The replying consumer
 /// may be connected to another member than the waiting producer, so replies are written to a topic.
@@ -105,13 +110,25 @@ final class AwaitedReplies {
 
     private void tell(StoredMessage reply) {
         var fields = new HashMap<String, String>();
-        Stream.of("defaultTopicQueueNums", "queueId", "sysFlag", "flag").forEach(name -> fields.put(name, "0"));
+        Stream.of("defaultTopicQueueNums", "queueId", "sysFlag").forEach(name -> fields.put(name, "0"));
         Stream.of("producerGroup", "topic", "defaultTopic").forEach(name -> fields.put(name, topic));
-        Stream.of("bornHost", "storeHost").forEach(name -> fields.put(name, "0.0.0.0:0"));
+        fields.put("flag", Integer.toString(ClassicMessages.flag(reply.message())));
+        fields.put("bornHost", hostAndPort(BornAddress.of(reply.message())));
+        fields.put("storeHost", hostAndPort(connection.localAddress()));
         fields.put("bornTimestamp", Long.toString(reply.message().bornMillis()));
         fields.put("storeTimestamp", Long.toString(reply.storedMillis()));
-        fields.put("properties", ClassicMessages.propertiesOf(reply.message()));
+        fields.put(
+                "properties",
+                ClassicMessages.propertiesOf(
+                        reply.message(), Map.of("PUSH_REPLY_TIME", Long.toString(reply.storedMillis()))));
         connection.tell(RemotingRequest.REPLY_ARRIVED, fields, reply.message().body());
+    }
+
+    /// Old clients cannot parse an IPv6 address.
+    private static String hostAndPort(@Nullable InetSocketAddress address) {
+        return address != null && address.getAddress() instanceof Inet4Address ip
+                ? ip.getHostAddress() + ":" + address.getPort()
+                : "0.0.0.0:0";
     }
 
     void close() {

@@ -5,6 +5,7 @@ import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.feature.messaging.state.OffsetReader;
 import io.althing.feature.messaging.state.filter.MessageFilter;
+import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.QueueState;
 import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.node.metrics.WaitingCallMetrics;
@@ -173,7 +174,7 @@ final class ClassicPulls {
             for (var messages = scanned.iterator(); messages.hasNext() && count < countMax; ) {
                 StoredMessage stored = messages.next();
                 next = stored.position().offset() + 1;
-                if (filter.test(stored.message())) {
+                if (filter.test(asFiltered(stored.message()))) {
                     var physical = PhysicalOffset.of(topic, stored.position());
                     ClassicMessages.write(
                             body, topic, stored, physical, call.connection().localAddress(), Map.of());
@@ -185,6 +186,13 @@ final class ClassicPulls {
             }
             var fields = reply(RemotingResult.OK, ends, next).fields();
             return new RemotingReply(RemotingResult.OK, "FOUND", fields, Bytes.wrap(ByteBufUtil.getBytes(body)));
+        }
+
+        /// An SQL condition can name every property that the consumer sees, such as `KEYS`.
+        private Message asFiltered(Message message) {
+            return filterText.startsWith(MessageFilter.SQL)
+                    ? message.withProperties(ClassicMessages.properties(message, Map.of()))
+                    : message;
         }
 
         CompletableFuture<RemotingReply> await(RemotingReply nothing, long waitMillis) {

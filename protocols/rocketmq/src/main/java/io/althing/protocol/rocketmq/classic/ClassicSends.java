@@ -150,7 +150,7 @@ final class ClassicSends {
     /// Returns the delay that the sender has asked for, or 0 if it has given a date or nothing.
     private static long delayMillis(Sent sent) {
         var properties = sent.properties();
-        long level = ClassicProperties.number(properties, "DELAY", 0);
+        long level = ClassicProperties.number(properties, ClassicProperties.DELAY_LEVEL, 0);
         // This bound only prevents overflow. A delay of more than a year is refused later.
         long delayMax = 2 * Publish.DELAY_MILLIS_MAX;
         long seconds = Math.clamp(ClassicProperties.number(properties, "TIMER_DELAY_SEC", 0), 0, delayMax);
@@ -170,20 +170,24 @@ final class ClassicSends {
     }
 
     private CompletableFuture<RemotingReply> publish(ClassicCall call, String topic, List<Publish> parts) {
-        return write(call, topic, parts.toArray(MessagingOperation[]::new)).thenApply(results -> {
-            var positions = results.stream()
-                    .flatMap(result -> ((Published) result).positions().stream())
-                    .toList();
-            // A delayed message has no position yet.
-            return positions.isEmpty()
-                    ? sent(call, List.of(new PhysicalOffset(0)), noPosition(call))
-                    : sent(
-                            call,
-                            positions.stream()
-                                    .map(each -> PhysicalOffset.of(topic, each))
-                                    .toList(),
-                            positions.getFirst());
-        });
+        return write(call, topic, parts.toArray(MessagingOperation[]::new))
+                .thenApply(results -> stored(call, topic, results));
+    }
+
+    private static RemotingReply stored(ClassicCall call, String topic, List<Result> results) {
+        var positions = results.stream()
+                .flatMap(result ->
+                        result instanceof Published published ? published.positions().stream() : Stream.empty())
+                .toList();
+        // A delayed message has no position yet.
+        return positions.isEmpty()
+                ? sent(call, List.of(new PhysicalOffset(0)), noPosition(call))
+                : sent(
+                        call,
+                        positions.stream()
+                                .map(each -> PhysicalOffset.of(topic, each))
+                                .toList(),
+                        positions.getFirst());
     }
 
     /// Writes the operations. First creates the topic if it is missing, and if it is the reply
@@ -256,26 +260,24 @@ final class ClassicSends {
     }
 
     /// Handles a message that a consumer sends directly to its retry topic. Orderly consumers send
-    /// their dead letters this way. Other consumers do so if [#sendBack] has failed.
+    /// their dead letters this way. Other consumers do so if [#sendBack] has failed. A producer can
+    /// also send a new message there, which only this group receives.
     private CompletableFuture<RemotingReply> sendRetry(ClassicCall call, String group, Sent sent) {
-        String original = sent.properties().get(ClassicProperties.RETRY_TOPIC);
-        if (original == null) {
+        String topic = ConsumerGroup.retries(group);
+        String original = sent.properties().getOrDefault(ClassicProperties.RETRY_TOPIC, topic);
+        if (sent.properties().containsKey("TIMER_DELIVER_MS")
+                || !sent.properties().containsKey(ClassicProperties.RETRY_TOPIC)
+                        && Boolean.parseBoolean(sent.properties().get(ClassicProperties.IS_TRANSACTIONAL))) {
             throw RemotingResult.BAD_MESSAGE.because(
-                    "only consumers can send to a retry topic: send new messages to an ordinary topic");
+                    "a retry topic takes no transactions and no delivery dates: use an ordinary topic");
         }
         int retries = call.request().integer("reconsumeTimes", 0);
-        long level = ClassicProperties.number(sent.properties(), "DELAY", FIRST_RETRY_LEVEL);
         int retriesMax = call.request().integer("maxReconsumeTimes", RETRIES_DEFAULT);
         // An orderly consumer, which locks its queues, has already made its retries locally.
         boolean isDead = retries > retriesMax || retries == retriesMax && isOrderly(call, group);
         var back = new OffsetOperation.SendBack(
-                group,
-                ClassicNames.topic(original),
-                sent.message(),
-                retries,
-                isDead ? -1 : ClassicProperties.delayMillis(level));
-        return access.send(call.caller(), back)
-                .thenApply(_ -> sent(call, List.of(new PhysicalOffset(0)), noPosition(call)));
+                group, ClassicNames.topic(original), sent.message(), retries, isDead ? -1 : delayMillis(sent));
+        return access.send(call.caller(), back).thenApply(results -> stored(call, topic, results));
     }
 
     private static boolean isOrderly(ClassicCall call, String group) {
@@ -300,15 +302,17 @@ final class ClassicSends {
             throw RemotingResult.ERROR.because("the topic " + topic + " does not keep this message any more");
         }
         Message message = found.getFirst().message();
-        boolean isRetry = topic.equals(ConsumerGroup.retries(group));
+        boolean isRetry = topic.equals(ConsumerGroup.retries(group)) || topic.equals(ConsumerGroup.deadLetters(group));
         int retries = isRetry ? Math.clamp(ClassicMessages.retries(message), 0, Integer.MAX_VALUE - 1) : 0;
         boolean isDead = level < 0 || retries >= (retriesMax < 0 ? RETRIES_DEFAULT : retriesMax);
+        long delayLevel = level == 0 ? (long) FIRST_RETRY_LEVEL + retries : level;
         var back = new OffsetOperation.SendBack(
                 group,
                 isRetry ? message.properties().getOrDefault(Message.ORIGINAL_TOPIC, topic) : topic,
-                message.withoutOrigin(),
+                ClassicMessages.sentBack(
+                        message, physical.messageId(call.connection().localAddress()), isDead ? 0 : delayLevel),
                 retries + 1,
-                isDead ? -1 : ClassicProperties.delayMillis(level == 0 ? (long) FIRST_RETRY_LEVEL + retries : level));
+                isDead ? -1 : ClassicProperties.delayMillis(delayLevel));
         return access.send(call.caller(), back).thenApply(_ -> RemotingReply.OK);
     }
 

@@ -27,9 +27,11 @@ import java.util.zip.CRC32;
 /// Converts messages between the wire format of classic clients and the stored [Message].
 public final class ClassicMessages {
     private static final String FLAG = "rocketmq.flag";
+    private static final String ORIGIN_ID = ClassicProperties.PREFIX + ClassicProperties.ORIGIN_ID;
     private static final int MAGIC = 0xDAA320A7;
     private static final int MAGIC_OF_LONG_TOPIC = 0xDAA320AB;
     private static final int COMPRESSED = 1;
+    private static final int COMMITTED = 8;
     private static final int METHOD_SHIFT = 8;
     private static final int LZ4 = 1;
     private static final int ZSTD = 2;
@@ -47,10 +49,20 @@ public final class ClassicMessages {
     public static Sent read(RemotingFrame request, SocketAddress producer) {
         int flags = request.integer("sysFlag", 0);
         Bytes body = (flags & COMPRESSED) == 0 ? request.body() : inflate(request.body(), flags >> METHOD_SHIFT & 7);
-        return sent(request, producer, request.text("properties", ""), request.integer("flag", 0), body);
+        return sent(
+                request,
+                producer,
+                ClassicProperties.parse(request.text("properties", "")),
+                request.integer("flag", 0),
+                body);
     }
 
+    /// Parses the messages of a batch. As in RocketMQ, the properties of the batch itself, such as a
+    /// trace id from a hook, are set on each message.
     public static List<Sent> readBatch(RemotingFrame request, SocketAddress producer) {
+        String sharedText = request.text("properties", "");
+        var shared = ClassicProperties.parse(sharedText);
+        shared.remove(ClassicProperties.ID);
         var all = new ArrayList<Sent>();
         var expansion = new Expansion();
         ByteBuf in = Unpooled.wrappedBuffer(request.body().array());
@@ -60,9 +72,15 @@ public final class ClassicMessages {
                     throw RemotingResult.BAD_MESSAGE.because(
                             "a batch has at most " + MessagingRequest.MESSAGES_MAX + " messages: split it");
                 }
+                if ((long) all.size() * sharedText.length() > Message.LARGE_BODY_BYTES_MAX) {
+                    throw RemotingResult.BAD_MESSAGE.because(
+                            "the properties of the batch are too large to copy to so many messages: split it");
+                }
                 int flag = in.skipBytes(3 * Integer.BYTES).readInt();
                 var body = Bytes.wrap(ByteBufUtil.getBytes(in.readSlice(in.readInt())));
-                String properties = in.readSlice(in.readUnsignedShort()).toString(StandardCharsets.UTF_8);
+                var properties = ClassicProperties.parse(
+                        in.readSlice(in.readUnsignedShort()).toString(StandardCharsets.UTF_8));
+                properties.putAll(shared);
                 Sent sent = sent(request, producer, properties, flag, body);
                 expansion.countElements((long) sent.message().keys().size()
                         + sent.message().properties().size());
@@ -77,10 +95,21 @@ public final class ClassicMessages {
         return all;
     }
 
-    private static Sent sent(RemotingFrame request, SocketAddress producer, String text, int flag, Bytes body) {
-        var given = ClassicProperties.parse(text);
+    private static Sent sent(
+            RemotingFrame request, SocketAddress producer, SortedMap<String, String> given, int flag, Bytes body) {
+        boolean wasReceived = given.remove(ClassicProperties.CLUSTER, ClassicNames.CLUSTER);
+        if (wasReceived && !request.text("producerGroup", "").equals(given.get(ClassicProperties.PRODUCER_GROUP))) {
+            // A consumer forwards the message of another producer's transaction. That begins no new transaction.
+            given.remove(ClassicProperties.IS_TRANSACTIONAL);
+        }
         var stored = new TreeMap<>(given);
         stored.keySet().removeAll(ClassicProperties.NOT_STORED);
+        var history = new TreeMap<String, String>();
+        for (String name : ClassicProperties.HISTORY) {
+            if (stored.remove(name) instanceof String value) {
+                history.put(ClassicProperties.PREFIX + name, value);
+            }
+        }
         if (flag != 0) {
             stored.put(FLAG, Integer.toString(flag));
         }
@@ -99,7 +128,7 @@ public final class ClassicMessages {
         } catch (IllegalArgumentException e) {
             throw RemotingResult.BAD_MESSAGE.because(String.valueOf(e.getMessage()));
         }
-        return new Sent(BornAddress.add(message, producer), given);
+        return new Sent(BornAddress.add(message.withOptionalProperties(history), producer), given);
     }
 
     /// Decompresses a zlib body. Bodies are stored uncompressed, so that clients of other protocols
@@ -120,6 +149,23 @@ public final class ClassicMessages {
             throw RemotingResult.BAD_MESSAGE.because(
                     "the body is marked as compressed, but is not valid zlib: " + e.getMessage());
         }
+    }
+
+    /// Returns the copy of a message that is stored when a consumer sends it back.
+    ///
+    /// @param brokerId the id that the broker has assigned to the message
+    public static Message sentBack(Message message, String brokerId, long delayLevel) {
+        return message.withoutOrigin()
+                .withOptionalProperties(Map.of(
+                        ORIGIN_ID,
+                        message.properties().getOrDefault(ORIGIN_ID, brokerId),
+                        ClassicProperties.DELAY_LEVEL,
+                        Long.toString(delayLevel)));
+    }
+
+    /// Returns the number that the producer has set with `setFlag`.
+    public static int flag(Message message) {
+        return integer(message, FLAG);
     }
 
     /// Returns how many times consumers have sent a message back for a retry.
@@ -148,6 +194,10 @@ public final class ClassicMessages {
             InetSocketAddress broker,
             Map<String, String> more) {
         Message message = stored.message();
+        var delivered = properties(message, more);
+        // Only the check of an open transaction sets this property for one delivery.
+        boolean isCommitted = Boolean.parseBoolean(delivered.get(ClassicProperties.IS_TRANSACTIONAL))
+                && !more.containsKey(ClassicProperties.IS_TRANSACTIONAL);
         byte[] name = ClassicNames.ofTopic(topic).getBytes(StandardCharsets.UTF_8);
         boolean isLong = name.length > Byte.MAX_VALUE;
         var checksum = new CRC32();
@@ -155,42 +205,51 @@ public final class ClassicMessages {
         int start = out.writerIndex();
         out.writeInt(0).writeInt(isLong ? MAGIC_OF_LONG_TOPIC : MAGIC);
         out.writeInt((int) checksum.getValue() & Integer.MAX_VALUE);
-        out.writeInt(stored.position().queue()).writeInt(integer(message, FLAG));
-        out.writeLong(stored.position().offset()).writeLong(physical.value()).writeInt(0);
+        out.writeInt(stored.position().queue()).writeInt(flag(message));
+        out.writeLong(stored.position().offset()).writeLong(physical.value()).writeInt(isCommitted ? COMMITTED : 0);
         out.writeLong(message.bornMillis())
                 .writeLong(BornAddress.of(message) instanceof InetSocketAddress born ? host(born) : 0);
         out.writeLong(stored.storedMillis()).writeLong(host(broker));
         out.writeInt(retries(message)).writeLong(0);
         out.writeInt(message.body().length()).writeBytes(message.body().array());
         (isLong ? out.writeShort(name.length) : out.writeByte(name.length)).writeBytes(name);
-        byte[] properties = ClassicProperties.format(properties(message, more));
+        byte[] properties = ClassicProperties.format(delivered);
         out.writeShort(properties.length).writeBytes(properties);
         out.setInt(start, out.writerIndex() - start);
     }
 
     /// Returns all properties of a message, encoded as one string in RocketMQ's format.
-    public static String propertiesOf(Message message) {
-        return new String(ClassicProperties.format(properties(message, Map.of())), StandardCharsets.UTF_8);
+    public static String propertiesOf(Message message, Map<String, String> more) {
+        return new String(ClassicProperties.format(properties(message, more)), StandardCharsets.UTF_8);
     }
 
     /// Returns the properties to send with a message. The properties that clients need come first,
     /// because later ones are dropped if they do not fit.
-    private static Map<String, String> properties(Message message, Map<String, String> more) {
+    public static Map<String, String> properties(Message message, Map<String, String> more) {
         var all = new LinkedHashMap<>(more);
         all.put(ClassicProperties.ID, message.id());
         all.put(ClassicProperties.TAG, message.tag());
         all.put(ClassicProperties.ORDER_KEY, message.orderKey());
-        if (message.properties().get(Message.ORIGINAL_TOPIC) instanceof String original) {
+        var stored = new TreeMap<>(message.properties());
+        for (String name : ClassicProperties.HISTORY) {
+            stored.remove(name);
+            if (stored.remove(ClassicProperties.PREFIX + name) instanceof String value) {
+                all.putIfAbsent(name, value);
+            }
+        }
+        // A new message for a retry topic has no origin until a consumer sends it back.
+        if (stored.get(Message.ORIGINAL_TOPIC) instanceof String original
+                && (ClassicNames.groupOfRetries(original) == null || all.containsKey(ClassicProperties.ORIGIN_ID))) {
             all.put(ClassicProperties.RETRY_TOPIC, ClassicNames.ofTopic(original));
-            all.put("ORIGIN_MESSAGE_ID", message.id());
+            all.putIfAbsent(ClassicProperties.ORIGIN_ID, message.id());
         }
         all.put(ClassicProperties.KEYS, String.join(" ", message.keys()));
-        if (message.properties().containsKey(ClassicProperties.REPLY_TO)) {
+        if (stored.containsKey(ClassicProperties.REPLY_TO) || !stored.containsKey(ClassicProperties.CLUSTER)) {
             // The consumer derives the name of the reply topic from this property.
-            all.put("CLUSTER", ClassicNames.CLUSTER);
+            all.put(ClassicProperties.CLUSTER, ClassicNames.CLUSTER);
         }
         all.values().removeIf(String::isEmpty);
-        message.properties().forEach((name, value) -> {
+        stored.forEach((name, value) -> {
             if (!ClassicProperties.NOT_STORED.contains(name)
                     && !name.equals(FLAG)
                     && !name.equals(BornAddress.PROPERTY)) {

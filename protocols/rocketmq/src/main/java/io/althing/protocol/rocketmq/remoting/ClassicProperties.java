@@ -20,6 +20,16 @@ public final class ClassicProperties {
     public static final String IS_TRANSACTIONAL = "TRAN_MSG";
     public static final String PRODUCER_GROUP = "PGROUP";
     public static final String REPLY_TO = "REPLY_TO_CLIENT";
+    public static final String DELAY_LEVEL = "DELAY";
+    static final String ORIGIN_ID = "ORIGIN_MESSAGE_ID";
+    static final String CLUSTER = "CLUSTER";
+
+    /// The properties in which RocketMQ records the transaction and the retries of a message. They
+    /// are stored with [#PREFIX], because their names mean nothing to the clients of other protocols.
+    static final List<String> HISTORY =
+            List.of(IS_TRANSACTIONAL, PRODUCER_GROUP, ORIGIN_ID, "RECONSUME_TIME", "MAX_RECONSUME_TIMES");
+
+    static final String PREFIX = "rocketmq.";
 
     /// The properties that are not stored as properties. They map to fields of the message, control
     /// the sending, or are added at delivery. A consumer that forwards a message must not carry
@@ -30,15 +40,10 @@ public final class ClassicProperties {
             KEYS,
             ORDER_KEY,
             RETRY_TOPIC,
-            IS_TRANSACTIONAL,
-            PRODUCER_GROUP,
             "WAIT",
             "TIMER_DELIVER_MS",
             "TIMER_DELAY_MS",
             "TIMER_DELAY_SEC",
-            "RECONSUME_TIME",
-            "MAX_RECONSUME_TIMES",
-            "ORIGIN_MESSAGE_ID",
             "MIN_OFFSET",
             "MAX_OFFSET",
             "CONSUME_START_TIME",

@@ -5,7 +5,7 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.util.TreeMap;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -23,25 +23,9 @@ public final class BornAddress {
 
     /// Returns the message with the address. A message whose properties are full stays unchanged.
     public static Message add(Message message, @Nullable SocketAddress producer) {
-        if (!(producer instanceof InetSocketAddress address)) {
-            return message;
-        }
-        var properties = new TreeMap<>(message.properties());
-        properties.put(PROPERTY, NetUtil.toSocketAddressString(address));
-        var born = new Message(
-                message.id(),
-                message.orderKey(),
-                message.tag(),
-                message.keys(),
-                properties,
-                message.body(),
-                message.bornMillis());
-        try {
-            born.validate();
-            return born;
-        } catch (IllegalArgumentException _) {
-            return message;
-        }
+        return producer instanceof InetSocketAddress address
+                ? message.withOptionalProperties(Map.of(PROPERTY, NetUtil.toSocketAddressString(address)))
+                : message;
     }
 
     /// Returns the producer's address, or null if the message has none. Senders that use other

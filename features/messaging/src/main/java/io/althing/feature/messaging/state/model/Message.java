@@ -116,16 +116,28 @@ public record Message(
     ///
     /// @param topic the topic that the message was originally sent to
     public Message asDeadLetter(String topic) {
-        var more = new TreeMap<>(properties);
-        more.put(ORIGINAL_TOPIC, topic);
-        return new Message(id, orderKey, tag, keys, more, body, bornMillis);
+        return withProperties(Map.of(ORIGINAL_TOPIC, topic));
     }
 
     /// Returns this message with a value for [#RETRIES].
     public Message withRetries(int retries) {
-        var more = new TreeMap<>(properties);
-        more.put(RETRIES, Integer.toString(retries));
-        return new Message(id, orderKey, tag, keys, more, body, bornMillis);
+        return withProperties(Map.of(RETRIES, Integer.toString(retries)));
+    }
+
+    /// Returns this message with some properties added or replaced.
+    public Message withProperties(Map<String, String> more) {
+        var all = new TreeMap<>(properties);
+        all.putAll(more);
+        return new Message(id, orderKey, tag, keys, all, body, bornMillis);
+    }
+
+    /// Adds properties that a protocol records about the message. If they would exceed a limit, the
+    /// message stays unchanged, so that they never cause a refusal.
+    public Message withOptionalProperties(Map<String, String> more) {
+        Message larger = more.isEmpty() ? this : withProperties(more);
+        return larger.properties.size() > PROPERTIES_MAX || larger.propertiesLength() > PROPERTIES_LENGTH_MAX
+                ? this
+                : larger;
     }
 
     /// Returns this message without [#ORIGINAL_TOPIC] and [#RETRIES].
