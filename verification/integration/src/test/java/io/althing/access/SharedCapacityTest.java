@@ -21,6 +21,7 @@ import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.RegistryResponse;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckDefinition;
 import io.althing.feature.registry.state.model.CheckId;
@@ -43,6 +44,7 @@ import io.althing.node.StorageQuota;
 import io.althing.node.WriteAdmission;
 import io.althing.platform.CompetingTeams;
 import io.althing.platform.feature.Features;
+import io.althing.platform.state.Refusal;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.Store;
 import io.althing.store.auth.Caller;
@@ -71,7 +73,6 @@ import org.junit.jupiter.api.Test;
 /// The team `shop` fills the shared limits of the replicated state, and `bank` is still served.
 class SharedCapacityTest {
     private static final Caller ROOT = Caller.of("root");
-    private static final String REFUSED = "RESOURCE_EXHAUSTED";
 
     private final Store store = Store.open(new MemoryDirectory().open(), Features.stateMachines());
     private long index;
@@ -93,7 +94,10 @@ class SharedCapacityTest {
     private <O> boolean send(Caller caller, TypedStateMachine<O> machine, O operation) {
         var response = ((CommandResult.ModuleResult) apply(machine.command(caller, operation))).response();
         if (response.isRefusal()) {
-            assertThat(response.toString()).contains(REFUSED);
+            Refusal.Reason reason = response instanceof RegistryResponse.Refused refused
+                    ? refused.reason()
+                    : ((Refusal) response).reason();
+            assertThat(reason.kind()).as("%s", response).isEqualTo(Refusal.Kind.RESOURCE_EXHAUSTED);
         }
         return !response.isRefusal();
     }

@@ -162,7 +162,7 @@ public final class RunningMember implements Member, AutoCloseable {
         List<Command> all = new ArrayList<>(commands.size());
         for (Command command : commands) {
             var failure = admission.refusal(
-                    command, payer -> metrics().refusedPutsByUser.merge(payer, 1L, Long::sum));
+                    command, user -> metrics().refusedPutsByUser.merge(user, 1L, Long::sum));
             if (failure != null) {
                 var refused = new CommandResult.Failed(store().revision(), failure);
                 replies.forEach(reply -> reply.accept(new Outcome.Answered<>(refused)));

@@ -58,7 +58,9 @@ public sealed interface RegistryResponse extends ModuleResponse {
                 Kind.FAILED_PRECONDITION,
                 RegistryRequest.SPELLINGS_MAX
                         + " services have the name NAME in other mixes of upper and lower case: use"
-                        + " one of their spellings");
+                        + " one of their spellings"),
+        /// A limit of the cluster, or the caller's share of it, is reached. The name is the whole message.
+        FULL(Kind.RESOURCE_EXHAUSTED, "NAME");
 
         private final Kind kind;
         private final String text;

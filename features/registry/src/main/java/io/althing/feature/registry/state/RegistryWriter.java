@@ -15,7 +15,6 @@ import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.platform.state.Empty;
-import io.althing.platform.state.Refusal;
 import io.althing.platform.state.Row;
 import io.althing.store.module.Workspace;
 import java.util.List;
@@ -182,9 +181,8 @@ final class RegistryWriter {
         }
         if (RegistryTables.INSTANCE_NAMES.where(id.node()).isFull(keys, RegistryRequest.INSTANCES_PER_NODE_MAX)
                 && view.instance(id) == null) {
-            throw Refusal.Kind.RESOURCE_EXHAUSTED.because(
-                    "the node " + id.node() + " has " + RegistryRequest.INSTANCES_PER_NODE_MAX
-                            + " instances, which is the limit, or your team has its share of them: use another node");
+            throw Reason.FULL.about("the node " + id.node() + " has " + RegistryRequest.INSTANCES_PER_NODE_MAX
+                    + " instances, which is the limit, or your team has its share of them: use another node");
         }
         changes.putInstance(put.instance(), put.state(), put.lease(), node);
     }
@@ -201,7 +199,7 @@ final class RegistryWriter {
         int before = keys.hasShares() ? toRun.count(keys) : 0;
         changes.putCheck(check);
         if (toRun.isFull(keys, RegistryRequest.CHECKS_TO_RUN_MAX + 1) && (before == 0 || toRun.count(keys) > before)) {
-            throw Refusal.Kind.RESOURCE_EXHAUSTED.because("the members run " + RegistryRequest.CHECKS_TO_RUN_MAX
+            throw Reason.FULL.about("the members run " + RegistryRequest.CHECKS_TO_RUN_MAX
                     + " health checks, which is the limit, or your team has its share of them:"
                     + " let agents run the checks, or use a TTL");
         }

@@ -214,7 +214,8 @@ final class TransactionCall {
                     case CHANGED -> "failed to change " + subject + ", index is stale";
                     case NO_SUCH_NODE, NO_SUCH_INSTANCE, NO_SUCH_CHECK ->
                         "failed to change " + subject + ", \"" + refused.name() + "\" doesn't exist";
-                    case TOO_MANY_SPELLINGS -> RegistryProposer.error(refused).getMessage();
+                    case TOO_MANY_SPELLINGS, FULL ->
+                        RegistryProposer.error(refused).getMessage();
                     case NO_SUCH_LEASE, CHECK_IS_CRITICAL, INVALID, TOO_LARGE ->
                         "failed to change " + subject + ": " + refused.reason();
                 });

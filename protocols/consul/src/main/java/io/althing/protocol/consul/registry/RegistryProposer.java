@@ -78,6 +78,7 @@ public final class RegistryProposer {
                         "Invalid name or number: " + name + ". Names have 1 to 512 bytes and no control"
                                 + " characters");
             case TOO_LARGE -> new ApiException(413, "the registration of " + name + " takes more than 64 KiB");
+            case FULL -> new ApiException(429, refusal.name());
             case TOO_MANY_SPELLINGS ->
                 ApiException.badRequest(RegistryRequest.SPELLINGS_MAX + " services have the name " + name
                         + " in other mixes of upper and lower case: use one of their spellings");

@@ -160,7 +160,7 @@ final class SessionCreation {
                     case NO_SUCH_NODE -> "Missing node registration: there is no node \"" + node + "\"";
                     case NO_SUCH_CHECK -> "Missing check '" + refused.name() + "' registration";
                     case CHECK_IS_CRITICAL -> "Check '" + refused.name() + "' is in critical state";
-                    case NO_SUCH_INSTANCE, NO_SUCH_LEASE, CHANGED, INVALID, TOO_LARGE, TOO_MANY_SPELLINGS ->
+                    case NO_SUCH_INSTANCE, NO_SUCH_LEASE, CHANGED, INVALID, TOO_LARGE, TOO_MANY_SPELLINGS, FULL ->
                         "the session was refused: " + refused.reason() + " " + refused.name();
                 });
     }

@@ -107,6 +107,7 @@ final class RegistryWrites {
             case TOO_LARGE ->
                 new IllegalArgumentException("too large: an instance can have 64 KiB of" + " metadata, and a batch "
                         + RegistryRequest.OPERATIONS_MAX + " instances");
+            case FULL -> refusal(refused.name());
             case TOO_MANY_SPELLINGS ->
                 new IllegalArgumentException(RegistryRequest.SPELLINGS_MAX + " services have the name \""
                         + refused.name() + "\" in other mixes of upper and lower case: use one of their spellings");
