@@ -85,7 +85,8 @@ final class ApolloWireClient implements CallSequences.Client {
     /// Only Apollo needs this step before an override, and its open API has no call for it.
     private Map<String, Object> linkPublicNamespace() {
         return token.isEmpty() ? Map.of("status", 200) : send("POST", portalUrl + "/apps/$CASE/namespaces", """
-                [{"env":"DEV","namespace":{"appId":"$CASE","clusterName":"default","namespaceName":"$CASE-common"}}]""");
+                [{"env":"DEV",
+                "namespace":{"appId":"$CASE","clusterName":"default","namespaceName":"$CASE-common"}}]""");
     }
 
     private Map<String, Object> read(Step step) {
