@@ -6,6 +6,7 @@ import io.althing.store.account.StoredBytesLimit;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserPermissions;
 import io.althing.store.cluster.AuditAction;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
@@ -107,7 +108,9 @@ public record WriteAdmission(
     /// because its old version stays until a compaction.
     public @Nullable String userOverLimit(Command command) {
         Command asked = command instanceof Command.Audited audited ? audited.command() : command;
-        return asked instanceof Command.Authenticated(var user, var _, var plain) && isFull(user) && putBytes(plain) > 0
+        return asked instanceof Command.Authenticated(var user, var _, var _, var plain)
+                        && isFull(user)
+                        && putBytes(plain) > 0
                 ? user
                 : null;
     }
@@ -138,7 +141,8 @@ public record WriteAdmission(
         };
     }
 
-    /// Returns the command with the growth limit that each of its requests to a module needs.
+    /// Returns the command with the growth limit that each of its requests to a module needs. At
+    /// feature level 1, the command loses the proofs of its logins, which version 1.0 cannot read.
     public Command limited(Command command) {
         return limited(command, "");
     }
@@ -149,8 +153,12 @@ public record WriteAdmission(
             case Command.Batch(var commands) ->
                 new Command.Batch(
                         commands.stream().map(each -> limited(each, user)).toList());
-            case Command.Authenticated(var name, var others, var plain)
-            when !(plain instanceof KeyOperation) -> new Command.Authenticated(name, others, limited(plain, name));
+            case Command.Authenticated(var name, var others, var proofs, var plain) ->
+                new Command.Authenticated(
+                        name,
+                        others,
+                        store.membership().featureLevel() < FeatureLevel.SECOND ? List.of() : proofs,
+                        limited(plain, name));
             case Command.Audited(var origin, var action, var asked) ->
                 new Command.Audited(origin, action, limited(asked, user));
             default -> command;

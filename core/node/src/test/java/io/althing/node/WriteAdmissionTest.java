@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.store.AuditLogReader;
 import io.althing.store.Store;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.LoginProof;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
@@ -55,6 +56,16 @@ class WriteAdmissionTest {
 
     private List<Command> alarmsFor(StorageQuota quota, Command command) {
         return new WriteAdmission(quota, leases, store, SELF).alarmCommands(command);
+    }
+
+    @Test
+    void theProofOfALoginEntersTheLogOnlyAtTheSecondLevel() {
+        Command write = put("a", 1).onBehalfOf(Caller.of("ann", new LoginProof(0, 2, 0)));
+        var admission = new WriteAdmission(StorageQuota.NONE, leases, store, SELF);
+        assertThat(admission.limited(write)).isEqualTo(new Command.Authenticated("ann", put("a", 1)));
+
+        apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        assertThat(admission.limited(write)).isEqualTo(write);
     }
 
     @Test

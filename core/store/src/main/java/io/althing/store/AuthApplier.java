@@ -7,9 +7,10 @@ import io.althing.store.auth.Team;
 import io.althing.store.auth.TeamChanges;
 import io.althing.store.auth.TeamRules;
 import io.althing.store.auth.User;
-import io.althing.store.auth.UserLimits;
+import io.althing.store.auth.UserIdentity;
 import io.althing.store.auth.UserLogins;
 import io.althing.store.auth.UserRole;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.data.WorkBudget;
@@ -60,7 +61,52 @@ final class AuthApplier {
             AuthState next = TeamChanges.trimRoles(before, pendingState.auth(), team);
             done(before.teams().isUnrestricted(caller) ? next : TeamChanges.keepUsers(before, next, team));
         }
+        boolean mayEndRoles =
+                mayTakeAway || command instanceof AuthChange.DeleteUser || command instanceof AuthChange.DeleteTeam;
+        if (failure == null && mayEndRoles && !isFirstLevel()) {
+            outdateIdTokens(before);
+        }
         return failure;
+    }
+
+    /// Keeps the ID tokens that exist now from bringing back the users and roles that are gone.
+    private void outdateIdTokens(AuthState before) {
+        AuthState after = pendingState.auth();
+        long deletedMillis = after.personDeletedMillis();
+        var changed = new ArrayList<User>();
+        for (User old : before.users().values()) {
+            if (old.logins().isOfProvider()) {
+                // The provider's clock may be ahead of the cluster's.
+                long nowMillis =
+                        Math.max(pendingState.time().dateMillis(), old.logins().signedInMillis() + 1);
+                if (!(after.user(old.name()) instanceof User user)) {
+                    deletedMillis = Math.max(deletedMillis, nowMillis);
+                } else if (!user.roles().containsAll(old.roles())) {
+                    changed.add(user.withLogins(user.logins().withRolesDecidedAt(nowMillis)));
+                }
+            }
+        }
+        if (!changed.isEmpty() || deletedMillis != after.personDeletedMillis()) {
+            done(after.withLoginsOf(changed).withPersonDeletedAt(deletedMillis));
+        }
+    }
+
+    private boolean isFirstLevel() {
+        return pendingState.membership().featureLevel() < FeatureLevel.SECOND;
+    }
+
+    /// Returns a number above all earlier generations. It includes the date, because a restored
+    /// cluster or a promoted standby counts the revisions of the changes that it has lost again.
+    private long nextGeneration() {
+        return pendingState.auth().revision()
+                + 1
+                + (isFirstLevel() ? 0 : pendingState.time().dateMillis());
+    }
+
+    private User newUser(String name, String passwordHash) {
+        long generation = nextGeneration();
+        return new User(name, passwordHash, pendingState.auth().revision() + 1, new TreeSet<>())
+                .withIdentity(new UserIdentity(isFirstLevel() ? 0 : generation, generation));
     }
 
     /// Each change copies all users and roles, and makes the members index all tokens again. Every
@@ -144,15 +190,13 @@ final class AuthApplier {
                         : Failure.ROLE_NOT_FOUND;
             case AuthChange.Disable _ -> authState.isEnabled() ? done(authState.disabled()) : null;
             case AuthChange.AddUser(var name, var hash) ->
-                authState.user(name) != null
-                        ? Failure.USER_EXISTS
-                        : done(authState.with(new User(name, hash, authState.revision() + 1, new TreeSet<>())));
+                authState.user(name) != null ? Failure.USER_EXISTS : done(authState.with(newUser(name, hash)));
             case AuthChange.DeleteUser(var name) -> deleteUser(authState, name);
             case AuthChange.ChangePassword(var name, var hash) -> {
                 User user = authState.user(name);
                 yield user == null
                         ? Failure.USER_NOT_FOUND
-                        : done(authState.with(user.withPassword(hash, authState.revision() + 1)));
+                        : done(authState.with(user.withPassword(hash, authState.revision() + 1, nextGeneration())));
             }
             case AuthChange.GrantRole(var name, var role) -> grantRole(authState, name, role);
             case AuthChange.RevokeRole(var name, var role) -> revokeRole(authState, name, role);
@@ -262,7 +306,7 @@ final class AuthApplier {
         return switch (command) {
             case AuthChange.ChangeOwnPassword(var name, var revision, var hash) ->
                 authState.user(name) instanceof User user && user.hasPassword() && user.passwordRevision() == revision
-                        ? done(authState.with(user.withPassword(hash, authState.revision() + 1)))
+                        ? done(authState.with(user.withPassword(hash, authState.revision() + 1, nextGeneration())))
                         : Failure.PERMISSION_DENIED;
             case AuthChange.AddToken(var name, var token) ->
                 authState.user(name) instanceof User user ? addToken(authState, user, token) : Failure.USER_NOT_FOUND;
@@ -319,7 +363,7 @@ final class AuthApplier {
                 || (known != null && !known.logins().subject().equals(signIn.subject()))) {
             return Failure.NAME_OF_ANOTHER_USER;
         }
-        UserLogins before = known == null ? UserLogins.NONE : known.logins();
+        UserLogins before = authState.loginsOfPerson(signIn.name());
         AccessToken session = signIn.session();
         // An older ID token must not bring back roles that a newer one has taken away.
         SortedSet<String> roles = known != null && session.createdMillis() < before.signedInMillis()
@@ -343,9 +387,7 @@ final class AuthApplier {
         if (known != null && known.roles().equals(roles)) {
             return done(authState, known, logins);
         }
-        return done(authState.with(
-                known == null
-                        ? new User(signIn.name(), "", authState.revision() + 1, roles, UserLimits.NONE, logins)
-                        : new User(known.name(), "", known.passwordRevision(), roles, known.limits(), logins)));
+        User user = known == null ? newUser(signIn.name(), "") : known;
+        return done(authState.with(user.withRoles(roles).withLogins(logins)));
     }
 }

@@ -178,7 +178,7 @@ final class CommandApplier {
     /// Applies a command, and counts the keys that it writes against the stored-bytes limit of its
     /// user, if it has a user.
     private CommandResult charged(Command command) {
-        if (!(command instanceof Command.Authenticated(var user, var others, var inner))
+        if (!(command instanceof Command.Authenticated(var user, var others, var _, var inner))
                 || !pendingState.auth().isEnabled()) {
             return command instanceof Command.Audited audited ? charged(audited.command()) : change(command.unwrap());
         }

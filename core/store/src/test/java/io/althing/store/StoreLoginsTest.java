@@ -8,12 +8,17 @@ import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserLogins;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
+import io.althing.store.command.CommandCodec;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
+import io.althing.store.module.ApplySupervisor;
+import io.althing.store.module.EntryTime;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +61,69 @@ class StoreLoginsTest {
     }
 
     private boolean isValid(String user, AccessToken token) {
-        return fixture.store.authorizer().checkAuthenticated(Caller.of(user, token.id())) == null;
+        return fixture.store.authorizer().checkAuthenticated(Caller.loggedIn(auth().user(user), token.id())) == null;
+    }
+
+    private @Nullable Failure writeAs(Caller caller) {
+        var command = new AuthChange.AddToken(
+                "bob", token("t" + fixture.store.applied().index(), Kind.PROGRAM, 1, 100));
+        return fixture.apply(CommandCodec.decode(ByteBuffer.wrap(CommandCodec.encode(command.onBehalfOf(caller)))))
+                        instanceof CommandResult.Failed failed
+                ? failed.failure()
+                : null;
+    }
+
+    @Test
+    void aWriteThatWasUnderWayDoesNotOutlastItsLogin() {
+        Caller byPassword = Caller.loggedIn(auth().user("bob"), 0);
+        Caller byCertificate = auth().vouchedFor("bob");
+        fixture.apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        assertThat(writeAs(byPassword))
+                .as("a login outlasts the rise of the level")
+                .isNull();
+
+        as("root", new AuthChange.ChangePassword("bob", "hash"));
+        assertThat(writeAs(byPassword)).isEqualTo(Failure.PASSWORD_CHANGED);
+        assertThat(writeAs(byCertificate)).isNull();
+
+        as("root", new AuthChange.DeleteUser("bob"));
+        as("root", new AuthChange.AddUser("bob", "hash"));
+        assertThat(writeAs(byPassword)).isEqualTo(Failure.PERMISSION_DENIED);
+        assertThat(writeAs(byCertificate)).isEqualTo(Failure.PERMISSION_DENIED);
+    }
+
+    @Test
+    void aUserThatARestoreHasLostGetsAnotherIdentityAtTheSameRevision() {
+        List<AuthState> histories = Stream.of(1_000_000L, 2_000_000L)
+                .map(dateMillis -> {
+                    Store store = new StoreFixture().store;
+                    List<Command> commands = List.of(
+                            new Command.RaiseFeatureLevel(FeatureLevel.SECOND), new AuthChange.AddUser("bob", "hash"));
+                    store.apply(1, 1, EntryTime.of(dateMillis), commands, ApplySupervisor.STRICT);
+                    store.publish();
+                    return store.auth();
+                })
+                .toList();
+
+        assertThat(histories.getLast().revision())
+                .isEqualTo(histories.getFirst().revision());
+        assertThat(histories.getLast().knows(histories.getFirst().vouchedFor("bob")))
+                .isFalse();
+    }
+
+    @Test
+    void identitiesAndTheDeletionOfAPersonOutlastARestart() {
+        fixture.apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        as("root", new AuthChange.AddUser("new", "hash"));
+        signIn(ANN, "a", 5, "reader");
+        as("root", new AuthChange.DeleteUser(ANN));
+        var users = auth().users();
+
+        fixture.store = Store.open(fixture.home.open());
+
+        assertThat(auth().users()).isEqualTo(users);
+        assertThat(signIn(ANN, "a", 5, "reader")).isEqualTo(Failure.PERMISSION_DENIED);
+        assertThat(signIn(ANN, "a", 7, "reader")).isNull();
     }
 
     @Test

@@ -44,23 +44,19 @@ public final class AccessTokens {
 
     /// Returns what the cluster stores of a secret.
     ///
-    /// @param name ignored for a session, whose name is derived from the secret
+    /// @param name ignored for a session, whose name is derived from the secret. All spellings of
+    ///     an ID token get the same name, because only its signed content counts
     public static AccessToken stored(
             String name, AccessToken.Kind kind, String secret, long createdMillis, long expiresMillis) {
         Bytes hash = hash("SHA-256", secret);
+        Bytes content = kind == AccessToken.Kind.ID_TOKEN ? hash("SHA-256", secret.split("\\.", 3)[1]) : hash;
         return new AccessToken(
-                kind.isOfPerson() ? SESSION_PREFIX + HexFormat.of().formatHex(hash.array(), 0, 6) : name,
+                kind.isOfPerson() ? SESSION_PREFIX + HexFormat.of().formatHex(content.array(), 0, 6) : name,
                 kind,
                 hash,
                 kind == AccessToken.Kind.ID_TOKEN ? Bytes.EMPTY : hash("SHA-1", secret),
                 createdMillis,
                 expiresMillis);
-    }
-
-    /// Returns the caller for a password that has been found correct. If the password is a token,
-    /// the caller loses its permissions when that token ends.
-    public static Caller callerOf(String user, String password) {
-        return Caller.of(user, isSecret(password) ? AccessToken.idOf(hash("SHA-256", password)) : 0);
     }
 
     /// Returns the caller that a secret identifies, or null if it is unknown or has expired.
@@ -71,13 +67,8 @@ public final class AccessTokens {
                         && user.logins().token(id) instanceof AccessToken token
                         && MessageDigest.isEqual(token.hash().array(), hash.array())
                         && !user.logins().hasExpired(token, now)
-                ? Caller.of(user.name(), id)
+                ? Caller.loggedIn(user, id)
                 : null;
-    }
-
-    /// Returns whether a secret is a valid token of this user.
-    public static boolean isOf(AuthState auth, String user, String secret, ClusterTime now) {
-        return find(auth, secret, now) instanceof Caller caller && user.equals(caller.user());
     }
 
     /// Returns the token with which a caller has logged in. Returns null if it has logged in in
@@ -97,7 +88,7 @@ public final class AccessTokens {
                         && !token.signingKey().isEmpty())
                 .filter(token -> isSignedWith.test(token.signingKey().array()))
                 .findFirst()
-                .map(token -> Caller.of(user.name(), token.id()))
+                .map(token -> Caller.loggedIn(user, token.id()))
                 .orElse(null);
     }
 

@@ -114,7 +114,7 @@ public final class ClientAuthentication {
             return Caller.ANONYMOUS;
         }
         if (token == null) {
-            return certificateUser.isEmpty() ? anonymous() : Caller.of(certificateUser);
+            return certificateUser.isEmpty() ? anonymous() : authState.vouchedFor(certificateUser);
         }
         if (DiagnosisLogins.isDiagnosisToken(token)) {
             throw diagnosisLogins.refusal(authState, token);
@@ -124,19 +124,13 @@ public final class ClientAuthentication {
                 && AccessTokens.find(authState, token, now) instanceof Caller caller) {
             return caller;
         }
-        return switch (tokenProvider.verify(authState, token)) {
-            case TokenProvider.Verification.Valid(String user, long accessToken) -> {
-                Caller caller = Caller.of(user, accessToken);
-                if (accessToken != 0
-                        && !(authState.user(user) instanceof User holder
-                                && holder.logins().token(accessToken) instanceof AccessToken used
-                                && !holder.logins().hasExpired(used, now))) {
-                    throw RequestErrors.invalidToken();
-                }
-                yield caller;
-            }
-            case TokenProvider.Verification.Invalid(RequestException error) -> throw error;
-        };
+        Caller caller = tokenProvider.verify(authState, token);
+        if (authState.user(String.valueOf(caller.user())) instanceof User holder
+                && holder.logins().token(caller.token()) instanceof AccessToken used
+                && holder.logins().hasExpired(used, now)) {
+            throw RequestErrors.invalidToken();
+        }
+        return caller;
     }
 
     /// Works like [#caller], but does not refuse a token only because this member does not know it
@@ -167,20 +161,17 @@ public final class ClientAuthentication {
     /// Returns the caller that a token of [DiagnosisLogins] identifies, or null for any other
     /// token. Use it only for requests that change nothing and return no data of users.
     public @Nullable Caller diagnosisCaller(@Nullable String token) {
-        String user =
-                token == null ? null : diagnosisLogins.userOf(member.store().auth(), token);
-        return user == null ? null : Caller.of(user);
+        return token == null ? null : diagnosisLogins.callerOf(member.store().auth(), token);
     }
 
     /// Checks a user's password against the latest state of the cluster. The password can also be
-    /// one of the user's tokens. If it is correct, use [AccessTokens#callerOf] as the caller for
-    /// the connection. After repeated wrong passwords from one address, further attempts are
-    /// refused for a while. Tokens cannot be guessed, so that does not apply to them.
+    /// one of the user's tokens. After repeated wrong passwords from one address, further attempts
+    /// are refused for a while. Tokens cannot be guessed, so that does not apply to them.
     ///
     /// @param address the IP address of the client, without a port
     /// @param reply is called once with the result, either on another thread or before this method
     ///     returns
-    public void checkPassword(String user, String address, String password, Consumer<Outcome<PasswordCheck>> reply) {
+    public void checkPassword(String user, String address, String password, Consumer<Outcome<CheckedPassword>> reply) {
         checkPassword(user, address, password, _ -> false, reply);
     }
 
@@ -193,25 +184,19 @@ public final class ClientAuthentication {
             String address,
             String password,
             Predicate<String> isKnown,
-            Consumer<Outcome<PasswordCheck>> reply) {
+            Consumer<Outcome<CheckedPassword>> reply) {
         member.awaitLinearizable(outcome -> {
             switch (outcome) {
                 case Outcome.Unavailable<?> failure -> reply.accept(failure.retyped());
-                case Outcome.Answered<?> _
-                when AccessTokens.isSecret(password) ->
-                    reply.accept(new Outcome.Answered<>(
-                            isToken(user, password) ? PasswordCheck.CORRECT : PasswordCheck.WRONG));
                 case Outcome.Answered<?> _ -> {
-                    User known = member.store().auth().user(user);
-                    String hash = known == null ? "" : known.passwordHash();
                     try {
-                        passwordHasher.verify(
+                        checkPassword(
+                                member.store().auth(),
                                 user,
                                 address,
                                 password,
-                                hash,
                                 isKnown,
-                                check -> reply.accept(new Outcome.Answered<>(check)));
+                                checked -> reply.accept(new Outcome.Answered<>(checked)));
                     } catch (RejectedExecutionException _) {
                         reply.accept(new Outcome.Unavailable<>(Outcome.Reason.OVERLOADED, true));
                     }
@@ -220,8 +205,33 @@ public final class ClientAuthentication {
         });
     }
 
-    /// Returns whether a secret is a valid token of a user, according to this member's own state.
-    boolean isToken(String user, String secret) {
-        return AccessTokens.isOf(member.store().auth(), user, secret, member.tokenTime());
+    /// Checks a password against the given users. If the password changes during the check, the
+    /// resulting caller has no access.
+    ///
+    /// @throws RejectedExecutionException if too many checks are waiting
+    public void checkPassword(
+            AuthState auth,
+            String user,
+            String address,
+            String password,
+            Predicate<String> isKnown,
+            Consumer<CheckedPassword> then) {
+        if (AccessTokens.isSecret(password)) {
+            then.accept(checkToken(auth, user, password));
+            return;
+        }
+        User known = auth.user(user);
+        passwordHasher.verify(user, address, password, known == null ? "" : known.passwordHash(), isKnown, check -> {
+            Caller caller =
+                    known != null && check == PasswordCheck.CORRECT ? Caller.loggedIn(known, 0) : Caller.ANONYMOUS;
+            then.accept(new CheckedPassword(check, caller));
+        });
+    }
+
+    CheckedPassword checkToken(AuthState auth, String user, String secret) {
+        return AccessTokens.find(auth, secret, member.tokenTime()) instanceof Caller caller
+                        && user.equals(caller.user())
+                ? new CheckedPassword(PasswordCheck.CORRECT, caller)
+                : new CheckedPassword(PasswordCheck.WRONG, Caller.ANONYMOUS);
     }
 }

@@ -56,21 +56,22 @@ public final class DiagnosisLogins {
         return token.startsWith(PREFIX);
     }
 
-    /// Returns the user of a diagnosis token, or null if the token is not one that is valid now.
-    public @Nullable String userOf(AuthState lastKnown, String token) {
-        return isDiagnosisToken(token)
-                        && areOpen()
-                        && signer.verify(withSigningKey(lastKnown), token.substring(PREFIX.length()))
-                                instanceof TokenProvider.Verification.Valid(var user, var accessToken)
-                        && lastKnown.knows(Caller.of(user, accessToken))
-                ? user
-                : null;
+    /// Returns the caller of a diagnosis token, or null if the token is not one that is valid now.
+    @Nullable
+    Caller callerOf(AuthState lastKnown, String token) {
+        try {
+            return isDiagnosisToken(token) && areOpen()
+                    ? signer.verify(withSigningKey(lastKnown), token.substring(PREFIX.length()))
+                    : null;
+        } catch (RequestException _) {
+            return null;
+        }
     }
 
     /// Returns the error for a diagnosis token in any other request. Clients retry after "no
     /// leader", and log in again after "invalid token".
     RequestException refusal(AuthState lastKnown, String token) {
-        return userOf(lastKnown, token) == null ? RequestErrors.invalidToken() : RequestErrors.noLeader();
+        return callerOf(lastKnown, token) == null ? RequestErrors.invalidToken() : RequestErrors.noLeader();
     }
 
     /// Derives the signing key from the cluster's key, because `etcdctl` logs in at one member and

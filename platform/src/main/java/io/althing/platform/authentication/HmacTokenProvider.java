@@ -2,6 +2,8 @@ package io.althing.platform.authentication;
 
 import io.althing.platform.error.RequestErrors;
 import io.althing.store.auth.AuthState;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.LoginProof;
 import io.althing.store.auth.User;
 import io.althing.store.module.ClusterTime;
 import java.nio.ByteBuffer;
@@ -15,12 +17,11 @@ import java.util.Base64;
 import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import org.jspecify.annotations.Nullable;
 
 /// Issues and verifies tokens that are signed with a secret key of the cluster, so that every
-/// member can verify them. A token contains the user's name, the revision of the user's password,
+/// member can verify them. A token contains the user's name, the generation of the user's password,
 /// and its expiry. After a login with an access token, the id of that token, which is negative,
-/// takes the place of the revision.
+/// takes the place of the generation.
 ///
 /// Unlike etcd's simple tokens, these tokens need no memory and remain valid after restarts. Like
 /// etcd's JWTs, they are not extended by use. A token becomes invalid when the password changes,
@@ -29,7 +30,7 @@ public final class HmacTokenProvider implements TokenProvider {
     private static final String ALGORITHM = "HmacSHA256";
     private static final int SIGNATURE_BYTES = 32;
 
-    /// The offset of the user's name in a token. The expiry and the revision of the password come
+    /// The offset of the user's name in a token. The expiry and the generation of the password come
     /// before the name, and the signature follows it.
     private static final int NAME_AT = 2 * Long.BYTES;
 
@@ -47,7 +48,7 @@ public final class HmacTokenProvider implements TokenProvider {
         byte[] name = user.name().getBytes(StandardCharsets.UTF_8);
         byte[] claims = ByteBuffer.allocate(NAME_AT + name.length)
                 .putLong(until)
-                .putLong(accessToken == 0 ? user.passwordRevision() : accessToken)
+                .putLong(accessToken == 0 ? user.identity().generation() : accessToken)
                 .put(name)
                 .array();
         byte[] token = Arrays.copyOf(claims, claims.length + SIGNATURE_BYTES);
@@ -56,38 +57,28 @@ public final class HmacTokenProvider implements TokenProvider {
     }
 
     @Override
-    public Verification verify(AuthState authState, String token) {
-        Verification user = userOf(authState, token);
-        return user == null ? new Verification.Invalid(RequestErrors.invalidToken()) : user;
-    }
-
-    private @Nullable Verification userOf(AuthState authState, String token) {
+    public Caller verify(AuthState authState, String token) {
         byte[] bytes;
         try {
             bytes = Base64.getUrlDecoder().decode(token);
         } catch (IllegalArgumentException _) {
-            return null;
+            throw RequestErrors.invalidToken();
         }
         int length = bytes.length - SIGNATURE_BYTES;
         if (length < NAME_AT || authState.tokenKey().isEmpty()) {
-            return null;
+            throw RequestErrors.invalidToken();
         }
         byte[] claims = Arrays.copyOf(bytes, length);
         byte[] signature = Arrays.copyOfRange(bytes, length, bytes.length);
-        return MessageDigest.isEqual(sign(authState, claims), signature)
-                ? userOf(authState, ByteBuffer.wrap(claims))
-                : null;
-    }
-
-    private @Nullable Verification userOf(AuthState authState, ByteBuffer claims) {
-        long until = claims.getLong();
-        long passwordRevision = claims.getLong();
-        String name = StandardCharsets.UTF_8.decode(claims).toString();
-        User user = authState.user(name);
-        boolean isValid = user != null
-                && (passwordRevision < 0 || user.passwordRevision() == passwordRevision)
-                && !clock.get().hasEnded(until * 1_000 - life.toMillis(), until * 1_000);
-        return isValid ? new Verification.Valid(name, Math.min(0, passwordRevision)) : null;
+        var fields = ByteBuffer.wrap(claims);
+        long untilMillis = fields.getLong() * 1_000;
+        if (!MessageDigest.isEqual(sign(authState, claims), signature)
+                || clock.get().hasEnded(untilMillis - life.toMillis(), untilMillis)) {
+            throw RequestErrors.invalidToken();
+        }
+        long proved = fields.getLong();
+        String name = StandardCharsets.UTF_8.decode(fields).toString();
+        return TokenProvider.callerOf(authState, name, proved < 0 ? LoginProof.ANY : proved, Math.min(0, proved));
     }
 
     private static byte[] sign(AuthState authState, byte[] claims) {

@@ -6,6 +6,8 @@ import com.google.gson.JsonParseException;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.expansion.JsonText;
 import io.althing.store.auth.AuthState;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.LoginProof;
 import io.althing.store.auth.User;
 import io.althing.store.module.ClusterTime;
 import java.nio.charset.StandardCharsets;
@@ -64,6 +66,9 @@ public final class JwtTokenProvider implements TokenProvider {
         claims.addProperty("username", user.name());
         if (accessToken != 0) {
             claims.addProperty("access_token_id", accessToken);
+        } else if (user.identity().generation() != user.passwordRevision()) {
+            // Unlike the revision, the generation does not come again after a restore.
+            claims.addProperty("generation", user.identity().generation());
         }
         String signed = header + "." + encoded(claims);
         try {
@@ -80,19 +85,21 @@ public final class JwtTokenProvider implements TokenProvider {
     }
 
     @Override
-    public Verification verify(AuthState authState, String token) {
+    public Caller verify(AuthState authState, String token) {
         JsonObject claims = claims(token);
         String user = claims == null ? null : text(claims, "username");
         if (claims == null || user == null || !isWithinValidity(claims) || !isNumber(claims, "revision")) {
-            return new Verification.Invalid(RequestErrors.invalidToken());
+            throw RequestErrors.invalidToken();
         }
-        return claims.get("revision").getAsLong() < oldestRevision(authState, user)
-                ? new Verification.Invalid(RequestErrors.authRevisionIsOld())
-                : new Verification.Valid(
-                        user,
-                        isNumber(claims, "access_token_id")
-                                ? claims.get("access_token_id").getAsLong()
-                                : 0);
+        if (claims.get("revision").getAsLong() < oldestRevision(authState, user)) {
+            throw RequestErrors.authRevisionIsOld();
+        }
+        long generation =
+                isNumber(claims, "generation") ? claims.get("generation").getAsLong() : LoginProof.ANY;
+        long accessToken = isNumber(claims, "access_token_id")
+                ? claims.get("access_token_id").getAsLong()
+                : 0;
+        return TokenProvider.callerOf(authState, user, generation, accessToken);
     }
 
     /// Returns the oldest revision that a valid token of this user can have. With teams, only a new

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,8 +33,8 @@ public final class PasswordLogins {
 
     /// A running or successful password check.
     ///
-    /// @param passwordHash the user's password hash when the check began
-    private record Login(String passwordHash, CompletableFuture<Outcome<PasswordCheck>> result) {}
+    /// @param password the user's identity and password hash when the check began
+    private record Login(List<?> password, CompletableFuture<Outcome<CheckedPassword>> result) {}
 
     private final Member member;
     private final ClientAuthentication authentication;
@@ -56,11 +57,12 @@ public final class PasswordLogins {
     /// possible.
     ///
     /// @param address the IP address of the client
-    public void check(String user, String password, String address, Consumer<Outcome<PasswordCheck>> then) {
+    public void check(String user, String password, String address, Consumer<Outcome<CheckedPassword>> then) {
         if (AccessTokens.isSecret(password)) {
             // A token is never cached, because it can end while the user's password stays.
-            if (authentication.isToken(user, password)) {
-                then.accept(new Outcome.Answered<>(PasswordCheck.CORRECT));
+            CheckedPassword local = authentication.checkToken(member.store().auth(), user, password);
+            if (local.check() == PasswordCheck.CORRECT) {
+                then.accept(new Outcome.Answered<>(local));
             } else {
                 authentication.checkPassword(user, address, password, then);
             }
@@ -73,9 +75,10 @@ public final class PasswordLogins {
         Bytes digest = digest(user, password);
         var attempt = new Attempt(digest, address);
         User known = member.store().auth().user(user);
-        var login = new Login(known == null ? "" : known.passwordHash(), new CompletableFuture<>());
+        var login = new Login(
+                known == null ? List.of() : List.of(known.identity(), known.passwordHash()), new CompletableFuture<>());
         Login earlier = logins.putIfAbsent(attempt, login);
-        if (earlier != null && earlier.passwordHash().equals(login.passwordHash())) {
+        if (earlier != null && earlier.password().equals(login.password())) {
             Background.logFailure(earlier.result().thenAccept(then));
             return;
         }
@@ -87,7 +90,8 @@ public final class PasswordLogins {
             return hash.equals(hashes.get(digest));
         };
         authentication.checkPassword(user, address, password, isKnown, outcome -> {
-            if (outcome.equals(new Outcome.Answered<>(PasswordCheck.CORRECT))) {
+            if (outcome instanceof Outcome.Answered<CheckedPassword>(var checked)
+                    && checked.check() == PasswordCheck.CORRECT) {
                 hashes.put(digest, compared.get());
             } else {
                 logins.remove(attempt, login);

@@ -2,7 +2,6 @@ package io.althing.platform.authentication;
 
 import io.althing.node.Member;
 import io.althing.node.Outcome;
-import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpExchange;
@@ -111,9 +110,9 @@ public final class TokenCallers {
         }
         logins.check(user, password, address, outcome -> {
             switch (outcome) {
-                case Outcome.Answered<PasswordCheck>(var check) -> {
-                    switch (check) {
-                        case CORRECT -> result.complete(AccessTokens.callerOf(user, password));
+                case Outcome.Answered<CheckedPassword>(var checked) -> {
+                    switch (checked.check()) {
+                        case CORRECT -> result.complete(checked.caller());
                         case WRONG ->
                             result.completeExceptionally(error(ErrorKind.UNAUTHENTICATED, "wrong user or password"));
                         case THROTTLED ->
@@ -121,7 +120,7 @@ public final class TokenCallers {
                                     error(ErrorKind.RESOURCE_EXHAUSTED, "too many wrong passwords: try again later"));
                     }
                 }
-                case Outcome.Unavailable<PasswordCheck> unavailable ->
+                case Outcome.Unavailable<CheckedPassword> unavailable ->
                     result.completeExceptionally(RequestErrors.explained(unavailable));
             }
         });

@@ -1,31 +1,17 @@
 package io.althing.platform.authentication;
 
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.store.auth.AuthState;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.LoginProof;
 import io.althing.store.auth.User;
 
 /// Issues and verifies tokens, which clients send instead of a password.
 public interface TokenProvider {
-    /// The result of verifying a token.
-    sealed interface Verification {
-        /// The token is valid.
-        ///
-        /// @param accessToken the id of the access token that was the password of the login, or 0.
-        ///     The receiver must check that the user still has that token
-        record Valid(String user, long accessToken) implements Verification {
-            public Valid(String user) {
-                this(user, 0);
-            }
-        }
-
-        /// The token is not valid.
-        ///
-        /// @param error the error to send to the client, which should then log in again
-        record Invalid(RequestException error) implements Verification {}
-    }
-
     /// Issues a token for a user who has just logged in.
     ///
+    /// @param user the user as it was when its secret was checked
     /// @param accessToken the id of the access token with which the user has logged in, or 0
     /// @throws RequestException if this member is configured only to verify tokens
     String issue(AuthState authState, User user, long accessToken);
@@ -40,5 +26,20 @@ public interface TokenProvider {
         return true;
     }
 
-    Verification verify(AuthState authState, String token);
+    /// Returns the caller of the login for which a token was issued.
+    ///
+    /// @throws RequestException if the token is not valid. The client should then log in again
+    Caller verify(AuthState authState, String token);
+
+    /// Returns the caller for the verified claims of a token.
+    ///
+    /// @throws RequestException if its login has ended
+    static Caller callerOf(AuthState authState, String name, long generation, long accessToken) {
+        // Neither a generation nor an access token passes to a later user, so a token needs no id.
+        if (authState.user(name) instanceof User user
+                && authState.knows(Caller.of(name, new LoginProof(LoginProof.ANY, generation, accessToken)))) {
+            return Caller.loggedIn(user, accessToken);
+        }
+        throw RequestErrors.invalidToken();
+    }
 }

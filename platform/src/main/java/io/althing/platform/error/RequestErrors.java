@@ -190,6 +190,7 @@ public final class RequestErrors {
             case READ_ONLY -> withReason(ErrorKind.FAILED_PRECONDITION, READ_ONLY, failure.name());
             case CORRUPT -> new RequestException(ErrorKind.DATA_LOSS, "etcdserver: corrupt cluster");
             case UNAUTHENTICATED -> emptyUser();
+            case PASSWORD_CHANGED -> invalidToken();
             case PERMISSION_DENIED ->
                 new RequestException(ErrorKind.PERMISSION_DENIED, "etcdserver: permission denied");
             case ROOT_USER_MISSING -> failedPrecondition("etcdserver: root user does not exist");
@@ -356,11 +357,15 @@ public final class RequestErrors {
     }
 
     /// Returns the error that ends an open call whose caller has lost a permission. A call that
-    /// began before authentication was enabled gets `UNAVAILABLE`, so that its client retries it,
-    /// and is then admitted or asked to log in.
+    /// began before authentication was enabled, or with an earlier password, gets `UNAVAILABLE`. Its
+    /// client then retries it, and is admitted or asked to log in.
     public static RequestException revoked(Failure failure) {
-        return failure == Failure.UNAUTHENTICATED
-                ? new RequestException(ErrorKind.UNAVAILABLE, "althing: authentication was enabled: repeat the call")
-                : of(failure);
+        return switch (failure) {
+            case UNAUTHENTICATED ->
+                new RequestException(ErrorKind.UNAVAILABLE, "althing: authentication was enabled: repeat the call");
+            case PASSWORD_CHANGED ->
+                new RequestException(ErrorKind.UNAVAILABLE, "althing: the password has changed: log in again");
+            default -> of(failure);
+        };
     }
 }

@@ -88,8 +88,8 @@ final class TeamDataCalls {
                 .toList();
         boolean isOfKeys = request.getPart().equals(TeamPart.KEYS);
         Command command = isOfKeys ? ofKeys(team, rows) : ofTable(team, request, rows);
-        if (caller.user() instanceof String root) {
-            command = Command.Authenticated.forTeam(root, team, command);
+        if (caller.user() != null) {
+            command = Command.Authenticated.forTeam(caller, team, command);
         }
         if (caller.origin() instanceof RequestOrigin origin) {
             String type = request.getIsErasure() ? "team.delete-data" : "team.restore";

@@ -33,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Turns codes and ID tokens of the provider into users and sessions of the cluster. Thread-safe.
 /// No method blocks.
@@ -141,14 +142,20 @@ final class SignIns implements IdTokens, AutoCloseable {
             throw new RequestException(
                     ErrorKind.FAILED_PRECONDITION, "althing: authentication is off, so no sign-in is needed");
         }
-        if (AccessTokens.find(auth, secret, now) instanceof Caller known) {
+        AccessToken session = AccessTokens.stored("", kind, secret, person.issuedMillis(), expiresMillis);
+        if (callerOf(auth, person, session, now) instanceof Caller known) {
             return known;
         }
-        AccessToken session = AccessTokens.stored("", kind, secret, person.issuedMillis(), expiresMillis);
         List<String> groups = Objects.requireNonNullElse(person.groups(), List.of());
-        List<String> roles = List.copyOf(auth.existingRoles(options.roles().rolesOf(groups)));
+        List<String> roles = new ArrayList<>(auth.existingRoles(options.roles().rolesOf(groups)));
         User user = auth.user(person.user());
-        if (user != null && user.logins().isRevoked(session)) {
+        if (user != null
+                && kind == AccessToken.Kind.ID_TOKEN
+                && person.issuedMillis() == user.logins().signedInMillis()) {
+            // This may be the token of the last sign-in, and feature level 1 does not record a later revocation.
+            roles.retainAll(user.roles());
+        }
+        if (auth.loginsOfPerson(person.user()).isRevoked(session)) {
             throw OpenIdProvider.invalid("it was revoked: get a new one");
         }
         // People without a role must not be able to fill the log. Write only if there are roles to take away.
@@ -164,13 +171,28 @@ final class SignIns implements IdTokens, AutoCloseable {
                 throw RequestErrors.of(failed.failure());
             }
         }
-        if (AccessTokens.find(member.store().auth(), secret, now) instanceof Caller caller) {
+        if (callerOf(member.store().auth(), person, session, now) instanceof Caller caller) {
             return caller;
         }
         throw new RequestException(
                 ErrorKind.PERMISSION_DENIED,
                 "althing: none of the " + groups.size() + " groups of " + person.user() + " has a role in this cluster:"
                         + " ask an administrator to check the groups, --oidc-scopes and --oidc-roles");
+    }
+
+    /// Returns the caller of a verified session, or null if it is not stored. The session is found
+    /// by its name, which is the same for all spellings of an ID token.
+    private static @Nullable Caller callerOf(
+            AuthState auth, ProviderPerson person, AccessToken session, ClusterTime now) {
+        if (auth.user(person.user()) instanceof User user
+                && user.logins().subject().equals(person.subject())) {
+            for (AccessToken each : user.logins().tokens()) {
+                if (each.name().equals(session.name()) && !user.logins().hasExpired(each, now)) {
+                    return Caller.loggedIn(user, each.id());
+                }
+            }
+        }
+        return null;
     }
 
     private <T> T await(Consumer<Consumer<Outcome<T>>> request) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.althing.platform.authentication.JwtOptions.Method;
 import io.althing.platform.error.RequestException;
 import io.althing.store.auth.AuthState;
+import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserRole;
 import io.althing.store.data.Bytes;
@@ -81,11 +82,8 @@ class JwtTokenProviderTest {
     }
 
     private static void isRefused(JwtTokenProvider tokens, String token) {
-        assertThat(tokens.verify(AUTH, token))
-                .isInstanceOfSatisfying(
-                        TokenProvider.Verification.Invalid.class,
-                        invalid -> assertThat(invalid.error())
-                                .hasToString("UNAUTHENTICATED: etcdserver: invalid auth token"));
+        assertThatThrownBy(() -> tokens.verify(AUTH, token))
+                .hasToString("UNAUTHENTICATED: etcdserver: invalid auth token");
     }
 
     @ParameterizedTest
@@ -106,7 +104,7 @@ class JwtTokenProviderTest {
         assertThat(text(parts[1])).isEqualTo("{\"exp\":1000060,\"revision\":7,\"username\":\"ann\"}");
 
         JwtTokenProvider checking = tokens(method, null, verifying, NOW.plusSeconds(59));
-        assertThat(checking.verify(AUTH, token)).isEqualTo(new TokenProvider.Verification.Valid("ann"));
+        assertThat(checking.verify(AUTH, token)).isEqualTo(Caller.loggedIn(ANN, 0));
         isRefused(tokens(method, null, verifying, NOW.plusSeconds(60)), token);
         isRefused(checking, parts[0] + "." + encoded(text(parts[1]).replace("ann", "bob")) + "." + parts[2]);
         isRefused(checking, parts[0] + "." + parts[1] + ".");
@@ -119,11 +117,8 @@ class JwtTokenProviderTest {
         JwtTokenProvider tokens = tokens(Method.ES256, keys.getPrivate(), keys.getPublic(), NOW);
         String token = tokens.issue(AUTH, ANN);
         AuthState later = AUTH.with(ANN.withRole("reader"));
-        assertThat(tokens.verify(later, token))
-                .isInstanceOfSatisfying(
-                        TokenProvider.Verification.Invalid.class,
-                        invalid -> assertThat(invalid.error())
-                                .hasToString("INVALID_ARGUMENT: etcdserver: revision of auth store is old"));
+        assertThatThrownBy(() -> tokens.verify(later, token))
+                .hasToString("INVALID_ARGUMENT: etcdserver: revision of auth store is old");
     }
 
     @Test
@@ -133,10 +128,11 @@ class JwtTokenProviderTest {
         String token = tokens.issue(AUTH, ANN);
         AuthState later = AUTH.with(new UserRole("shop:team", List.of()));
 
-        assertThat(tokens.verify(later, token)).isEqualTo(new TokenProvider.Verification.Valid("ann"));
-        for (AuthState ended :
-                List.of(later.withoutUser("ann"), later.with(ANN.withPassword("", later.revision() + 1)))) {
-            assertThat(tokens.verify(ended, token)).isInstanceOf(TokenProvider.Verification.Invalid.class);
+        assertThat(tokens.verify(later, token)).isEqualTo(Caller.loggedIn(ANN, 0));
+        for (AuthState ended : List.of(
+                later.withoutUser("ann"),
+                later.with(ANN.withPassword("", later.revision() + 1, later.revision() + 1)))) {
+            assertThatThrownBy(() -> tokens.verify(ended, token)).isInstanceOf(RequestException.class);
         }
     }
 
@@ -209,9 +205,9 @@ class JwtTokenProviderTest {
             String token = tokens.issue(auth, ANN);
 
             time.set(time.get().next(new EntryTime(laterMillis, 0, 0, 59_999)));
-            assertThat(tokens.verify(auth, token)).isInstanceOf(TokenProvider.Verification.Valid.class);
+            assertThat(tokens.verify(auth, token)).isEqualTo(Caller.loggedIn(ANN, 0));
             time.set(time.get().next(new EntryTime(laterMillis, 0, 0, 1)));
-            assertThat(tokens.verify(auth, token)).isInstanceOf(TokenProvider.Verification.Invalid.class);
+            assertThatThrownBy(() -> tokens.verify(auth, token)).isInstanceOf(RequestException.class);
         }
     }
 }

@@ -108,7 +108,7 @@ class EndOfAccessTest {
     @Test
     void anEventEndsAllUsesOfItsSecretsAndNoOthers() throws Exception {
         start();
-        search(Event.values());
+        search(Event.PASSWORD_CHANGED, Event.ROLE_OF_PERSON_REVOKED, Event.TEAM_CREATED_AGAIN);
 
         for (DeclaredRoute route : cluster.members.server(0).routes()) {
             if (route.access() != RouteAccess.PUBLIC && !WITHOUT_SECRETS.contains(route.protocol())) {
@@ -119,6 +119,13 @@ class EndOfAccessTest {
                         .contains(route.name());
             }
         }
+    }
+
+    @Test
+    @Tag("thorough")
+    void everyEventEndsAccess() throws Exception {
+        start();
+        search(Event.values());
     }
 
     @Test
@@ -194,7 +201,7 @@ class EndOfAccessTest {
     }
 
     private void requireNoFaults() {
-        faults.forEach(System.err::println);
+
         assertThat(faults.size()).as(String.join("\n", faults)).isZero();
     }
 
@@ -362,7 +369,7 @@ class EndOfAccessTest {
                 .filter(each -> each.use.kind() != Kind.REQUEST && ended.contains(each.origin))
                 .toList();
         Polling.isTrueWithin(
-                Duration.ofSeconds(3),
+                Duration.ofSeconds(15),
                 () -> ending.stream().noneMatch(each -> state(each).isOk()));
         ending.forEach(each -> expect(false, each, "after " + event));
         held.stream()

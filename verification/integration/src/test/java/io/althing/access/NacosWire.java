@@ -10,6 +10,7 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,6 +27,8 @@ final class NacosWire implements Wire, AutoCloseable {
             List.of("Request/request", "BiRequestStream/requestBiStream", "ConnectionSetupRequest");
 
     static final int TTL_SECONDS = 45;
+    /// Completes when one of the connections ends.
+    final CompletableFuture<Status> closed = new CompletableFuture<>();
 
     private final SecuredCluster cluster;
     private final Map<Client, ManagedChannel> channels = new EnumMap<>(Client.class);
@@ -59,9 +62,14 @@ final class NacosWire implements Wire, AutoCloseable {
                     public void onMessage(Payload payload) {
                         acknowledged.complete(payload);
                     }
+
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        closed.complete(status);
+                    }
                 },
                 new Metadata());
-        stream.request(1);
+        stream.request(Integer.MAX_VALUE);
         stream.sendMessage(new Payload(
                 OF_CONNECTION.getLast(), "10.0.0.1", Map.of(), ByteString.copyFromUtf8("{\"abilityTable\":{}}")));
         acknowledged.orTimeout(60, TimeUnit.SECONDS).join();

@@ -9,6 +9,7 @@ import com.google.gson.JsonParser;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
 import io.althing.client.error.AuthenticationException;
+import io.althing.store.command.AuthChange;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.redis.RespClient;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -234,6 +236,28 @@ class TokenLoginTest {
         assertThat(send("apollo", "GET /openapi/v1/apps/other/envs/DEV/accesskeys")
                         .text())
                 .contains("403");
+    }
+
+    @Test
+    void aNewPasswordTellsOpenStreamsToLogInAgain() throws Exception {
+        try (var grpc = new GrpcWire(cluster, cluster.clientPort());
+                var nacos = new NacosWire(cluster);
+                Althing program =
+                        cluster.members.connect(AlthingOptions.defaults().login("idle", Client.PASSWORD))) {
+            var renewals = grpc.open("Lease/LeaseKeepAlive {ID:1}", Client.WITHOUT_RIGHTS);
+            assertThat(renewals.next().isOk()).isTrue();
+            cluster.change(new AuthChange.GrantRole("idle", "other"));
+            String subscribe = "SubscribeServiceRequest {\"serviceName\":\"other\",\"subscribe\":true}";
+            assertThat(nacos.send(subscribe, Client.WITHOUT_RIGHTS).isOk()).isTrue();
+
+            root.access().changePassword("idle", Client.PASSWORD).await();
+
+            assertThat(renewals.next().text()).contains("UNAVAILABLE", "the password has changed: log in again");
+            nacos.closed.get(30, TimeUnit.SECONDS);
+            assertThat(program.logins().tokensOf("").await()).noneMatch(token -> token.isCurrent());
+            root.access().changePassword("idle", "another").await();
+            assertThatThrownBy(() -> program.logins().tokensOf("").await()).isInstanceOf(AuthenticationException.class);
+        }
     }
 
     @Test

@@ -142,7 +142,8 @@ record CoreScenario(Recording log) {
         long passwordRevision = log.member.store().auth().user("ada").passwordRevision();
         log.write(new AuthChange.ChangeOwnPassword("ada", passwordRevision, "a third example of a hash")
                 .onBehalfOf(Caller.of("ada")));
-        log.write(put("folder/of ada", 0).onBehalfOf(Caller.of("ada")));
+        log.write(put("folder/of ada", 0)
+                .onBehalfOf(Caller.loggedIn(log.member.store().auth().user("ada"), 0)));
         log.writeRefused(put("greeting", 0).onBehalfOf(Caller.of("ada")));
         log.write(new Command.Authenticated("ada", List.of("root"), consul(KvOperation.Verb.DELETE)));
     }

@@ -61,7 +61,7 @@ final class StepShares {
         String previous = "";
         for (int i = 0; i < commands.size(); i++) {
             Command command = commands.get(i) instanceof Command.Audited audited ? audited.command() : commands.get(i);
-            if (command instanceof Command.Authenticated(var user, var _, var _)
+            if (command instanceof Command.Authenticated(var user, var _, var _, var _)
                     && !user.isEmpty()
                     && (sharedSteps[i] > 0 || !isEmpty && !user.equals(previous))) {
                 charge(payers.apply(user), sharedSteps[i], nowNanos);

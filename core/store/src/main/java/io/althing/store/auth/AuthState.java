@@ -24,6 +24,7 @@ public final class AuthState {
     private final boolean isEnabled;
     private final long revision;
     private final Bytes tokenKey;
+    private final long personDeletedMillis;
     private final SortedMap<String, User> users;
     private final SortedMap<String, UserRole> userRoles;
 
@@ -43,7 +44,7 @@ public final class AuthState {
             Bytes tokenKey,
             SortedMap<String, User> users,
             SortedMap<String, UserRole> userRoles) {
-        this(isEnabled, revision, tokenKey, users, userRoles, DerivedRoles.NONE);
+        this(isEnabled, revision, tokenKey, users, userRoles, DerivedRoles.NONE, 0);
     }
 
     private AuthState(
@@ -52,7 +53,9 @@ public final class AuthState {
             Bytes tokenKey,
             SortedMap<String, User> users,
             SortedMap<String, UserRole> userRoles,
-            DerivedRoles derivedRoles) {
+            DerivedRoles derivedRoles,
+            long personDeletedMillis) {
+        this.personDeletedMillis = personDeletedMillis;
         this.derivedRoles = derivedRoles;
         this.isEnabled = isEnabled;
         this.revision = revision;
@@ -66,7 +69,7 @@ public final class AuthState {
     /// Returns this state with the cache of the store to which it belongs. All states that follow
     /// from it share that cache.
     public AuthState using(DerivedRoles cache) {
-        return new AuthState(isEnabled, revision, tokenKey, users, userRoles, cache);
+        return new AuthState(isEnabled, revision, tokenKey, users, userRoles, cache, personDeletedMillis);
     }
 
     public DerivedRoles derivedRoles() {
@@ -99,10 +102,45 @@ public final class AuthState {
         return users.get(name);
     }
 
-    /// Returns whether a caller's user exists, and still has the token with which it has logged in.
+    /// Returns whether a caller's login is still valid: its user is the one who has logged in, and
+    /// still has the same password or token. This is the only check of that, for all protocols.
     public boolean knows(Caller caller) {
-        User user = caller.user() == null ? null : users.get(caller.user());
-        return user != null && (caller.token() == 0 || user.logins().token(caller.token()) != null);
+        return caller.user() instanceof String name
+                && users.get(name) instanceof User user
+                && caller.proof().holdsFor(user);
+    }
+
+    /// Returns whether only a new password has ended a caller's login.
+    public boolean hasNewPassword(Caller caller) {
+        return caller.user() instanceof String name
+                && users.get(name) instanceof User user
+                && caller.proof().isOf(user)
+                && !knows(caller);
+    }
+
+    /// Returns the caller for a client whose name is proved by something else than a secret of the
+    /// user, such as a certificate. Its access ends when the user is deleted.
+    public Caller vouchedFor(String name) {
+        return users.get(name) instanceof User user
+                ? Caller.of(name, new LoginProof(user.identity().id(), LoginProof.ANY, 0))
+                : Caller.of(name);
+    }
+
+    /// Returns the logins of a user from single sign-on. If the user does not exist, they revoke
+    /// the ID tokens from before the last deletion of such a user, which may have been this one.
+    public UserLogins loginsOfPerson(String name) {
+        return users.get(name) instanceof User user
+                ? user.logins()
+                : new UserLogins(List.of(), "", 0, personDeletedMillis);
+    }
+
+    /// Returns when root last deleted a user from single sign-on, or 0.
+    public long personDeletedMillis() {
+        return personDeletedMillis;
+    }
+
+    public AuthState withPersonDeletedAt(long millis) {
+        return new AuthState(isEnabled, revision, tokenKey, users, userRoles, derivedRoles, millis);
     }
 
     /// Returns the user who has the token with this [AccessToken#id], or null if there is none.
@@ -223,11 +261,11 @@ public final class AuthState {
     }
 
     public AuthState enabled(Bytes key) {
-        return new AuthState(true, revision, key, users, userRoles, derivedRoles);
+        return new AuthState(true, revision, key, users, userRoles, derivedRoles, personDeletedMillis);
     }
 
     public AuthState disabled() {
-        return new AuthState(false, revision + 1, Bytes.EMPTY, users, userRoles, derivedRoles);
+        return new AuthState(false, revision + 1, Bytes.EMPTY, users, userRoles, derivedRoles, personDeletedMillis);
     }
 
     public AuthState with(User user) {
@@ -241,7 +279,7 @@ public final class AuthState {
     public AuthState withLoginsOf(List<User> changed) {
         TreeMap<String, User> next = new TreeMap<>(users);
         changed.forEach(user -> next.put(user.name(), user));
-        return new AuthState(isEnabled, revision, tokenKey, next, userRoles, derivedRoles);
+        return new AuthState(isEnabled, revision, tokenKey, next, userRoles, derivedRoles, personDeletedMillis);
     }
 
     public AuthState withoutUser(String name) {
@@ -266,6 +304,7 @@ public final class AuthState {
     }
 
     public AuthState changed(SortedMap<String, User> nextUsers, SortedMap<String, UserRole> nextRoles) {
-        return new AuthState(isEnabled, revision + 1, tokenKey, nextUsers, nextRoles, derivedRoles);
+        return new AuthState(
+                isEnabled, revision + 1, tokenKey, nextUsers, nextRoles, derivedRoles, personDeletedMillis);
     }
 }

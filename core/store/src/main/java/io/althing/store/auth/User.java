@@ -21,7 +21,8 @@ public record User(
         long passwordRevision,
         SortedSet<String> roles,
         UserLimits limits,
-        UserLogins logins) {
+        UserLogins logins,
+        UserIdentity identity) {
     /// The user that must exist before authentication can be enabled.
     public static final String ROOT = "root";
 
@@ -43,12 +44,19 @@ public record User(
 
     /// Creates a user without limits of its own.
     public User(String name, String passwordHash, long passwordRevision, SortedSet<String> roles) {
-        this(name, passwordHash, passwordRevision, roles, UserLimits.NONE, UserLogins.NONE);
+        this(name, passwordHash, passwordRevision, roles, UserLimits.NONE);
     }
 
     /// Creates a local user without tokens.
     public User(String name, String passwordHash, long passwordRevision, SortedSet<String> roles, UserLimits limits) {
-        this(name, passwordHash, passwordRevision, roles, limits, UserLogins.NONE);
+        this(
+                name,
+                passwordHash,
+                passwordRevision,
+                roles,
+                limits,
+                UserLogins.NONE,
+                UserIdentity.implied(passwordRevision));
     }
 
     /// Returns the account number of a user, which is never 0. The store marks each key with the
@@ -72,11 +80,19 @@ public record User(
     }
 
     public User withLimits(UserLimits next) {
-        return new User(name, passwordHash, passwordRevision, roles, next, logins);
+        return new User(name, passwordHash, passwordRevision, roles, next, logins, identity);
     }
 
     public User withLogins(UserLogins next) {
-        return new User(name, passwordHash, passwordRevision, roles, limits, next);
+        return new User(name, passwordHash, passwordRevision, roles, limits, next, identity);
+    }
+
+    public User withIdentity(UserIdentity next) {
+        return new User(name, passwordHash, passwordRevision, roles, limits, logins, next);
+    }
+
+    public User withRoles(SortedSet<String> next) {
+        return new User(name, passwordHash, passwordRevision, next, limits, logins, identity);
     }
 
     public boolean hasPassword() {
@@ -86,24 +102,25 @@ public record User(
     public User withRole(String role) {
         TreeSet<String> more = new TreeSet<>(roles);
         more.add(role);
-        return new User(name, passwordHash, passwordRevision, more, limits, logins);
+        return withRoles(more);
     }
 
     public User withoutRole(String role) {
         TreeSet<String> fewer = new TreeSet<>(roles);
         fewer.remove(role);
-        return new User(name, passwordHash, passwordRevision, fewer, limits, logins);
+        return withRoles(fewer);
     }
 
     /// Returns this user with a new password. That ends its sessions, but not its tokens for
     /// programs.
-    public User withPassword(String hash, long revision) {
+    public User withPassword(String hash, long revision, long generation) {
         return new User(
                 name,
                 hash,
                 revision,
                 roles,
                 limits,
-                logins.without(token -> token.kind().isOfPerson()));
+                logins.without(token -> token.kind().isOfPerson()),
+                new UserIdentity(identity.id(), generation));
     }
 }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param tokens the oldest first
 /// @param subject the provider and its identifier of the person; empty for a local user
-/// @param signedInMillis when the provider issued the ID token from which the user has its roles
+/// @param signedInMillis when the provider issued the ID token from which the user has its roles,
+///     or when an administrator revoked one of them. Older ID tokens do not change the roles
 /// @param revokedMillis ID tokens that were issued up to this time are no longer accepted as new
 ///     sessions. Otherwise a revoked ID token would sign in again with its next request
 public record UserLogins(List<AccessToken> tokens, String subject, long signedInMillis, long revokedMillis) {
@@ -144,6 +145,10 @@ public record UserLogins(List<AccessToken> tokens, String subject, long signedIn
                 .mapToLong(AccessToken::expiresMillis)
                 .min()
                 .orElse(isOfProvider() ? signedInMillis + IDLE_MILLIS_MAX : Long.MAX_VALUE);
+    }
+
+    public UserLogins withRolesDecidedAt(long millis) {
+        return new UserLogins(tokens, subject, millis, revokedMillis);
     }
 
     private UserLogins withTokens(List<AccessToken> next) {

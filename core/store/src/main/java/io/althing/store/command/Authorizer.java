@@ -5,6 +5,7 @@ import io.althing.store.auth.Caller;
 import io.althing.store.auth.DerivedNames;
 import io.althing.store.auth.LeaseOwner;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.LoginProof;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserPermissions;
 import io.althing.store.command.CommandResult.Failure;
@@ -229,9 +230,12 @@ public final class Authorizer {
     @Nullable
     public Failure check(Command command) {
         Command asked = command instanceof Command.Audited audited ? audited.command() : command;
-        Caller caller = asked instanceof Command.Authenticated(var user, var _, var _) && !user.isEmpty()
+        Caller caller = asked instanceof Command.Authenticated(var user, var _, var _, var _) && !user.isEmpty()
                 ? Caller.of(user)
                 : Caller.ANONYMOUS;
+        if (asked instanceof Command.Authenticated named && checkProofs(named) instanceof Failure failure) {
+            return failure;
+        }
         return switch (command.unwrap()) {
             case Command.Put put -> check(caller, put);
             case Command.DeleteRange delete -> check(caller, delete);
@@ -263,6 +267,18 @@ public final class Authorizer {
             case Command.Authenticated _, Command.Audited _ ->
                 throw new StoreInvariant.Violation("an unwrapped command has no user and no audit record");
         };
+    }
+
+    private @Nullable Failure checkProofs(Command.Authenticated command) {
+        for (int i = 0; i < command.proofs().size(); i++) {
+            String user = i == 0 ? command.user() : command.otherUsers().get(i - 1);
+            LoginProof proof = command.proofs().get(i);
+            if (!proof.equals(LoginProof.NONE)
+                    && checkAuthenticated(Caller.of(user, proof)) instanceof Failure failure) {
+                return failure;
+            }
+        }
+        return null;
     }
 
     /// Checks a request to a module.
@@ -313,8 +329,10 @@ public final class Authorizer {
         if (user == null) {
             return Failure.UNAUTHENTICATED;
         }
-        boolean isAllowed = authState.knows(caller) && rule.test(user);
-        return isAllowed ? null : Failure.PERMISSION_DENIED;
+        if (!authState.knows(caller)) {
+            return authState.hasNewPassword(caller) ? Failure.PASSWORD_CHANGED : Failure.PERMISSION_DENIED;
+        }
+        return rule.test(user) ? null : Failure.PERMISSION_DENIED;
     }
 
     private boolean allows(Caller caller, UserPermissions userPermissions, KeyOperation keyOperation) {

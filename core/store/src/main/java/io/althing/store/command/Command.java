@@ -1,6 +1,7 @@
 package io.althing.store.command;
 
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.LoginProof;
 import io.althing.store.auth.Team;
 import io.althing.store.cluster.AuditAction;
 import io.althing.store.cluster.MemberAlarm;
@@ -9,7 +10,9 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.encoding.KeyspaceId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +75,7 @@ public sealed interface Command
         if (user == null) {
             return looksLikeMemberCommand ? new Authenticated("", this) : this;
         }
-        return new Authenticated(user, this);
+        return Authenticated.of(List.of(caller), this);
     }
 
     /// Writes the value of a key.
@@ -260,18 +263,42 @@ public sealed interface Command
     /// @param user empty for an anonymous caller
     /// @param otherUsers further users as whom the same client has logged in; allowed only for a
     ///     [ModuleRequest]. Each permission that the request needs may come from any of the users
-    record Authenticated(String user, List<String> otherUsers, Command command) implements Command {
+    /// @param proofs one for `user` and for each of `otherUsers`, so that a write that was under way
+    ///     cannot outlast its login. Empty for a member's own command, and at feature level 1
+    record Authenticated(String user, List<String> otherUsers, List<LoginProof> proofs, Command command)
+            implements Command {
+        public Authenticated(String user, List<String> otherUsers, Command command) {
+            this(user, otherUsers, List.of(), command);
+        }
+
         public Authenticated(String user, Command command) {
             this(user, List.of(), command);
         }
 
+        /// Returns the command of a client that acts as all these users.
+        public static Authenticated of(List<Caller> callers, Command command) {
+            var names = new ArrayList<String>();
+            var proofs = new ArrayList<LoginProof>();
+            boolean hasProof = false;
+            for (Caller caller : callers) {
+                names.add(Objects.requireNonNull(caller.user()));
+                proofs.add(caller.proof());
+                hasProof |= !caller.proof().equals(LoginProof.NONE);
+            }
+            return new Authenticated(names.removeFirst(), names, hasProof ? proofs : List.of(), command);
+        }
+
         /// Returns a command of root whose writes count as the stored bytes of a team.
-        public static Authenticated forTeam(String root, Team team, Command command) {
-            return new Authenticated(root, List.of(team.ownRole()), command);
+        public static Authenticated forTeam(Caller root, Team team, Command command) {
+            return of(List.of(root, Caller.of(team.ownRole())), command);
         }
 
         public Authenticated {
             otherUsers = List.copyOf(otherUsers);
+            proofs = List.copyOf(proofs);
+            if (!proofs.isEmpty() && proofs.size() != 1 + otherUsers.size()) {
+                throw new IllegalArgumentException("a command needs a proof for each of its users, or none");
+            }
             if (!(command instanceof ModuleRequest) && !otherUsers.stream().allMatch(Team::isOwnRole)) {
                 throw new IllegalArgumentException("only a request to a module can have several users");
             }

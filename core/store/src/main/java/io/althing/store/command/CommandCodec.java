@@ -1,5 +1,6 @@
 package io.althing.store.command;
 
+import io.althing.store.auth.LoginProof;
 import io.althing.store.cluster.AuditRecord;
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
@@ -41,6 +42,7 @@ public final class CommandCodec {
     private static final int MODULE_REQUEST = 50;
     private static final int BATCH = 52;
     private static final int OTHER_USER = 53;
+    private static final int LOGIN_PROOF = 54;
 
     private CommandCodec() {}
 
@@ -78,7 +80,11 @@ public final class CommandCodec {
             case Command.AcceptClockJump(var millis) ->
                 out.writeByte(ACCEPT_CLOCK_JUMP).writeVarint(millis);
             case Command.RecordAudit(var auditAction) -> AuditRecord.write(out.writeByte(RECORD_AUDIT), auditAction);
-            case Command.Authenticated(var user, var otherUsers, var plain) -> {
+            case Command.Authenticated(var user, var otherUsers, var proofs, var plain) -> {
+                proofs.forEach(proof -> out.writeByte(LOGIN_PROOF)
+                        .writeLong(proof.userId())
+                        .writeLong(proof.generation())
+                        .writeLong(proof.token()));
                 otherUsers.forEach(other -> out.writeByte(OTHER_USER).writeText(other));
                 write(out.writeByte(AUTHENTICATED).writeText(user), plain);
             }
@@ -131,18 +137,22 @@ public final class CommandCodec {
     }
 
     private static Command readWithUser(int firstKind, ByteReader in) {
-        if (firstKind != AUTHENTICATED && firstKind != OTHER_USER) {
+        if (firstKind != AUTHENTICATED && firstKind != OTHER_USER && firstKind != LOGIN_PROOF) {
             return readPlain(firstKind, in);
         }
         var otherUsers = new ArrayList<String>();
+        var proofs = new ArrayList<LoginProof>();
         int kind = firstKind;
+        for (; kind == LOGIN_PROOF; kind = in.readByte()) {
+            proofs.add(new LoginProof(in.readLong(), in.readLong(), in.readLong()));
+        }
         for (; kind == OTHER_USER; kind = in.readByte()) {
             otherUsers.add(in.readText());
         }
         if (kind != AUTHENTICATED) {
             throw new IllegalArgumentException("a command with other users has no user");
         }
-        return new Command.Authenticated(in.readText(), otherUsers, readPlain(in.readByte(), in));
+        return new Command.Authenticated(in.readText(), otherUsers, proofs, readPlain(in.readByte(), in));
     }
 
     private static Command readPlain(int kind, ByteReader in) {

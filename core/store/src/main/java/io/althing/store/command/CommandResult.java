@@ -126,6 +126,8 @@ public sealed interface CommandResult {
         /// The name of a person who signs in belongs to another user.
         NAME_OF_ANOTHER_USER,
         TOO_MANY_PROVIDER_USERS,
+        /// The caller has logged in with an earlier password, and must log in again.
+        PASSWORD_CHANGED,
         MEMBER_NOT_FOUND,
         MEMBER_ID_EXISTS,
         PEER_URLS_EXIST,

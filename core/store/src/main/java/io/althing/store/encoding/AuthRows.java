@@ -3,6 +3,7 @@ package io.althing.store.encoding;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
+import io.althing.store.auth.UserIdentity;
 import io.althing.store.auth.UserLimits;
 import io.althing.store.auth.UserLogins;
 import io.althing.store.auth.UserRole;
@@ -73,12 +74,13 @@ public final class AuthRows {
         boolean isEnabled = in.readByte() == 1;
         long revision = in.readVarint();
         var tokenKey = in.readBytes();
+        long personDeletedMillis = in.remaining() == 0 ? 0 : in.readVarint();
         in.requireEnd();
         var users = new TreeMap<String, User>();
         var userRoles = new TreeMap<String, UserRole>();
         scan(engine, USER, (name, row) -> users.put(name, decodeUser(name, row)));
         scan(engine, ROLE, (name, row) -> userRoles.put(name, decodeRole(name, row)));
-        return new AuthState(isEnabled, revision, tokenKey, users, userRoles);
+        return new AuthState(isEnabled, revision, tokenKey, users, userRoles).withPersonDeletedAt(personDeletedMillis);
     }
 
     private interface Row {
@@ -102,17 +104,24 @@ public final class AuthRows {
     }
 
     private static byte[] state(AuthState authState) {
-        return new ByteWriter(64)
+        var out = new ByteWriter(64)
                 .writeByte(authState.isEnabled() ? 1 : 0)
                 .writeVarint(authState.revision())
-                .writeBytes(authState.tokenKey())
-                .toByteArray();
+                .writeBytes(authState.tokenKey());
+        long deletedMillis = authState.personDeletedMillis();
+        return (deletedMillis == 0 ? out : out.writeVarint(deletedMillis)).toByteArray();
     }
 
     private static byte[] encode(User user) {
         var out = new ByteWriter(128).writeText(user.passwordHash()).writeVarint(user.passwordRevision());
         out.writeVarint(user.roles().size());
         user.roles().forEach(out::writeText);
+        if (!user.identity().equals(UserIdentity.implied(user.passwordRevision()))) {
+            user.logins().write(user.limits().write(out));
+            return out.writeLong(user.identity().id())
+                    .writeLong(user.identity().generation())
+                    .toByteArray();
+        }
         return user.logins().equals(UserLogins.NONE)
                 ? withLimits(out, user.limits())
                 : user.logins().write(user.limits().write(out)).toByteArray();
@@ -140,8 +149,10 @@ public final class AuthRows {
         }
         var limits = in.remaining() == 0 ? UserLimits.NONE : UserLimits.read(in);
         var logins = in.remaining() == 0 ? UserLogins.NONE : UserLogins.read(in);
+        var identity =
+                in.remaining() == 0 ? UserIdentity.implied(revision) : new UserIdentity(in.readLong(), in.readLong());
         in.requireEnd();
-        return new User(name, hash, revision, roles, limits, logins);
+        return new User(name, hash, revision, roles, limits, logins, identity);
     }
 
     private static byte[] encode(UserRole userRole) {

@@ -3,11 +3,11 @@ package io.althing.protocol.etcd;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
-import io.althing.platform.authentication.AccessTokens;
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.authentication.CheckedPassword;
+import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.authentication.DiagnosisLogins;
 import io.althing.platform.authentication.PasswordHasher;
-import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
 import io.althing.platform.authentication.TokenProvider;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.UnaryResponses;
@@ -34,7 +34,7 @@ final class EtcdLogins {
 
     private final Member member;
     private final EtcdResponses responses;
-    private final PasswordHasher passwordHasher;
+    private final ClientAuthentication authentication;
     private final TokenProvider tokenProvider;
     private final DiagnosisLogins diagnosisLogins;
     private final SecureRandom random = new SecureRandom();
@@ -42,7 +42,7 @@ final class EtcdLogins {
     EtcdLogins(ProtocolContext context) {
         this.member = context.member();
         this.responses = new EtcdResponses(member);
-        this.passwordHasher = context.passwordHasher();
+        this.authentication = context.authentication("etcd");
         this.tokenProvider = context.tokenProvider();
         this.diagnosisLogins = context.diagnosisLogins();
     }
@@ -107,9 +107,9 @@ final class EtcdLogins {
             StreamObserver<AuthenticateResponse> call,
             BiFunction<User, Long, String> issue) {
         User user = auth.user(name);
-        long accessToken = AccessTokens.callerOf(name, password).token();
-        Consumer<PasswordCheck> respond = result -> {
-            switch (result) {
+        Consumer<CheckedPassword> respond = result -> {
+            long accessToken = result.caller().token();
+            switch (result.check()) {
                 case CORRECT ->
                     UnaryResponses.checked(
                             call,
@@ -119,13 +119,7 @@ final class EtcdLogins {
                 case THROTTLED -> call.onError(RequestErrors.of(Outcome.Reason.OVERLOADED));
             }
         };
-        if (accessToken != 0) {
-            boolean isValid = AccessTokens.isOf(auth, name, password, member.tokenTime());
-            respond.accept(isValid ? PasswordCheck.CORRECT : PasswordCheck.WRONG);
-        } else {
-            submit(() ->
-                    passwordHasher.verify(name, address, password, user == null ? "" : user.passwordHash(), respond));
-        }
+        submit(() -> authentication.checkPassword(auth, name, address, password, _ -> false, respond));
     }
 
     private AuthenticateResponse token(String token) {

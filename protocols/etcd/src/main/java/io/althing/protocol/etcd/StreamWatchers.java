@@ -242,7 +242,7 @@ final class StreamWatchers implements AutoCloseable {
         checkedAuth = auth;
         for (Watch watch : List.copyOf(watches.values())) {
             if (Authorizer.forReads(auth).checkRead(caller, watch.range) instanceof Failure failure) {
-                if (failure == Failure.UNAUTHENTICATED) {
+                if (failure != Failure.PERMISSION_DENIED) {
                     // Fail the whole stream. Clients then authenticate and resume all watchers on a new stream.
                     call.fail(RequestErrors.revoked(failure));
                     return;

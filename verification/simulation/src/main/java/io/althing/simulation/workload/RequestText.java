@@ -42,7 +42,7 @@ final class RequestText {
                 "request to module " + moduleRequest.module() + " for " + moduleRequest.names();
             case Command.Batch(var commands) ->
                 commands.stream().map(each -> of(each, null)).collect(Collectors.joining(" and ", "all of ", ""));
-            case Command.Authenticated(var user, var _, var plain) -> "as " + user + ", " + of(plain, null);
+            case Command.Authenticated(var user, var _, var _, var plain) -> "as " + user + ", " + of(plain, null);
             case SiteChange change -> change.getClass().getSimpleName();
             case Command.AcceptClockJump(var millis) -> "accept a jump of the clocks by " + millis + " ms";
             case Command.MoveLeader(var target) -> "move leadership to " + target;

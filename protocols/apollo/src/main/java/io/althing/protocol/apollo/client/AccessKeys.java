@@ -157,7 +157,7 @@ public final class AccessKeys {
             throw unauthenticated("the signature is not valid: set apollo.access-key.secret of the application \""
                     + application + "\" to the access key of the user with this name");
         }
-        return Caller.of(user.name());
+        return Caller.loggedIn(user, 0);
     }
 
     /// Returns the user `TEAM-APP` if the request's environment belongs to a team that has this

@@ -6,6 +6,7 @@ import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.apollo.client.AccessKeys;
 import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.protocol.apollo.http.ApolloResponse;
@@ -153,6 +154,8 @@ final class AppRoutes {
         if (auth.isEnabled() && caller.isAnonymous()) {
             throw new RequestException(ErrorKind.UNAUTHENTICATED, "access keys are shown only after a login");
         }
+        // A caller with an earlier password must not get the key of the new one.
+        RequestErrors.throwIfFailed(RouteAccess.USER.check(auth, caller));
         // The keys would outlast the token of the caller.
         if (user == null || !user.name().equals(caller.user()) || caller.token() != 0) {
             RequestErrors.throwIfFailed(

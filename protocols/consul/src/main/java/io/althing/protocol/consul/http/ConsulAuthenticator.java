@@ -104,8 +104,10 @@ public final class ConsulAuthenticator {
             return new AclView(store.keys(ConsulModule.NUMBER))
                     .accessorOf(secret, member.majorityClock().millis())
                     .map(AclToken::userOf)
-                    .filter(user -> store.auth().user(user) != null)
-                    .map(Caller::of);
+                    .map(store.auth()::vouchedFor)
+                    // A user from feature level 1 has the id 0.
+                    .filter(caller -> caller.proof().userId() == 0
+                            || caller.proof().userId() == AclToken.userIdOf(AclToken.hash(secret)));
         });
     }
 

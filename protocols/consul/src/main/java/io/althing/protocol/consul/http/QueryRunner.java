@@ -69,7 +69,7 @@ public final class QueryRunner {
             this.unchangedRights = state.unchangedRights(call.caller());
             var parameters = new TreeMap<>(call.parameters());
             parameters.keySet().removeAll(PER_CLIENT_PARAMETERS);
-            this.sharedAs = new SharedResponses.Key(call.caller().user(), call.path(), parameters);
+            this.sharedAs = new SharedResponses.Key(call.caller(), call.path(), parameters);
         }
 
         /// Reads the state, and then responds or waits.

@@ -1,6 +1,7 @@
 package io.althing.protocol.consul.http;
 
 import io.althing.store.auth.AuthState;
+import io.althing.store.auth.Caller;
 import io.althing.store.cluster.LostWrites;
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.module.KeyspaceView;
@@ -91,8 +92,8 @@ final class SharedResponses {
 
     /// Identifies a query. Clients with equal keys get the same result.
     ///
-    /// @param user the name of the user, or null for an anonymous client
-    record Key(@Nullable String user, String path, SortedMap<String, List<String>> parameters) {}
+    /// @param caller includes its login, because a client whose login has ended may read nothing
+    record Key(Caller caller, String path, SortedMap<String, List<String>> parameters) {}
 
     private final Map<Key, Shared> byQuery = new ConcurrentHashMap<>();
     private final Supplier<LostWrites> lostWrites;

@@ -87,7 +87,7 @@ public final class KubeconfigRoute {
         if (!auth.isEnabled()) {
             return ObjectJson.object();
         }
-        if (caller.isAnonymous()) {
+        if (caller.isAnonymous() || !auth.knows(caller)) {
             throw StatusResponses.unauthorized("authentication is on: log in with --user");
         }
         if (!name.equals(own) && RouteAccess.ROOT.check(auth, caller) != null) {

@@ -73,7 +73,7 @@ public final class RequestUsers {
         return () -> {
             if (!authentication.admits(RouteAccess.USER, caller)) {
                 throw StatusResponses.unauthorized(
-                        "the user was deleted, its token has ended, or authentication was enabled: log in");
+                        "the user was deleted, its password or token has ended, or authentication was enabled: log in");
             }
             return authorization.userOf(caller);
         };

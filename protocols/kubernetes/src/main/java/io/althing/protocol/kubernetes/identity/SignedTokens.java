@@ -10,9 +10,12 @@ import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.rbac.Authorization;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.kubernetes.http.StatusResponses;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.LoginProof;
 import io.althing.store.auth.User;
 import io.althing.store.data.Limit;
 import io.althing.store.module.ClusterTime;
@@ -44,6 +47,9 @@ public final class SignedTokens {
     private static final String HEADER =
             encode("{\"alg\":\"HS256\",\"kid\":\"althing-kubernetes\"}".getBytes(UTF_8)) + ".";
     private static final String ACCESS_TOKEN = "accessToken";
+    private static final String USER_ID = "userId";
+    private static final String GENERATION = "generation";
+    private static final String PASSWORD_REVISION = "passwordRevision";
     private static final String ACCOUNT = "kubernetes.io";
 
     /// The kinds of object to which a token can be bound, by the name of their claim in the token.
@@ -68,9 +74,12 @@ public final class SignedTokens {
     /// @param isForTests whether the token was signed while authentication was off
     record TokenClaims(String subject, String issuer, List<String> audiences, JsonNode all, boolean isForTests) {
         Caller caller() {
-            return isForTests
-                    ? Caller.ANONYMOUS
-                    : Caller.of(issuer, Long.parseLong(all.path(ACCESS_TOKEN).asText("0")));
+            // The tokens of version 1.0 have no identity. They belong to the users with the id 0.
+            var proof = new LoginProof(
+                    all.path(USER_ID).asLong(),
+                    all.path(GENERATION).asLong(all.path(PASSWORD_REVISION).asLong(LoginProof.ANY)),
+                    Long.parseLong(all.path(ACCESS_TOKEN).asText("0")));
+            return isForTests ? Caller.ANONYMOUS : Caller.of(issuer, proof);
         }
     }
 
@@ -89,8 +98,8 @@ public final class SignedTokens {
     /// @param accessToken the id of a token of the user whose end revokes this token too, or 0
     public IssuedToken ofUser(User user, long accessToken, long lifeSeconds) {
         return sign(
-                ObjectJson.object()
-                        .put("passwordRevision", user.passwordRevision())
+                identityOf(user)
+                        .put(PASSWORD_REVISION, user.passwordRevision())
                         .put(ACCESS_TOKEN, Long.toString(accessToken)),
                 user.name(),
                 user.name(),
@@ -99,21 +108,35 @@ public final class SignedTokens {
     }
 
     /// Issues a token for a service account. Requests with the token count against the limits of
-    /// the issuer.
+    /// the issuer. The token ends when the issuer is deleted or gets a new password.
     ///
     /// @param bound the service account, followed by any other objects whose deletion revokes the
     ///     token
     IssuedToken ofServiceAccount(Caller issuer, List<ObjectNode> bound, List<String> audiences, long lifeSeconds) {
-        ObjectNode claims = ObjectJson.object();
+        AuthState state = auth.get();
+        RequestErrors.throwIfFailed(RouteAccess.USER.check(state, issuer));
+        ObjectNode claims = issuer.user() instanceof String name && state.user(name) instanceof User user
+                ? identityOf(user)
+                : ObjectJson.object();
         ObjectNode account = claims.putObject(ACCOUNT).put("namespace", Metadata.namespace(bound.getFirst()));
         for (ObjectNode each : bound) {
             account.putObject(each.path("kind").asText().toLowerCase(Locale.ROOT))
                     .put("name", Metadata.name(each))
                     .put("uid", Metadata.uid(each));
         }
+        if (account.has("pod")) {
+            // The token ends with its pod. A new password of a node's agent must not break all its pods.
+            claims.remove(GENERATION);
+        }
         String subject = Authorization.SERVICE_ACCOUNT_PREFIX + Metadata.namespace(bound.getFirst()) + ":"
                 + Metadata.name(bound.getFirst());
         return sign(claims, subject, Objects.requireNonNullElse(issuer.user(), ""), audiences, lifeSeconds);
+    }
+
+    private static ObjectNode identityOf(User user) {
+        return ObjectJson.object()
+                .put(USER_ID, user.identity().id())
+                .put(GENERATION, user.identity().generation());
     }
 
     private IssuedToken sign(
@@ -178,20 +201,15 @@ public final class SignedTokens {
 
     void requireUnrevoked(TokenClaims claims) {
         JsonNode account = claims.all().path(ACCOUNT);
-        User user = auth.get().user(claims.issuer());
+
         if (claims.isForTests()) {
             if (auth.get().isEnabled()) {
                 throw StatusResponses.unauthorized(
                         "the token is from before authentication was enabled: get a new one");
             }
-        } else if (user == null
-                || account.isMissingNode()
-                        && user.passwordRevision()
-                                != claims.all().path("passwordRevision").asLong()) {
-            throw StatusResponses.unauthorized("the token is revoked: its user was deleted or has a new password");
-        }
-        if (!claims.isForTests() && !auth.get().knows(claims.caller())) {
-            throw StatusResponses.unauthorized("the token is revoked: the login that has requested it has ended");
+        } else if (!auth.get().knows(claims.caller())) {
+            throw StatusResponses.unauthorized(
+                    "the token is revoked: its user was deleted or has a new password, or its login has ended");
         }
         BOUND.forEach((claim, type) -> {
             JsonNode bound = account.path(claim);

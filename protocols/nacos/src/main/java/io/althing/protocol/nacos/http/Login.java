@@ -2,8 +2,7 @@ package io.althing.protocol.nacos.http;
 
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
-import io.althing.platform.authentication.AccessTokens;
-import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
+import io.althing.platform.authentication.CheckedPassword;
 import io.althing.platform.error.RequestErrors;
 import io.althing.protocol.nacos.connection.NacosAuthenticator;
 import io.althing.store.auth.AuthState;
@@ -29,11 +28,11 @@ final class Login {
             return CompletableFuture.completedFuture(answer(NO_TOKEN, name));
         }
         String password = call.parameter("password");
-        long accessToken = AccessTokens.callerOf(name, password).token();
+
         var result = new CompletableFuture<NacosHttpResponse>();
         context.authentication("nacos").checkPassword(name, call.client().address(), password, outcome -> {
             try {
-                result.complete(answer(name, accessToken, outcome));
+                result.complete(answer(name, outcome));
             } catch (RuntimeException e) {
                 result.completeExceptionally(e);
             }
@@ -41,17 +40,17 @@ final class Login {
         return result;
     }
 
-    private NacosHttpResponse answer(String name, long accessToken, Outcome<PasswordCheck> outcome) {
+    private NacosHttpResponse answer(String name, Outcome<CheckedPassword> outcome) {
         return switch (outcome) {
-            case Outcome.Unavailable<PasswordCheck> unavailable -> throw RequestErrors.of(unavailable);
-            case Outcome.Answered<PasswordCheck>(PasswordCheck check) ->
+            case Outcome.Unavailable<CheckedPassword> unavailable -> throw RequestErrors.of(unavailable);
+            case Outcome.Answered<CheckedPassword>(CheckedPassword(var check, var caller)) ->
                 switch (check) {
                     case CORRECT -> {
                         AuthState auth = context.member().store().auth();
                         User user = auth.user(name);
-                        yield user == null
+                        yield user == null || !auth.knows(caller)
                                 ? wrong()
-                                : answer(context.tokenProvider().issue(auth, user, accessToken), name);
+                                : answer(context.tokenProvider().issue(auth, user, caller.token()), name);
                     }
                     case WRONG -> wrong();
                     case THROTTLED ->

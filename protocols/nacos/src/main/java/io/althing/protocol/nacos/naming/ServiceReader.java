@@ -9,6 +9,7 @@ import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.error.ErrorKind;
 import io.althing.platform.read.ChangeFeed;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
@@ -84,7 +85,13 @@ final class ServiceReader {
                 InstanceChange.range(service.registryName()),
                 revision.getAsLong() + 1,
                 ChangeFeed.waking(notifier::changed, revision),
-                _ -> onEnd.run());
+                error -> {
+                    onEnd.run();
+                    if (error.kind() == ErrorKind.UNAUTHENTICATED) {
+                        // After a new password, the client would keep its last list unless it has to reconnect.
+                        executor.execute(call.connection()::reset);
+                    }
+                });
         notifier.changed();
         return subscription;
     }

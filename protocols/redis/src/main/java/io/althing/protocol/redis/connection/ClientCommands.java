@@ -11,7 +11,7 @@ import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.data.CommandException;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.node.Outcome;
-import io.althing.platform.authentication.AccessTokens;
+import io.althing.platform.authentication.CheckedPassword;
 import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.permission.RouteAccess;
@@ -49,35 +49,31 @@ record ClientCommands(RedisSession session) {
                 ? givenPassword.indexOf(':')
                 : -1;
         String user = colon < 0 ? givenUser : givenPassword.substring(0, colon);
-        Caller caller = AccessTokens.callerOf(user, givenPassword.substring(colon + 1));
-        RedisSession.Login login = session.loginOf(caller);
-        var checked = new CompletableFuture<Outcome<PasswordCheck>>();
+
+        var checked = new CompletableFuture<Outcome<CheckedPassword>>();
         session.environment.logins.check(
                 user, givenPassword.substring(colon + 1), session.client.address(), checked::complete);
         return new PlannedReply.Deferred(checked.thenApply(outcome -> () -> {
-            requireCorrect(outcome);
-            if (!login.equals(session.loginOf(caller))) {
-                // The password changed during the check, which may have used the old one. Check again.
-                return logIn(givenUser, givenPassword, then);
-            }
-            session.login = login;
+            session.login = requireCorrect(outcome);
             return new PlannedReply.Known(then.get());
         }));
     }
 
-    private void requireCorrect(Outcome<PasswordCheck> outcome) {
-        if (outcome instanceof Outcome.Unavailable<?> unavailable) {
-            throw RequestErrors.of(unavailable);
-        }
-        if (outcome.equals(new Outcome.Answered<>(PasswordCheck.THROTTLED))) {
+    private Caller requireCorrect(Outcome<CheckedPassword> outcome) {
+        CheckedPassword checked = switch (outcome) {
+            case Outcome.Answered<CheckedPassword>(var value) -> value;
+            case Outcome.Unavailable<CheckedPassword> unavailable -> throw RequestErrors.of(unavailable);
+        };
+        if (checked.check() == PasswordCheck.THROTTLED) {
             throw new CommandException("WRONGPASS too many wrong passwords from this address: wait, and try again");
         }
-        if (!outcome.equals(new Outcome.Answered<>(PasswordCheck.CORRECT))) {
+        if (checked.check() != PasswordCheck.CORRECT) {
             throw new CommandException("WRONGPASS invalid username-password pair or user is disabled."
                     + (session.auth().isEnabled()
                             ? " If the client sends no user, give user:password as its password."
                             : " Authentication is off: send no password, or add the user."));
         }
+        return checked.caller();
     }
 
     PlannedReply hello(RedisWords words) {

@@ -22,7 +22,6 @@ import io.althing.protocol.redis.channel.SubscriberCounts;
 import io.althing.protocol.redis.connection.PlannedReply.Known;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
-import io.althing.store.auth.User;
 import io.althing.store.data.Bytes;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -57,11 +56,8 @@ final class RedisSession {
     volatile String library = "";
     volatile String libraryVersion = "";
 
-    /// A successful login with a password. Like a token, it is valid until the user's password
-    /// changes. A login with an access token is valid as long as that token.
-    record Login(Caller caller, long passwordRevision) {}
-
-    volatile @Nullable Login login;
+    /// The last successful login, or null if there is none.
+    volatile @Nullable Caller login;
 
     private final RedisConnection connection;
     private final RedisTransaction transaction = new RedisTransaction(this);
@@ -83,20 +79,10 @@ final class RedisSession {
 
     /// Returns the user on whose behalf the connection acts now. Thread-safe.
     Caller caller() {
-        Login known = login;
-        if (known == null || !auth().isEnabled()) {
-            return environment.authentication.caller(null, client.certificateUser());
-        }
-        return known.equals(loginOf(known.caller)) ? known.caller : Caller.ANONYMOUS;
-    }
-
-    /// Returns the login that matches the user's current password or token. Thread-safe.
-    Login loginOf(Caller caller) {
-        AuthState auth = auth();
-        if (!auth.knows(caller) || !(auth.user(String.valueOf(caller.user())) instanceof User user)) {
-            return new Login(caller, -1);
-        }
-        return new Login(caller, caller.token() == 0 ? user.passwordRevision() : 0);
+        Caller known = login;
+        return known == null || !auth().isEnabled()
+                ? environment.authentication.caller(null, client.certificateUser())
+                : known;
     }
 
     void close() {

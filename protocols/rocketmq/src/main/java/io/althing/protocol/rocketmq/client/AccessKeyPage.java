@@ -50,7 +50,10 @@ public final class AccessKeyPage {
         if (!name.equals(caller.user()) || caller.token() != 0) {
             RequestErrors.throwIfFailed(member.store().authorizer().checkMaySeeSecret(caller, name));
         }
-        var user = member.store().auth().user(name);
+        var auth = member.store().auth();
+        // A caller with an earlier password must not get the secret of the new one.
+        RequestErrors.throwIfFailed(RouteAccess.USER.check(auth, caller));
+        var user = auth.user(name);
         if (user == null || !user.hasPassword()) {
             throw new RequestException(ErrorKind.NOT_FOUND, "there is no user " + name + " with a password");
         }

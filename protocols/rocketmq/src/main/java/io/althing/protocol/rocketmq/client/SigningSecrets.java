@@ -61,7 +61,7 @@ public final class SigningSecrets {
             return null;
         }
         return user.hasPassword() && isSignedWith.test(utf8(secretOf(user)))
-                ? Caller.of(user.name())
+                ? Caller.loggedIn(user, 0)
                 : AccessTokens.signer(user, now, isSignedWith);
     }
 

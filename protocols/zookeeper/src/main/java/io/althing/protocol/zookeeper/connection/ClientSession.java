@@ -283,7 +283,7 @@ final class ClientSession {
             return false;
         }
         if (connection.credentials().hasLostUser()) {
-            // Closing removes the client's watches. The client learns that its user is gone when it logs in again.
+            // Closing removes the client's watches. The client learns the cause when it logs in again.
             connection.close();
             return false;
         }

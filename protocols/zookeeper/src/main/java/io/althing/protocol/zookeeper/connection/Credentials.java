@@ -7,6 +7,7 @@ import io.althing.node.Member;
 import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.LoginProof;
 import io.althing.store.command.Command;
 import io.althing.store.data.Limit;
 import io.netty.handler.ssl.SslHandler;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +34,10 @@ final class Credentials {
     private final ClientAuthentication authentication;
     private List<Identity> identities;
     private int sizeBytes;
-    private List<String> existingUsers = List.of();
+    private boolean hadUser;
 
-    /// The users that have logged in, in the order of their logins, each with the id of the token
-    /// that was its password, or 0.
-    private final Map<String, Long> users = new LinkedHashMap<>();
+    /// The logins by the names of their users, the oldest first.
+    private final Map<String, Caller> users = new LinkedHashMap<>();
 
     private Credentials(Member member, ClientAuthentication authentication, List<Identity> identities, Caller caller) {
         this.authentication = authentication;
@@ -44,7 +45,7 @@ final class Credentials {
         this.identities = identities;
         this.sizeBytes = identities.stream().mapToInt(Credentials::sizeBytes).sum();
         if (caller.user() != null && !caller.isAnonymous()) {
-            logIn(caller.user());
+            logIn(caller);
         }
     }
 
@@ -76,11 +77,21 @@ final class Credentials {
     }
 
     /// Returns the users that have logged in, followed by the user for anonymous clients, if there
-    /// is one. A login therefore only adds permissions.
-    private Stream<String> users() {
-        return Stream.concat(
-                users.keySet().stream().filter(user -> !hasLostToken(user)),
-                Stream.ofNullable(authentication.anonymous().user()));
+    /// is one. A login therefore only adds permissions. Once a login has ended, there are no users,
+    /// because the ACL identities of that login must not be used with the roles of another.
+    private Stream<Caller> users() {
+        return hasEndedLogin()
+                ? Stream.empty()
+                : Stream.concat(users.values().stream(), Stream.of(authentication.anonymous()))
+                        .filter(caller -> caller.user() != null);
+    }
+
+    /// A login without a proof has not ended: its certificate or SASL name has no user yet.
+    private boolean hasEndedLogin() {
+        return !users.isEmpty()
+                && users.values().stream()
+                        .anyMatch(caller -> !caller.proof().equals(LoginProof.NONE)
+                                && !member.store().auth().knows(caller));
     }
 
     private boolean hasNoUser() {
@@ -92,15 +103,13 @@ final class Credentials {
     Caller chargedCaller() {
         return users.isEmpty()
                 ? authentication.anonymous()
-                : Caller.of(users.keySet().iterator().next());
+                : users.values().iterator().next();
     }
 
     /// Wraps the request so that it is authorized with all users of this connection.
     Command authenticated(Command.ModuleRequest request) {
-        var names = hasNoUser() ? List.<String>of() : users().toList();
-        return names.isEmpty()
-                ? request
-                : new Command.Authenticated(names.getFirst(), names.subList(1, names.size()), request);
+        List<Caller> callers = hasNoUser() ? List.of() : users().toList();
+        return callers.isEmpty() ? request : Command.Authenticated.of(callers, request);
     }
 
     /// Adds an identity, and returns false if the identities would become too large. Their size is
@@ -134,19 +143,16 @@ final class Credentials {
     }
 
     /// Logs in a user. Earlier logins stay valid, just as ZooKeeper accumulates identities.
-    void logIn(String user) {
-        logIn(user, 0);
+    void logIn(Caller caller) {
+        String user = Objects.requireNonNull(caller.user());
+        if (users.put(user, caller) == null) {
+            sizeBytes += user.length() + 3 * Long.BYTES;
+        }
     }
 
-    /// Logs in a user for as long as it has the token with this id; 0 is for no token.
-    void logIn(String user, long token) {
-        if (users.put(user, token) == null) {
-            sizeBytes += user.length();
-            existingUsers = Stream.concat(
-                            existingUsers.stream(),
-                            Stream.of(user).filter(name -> member.store().auth().user(name) != null))
-                    .toList();
-        }
+    /// Logs in a user whose password is in the member's settings instead of the cluster.
+    void logIn(String user) {
+        logIn(member.store().auth().vouchedFor(user));
     }
 
     boolean mayRead(String path, List<AclEntry> acl) {
@@ -163,37 +169,24 @@ final class Credentials {
         return isAdmitted(RouteAccess.USER);
     }
 
-    /// Returns whether a user of this connection was deleted since the last call, or has lost the
-    /// token with which it has logged in.
+    /// Returns whether a login of this connection has ended, or the last user as whom it acted was
+    /// deleted since the previous call.
     boolean hasLostUser() {
-        if (existingUsers.isEmpty() && hasNoUser()) {
-            return false;
-        }
         var auth = member.store().auth();
-        var before = existingUsers;
-        existingUsers = users().filter(user -> auth.user(user) != null).toList();
-        // A client with a login does not depend on the user for anonymous clients.
-        return (auth.isEnabled()
-                        && before.stream()
-                                .anyMatch(user -> auth.user(user) == null
-                                        && (users.containsKey(user) || existingUsers.isEmpty())))
-                || users.keySet().stream().anyMatch(this::hasLostToken);
-    }
-
-    private boolean hasLostToken(String user) {
-        long token = users.getOrDefault(user, 0L);
-        return token != 0 && !member.store().auth().knows(Caller.of(user, token));
+        boolean hadUserBefore = hadUser;
+        hadUser = !hasNoUser() && users().anyMatch(auth::knows);
+        return hasEndedLogin() || (auth.isEnabled() && hadUserBefore && !hadUser);
     }
 
     boolean isAdmitted(RouteAccess access) {
         return authentication.admits(access, Caller.ANONYMOUS)
-                || users().anyMatch(user -> authentication.admits(access, Caller.of(user)));
+                || users().anyMatch(user -> authentication.admits(access, user));
     }
 
     /// Returns whether the client's roles allow it to read some path below this path.
     boolean hasRoleBelow(String path) {
         var authorizer = member.store().authorizer();
-        return users().anyMatch(user -> AclCheck.hasRoleBelow(authorizer, Caller.of(user), path));
+        return users().anyMatch(user -> AclCheck.hasRoleBelow(authorizer, user, path));
     }
 
     /// Returns whether the client's roles allow it to read the path. Check this before looking up
@@ -201,7 +194,6 @@ final class Credentials {
     boolean hasRoleToRead(String path) {
         var store = member.store();
         return !store.auth().isEnabled()
-                || users().anyMatch(
-                                user -> AclCheck.checkRoleToRead(store.authorizer(), Caller.of(user), path) == null);
+                || users().anyMatch(user -> AclCheck.checkRoleToRead(store.authorizer(), user, path) == null);
     }
 }

@@ -2,7 +2,7 @@ package io.althing.protocol.zookeeper.connection;
 
 import io.althing.feature.zookeeper.state.AclCheck;
 import io.althing.feature.zookeeper.state.Identity;
-import io.althing.platform.authentication.AccessTokens;
+import io.althing.platform.authentication.CheckedPassword;
 import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
@@ -10,6 +10,7 @@ import io.althing.protocol.zookeeper.wire.ErrorCode;
 import io.althing.protocol.zookeeper.wire.Records;
 import io.althing.protocol.zookeeper.wire.Request;
 import io.althing.protocol.zookeeper.wire.Response;
+import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.data.Limit;
 import io.netty.channel.Channel;
@@ -119,14 +120,13 @@ final class LoginRequests {
             reply.accept(credentials.add(identity) ? Response.EMPTY : FAILED);
             return;
         }
-        connection.<PasswordCheck>submit(
-                then -> environment.authentication().checkPassword(user, client.address(), password, then), check -> {
-                    if (check == PasswordCheck.CORRECT) {
-                        reply.accept(loggedIn(
-                                user, AccessTokens.callerOf(user, password).token()));
+        connection.<CheckedPassword>submit(
+                then -> environment.authentication().checkPassword(user, client.address(), password, then), checked -> {
+                    if (checked.check() == PasswordCheck.CORRECT) {
+                        reply.accept(loggedIn(user, checked.caller()));
                     } else if (!acceptsAnyDigest()) {
                         reply.accept(FAILED);
-                    } else if (check == PasswordCheck.WRONG) {
+                    } else if (checked.check() == PasswordCheck.WRONG) {
                         environment.wrongDigests().add(attempt);
                         reply.accept(credentials.add(identity) ? Response.EMPTY : FAILED);
                     } else if (retries > 0 && connection.isOpen()) {
@@ -138,8 +138,8 @@ final class LoginRequests {
                 });
     }
 
-    private Response loggedIn(String user, long token) {
-        credentials.logIn(user, token);
+    private Response loggedIn(String user, Caller caller) {
+        credentials.logIn(caller);
         return credentials.add(AclCheck.ofUser(user)) ? Response.EMPTY : FAILED;
     }
 

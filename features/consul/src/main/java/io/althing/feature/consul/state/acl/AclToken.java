@@ -1,5 +1,6 @@
 package io.althing.feature.consul.state.acl;
 
+import io.althing.store.auth.AccessToken;
 import io.althing.store.auth.User;
 import io.althing.store.data.Bytes;
 import java.nio.charset.StandardCharsets;
@@ -51,6 +52,11 @@ public record AclToken(
 
     public static String userOf(UUID accessor) {
         return "consul-token@" + accessor;
+    }
+
+    /// Returns the id of a token's user. It differs from that of any other user of the same name.
+    public static long userIdOf(Bytes secretHash) {
+        return AccessToken.idOf(secretHash) & Long.MAX_VALUE;
     }
 
     public boolean isAnonymous() {

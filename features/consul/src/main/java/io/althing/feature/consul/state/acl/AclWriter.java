@@ -14,8 +14,10 @@ import io.althing.platform.state.Refusal.Kind;
 import io.althing.platform.state.Table;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
+import io.althing.store.auth.UserIdentity;
 import io.althing.store.auth.UserLimits;
 import io.althing.store.auth.UserRole;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
@@ -159,6 +161,11 @@ public final class AclWriter {
         AclToken old = view.token(token.accessor())
                 .orElseThrow(() -> Kind.NOT_FOUND.because("Cannot find token " + token.accessor()))
                 .value();
+        if (keys.featureLevel() >= FeatureLevel.SECOND
+                && !old.isAnonymous()
+                && !users.containsKey(AclToken.userOf(old.accessor()))) {
+            throw Kind.INVALID_ARGUMENT.because("The token is revoked, because its user was deleted: create a new one");
+        }
         var row = TOKENS.row(keys, token.accessor());
         for (String name : old.users()) {
             users.computeIfPresent(
@@ -185,7 +192,11 @@ public final class AclWriter {
             grant(role, token.links());
         }
         for (String name : token.users()) {
-            User user = users.getOrDefault(name, new User(name, "", 0, new TreeSet<>()));
+            long id = token.isAnonymous() || keys.featureLevel() < FeatureLevel.SECOND
+                    ? 0
+                    : AclToken.userIdOf(token.secretHash());
+            User user = users.getOrDefault(
+                    name, new User(name, "", 0, new TreeSet<>()).withIdentity(new UserIdentity(id, 0)));
             if (!token.isAnonymous() || !token.links().equals(AclLinks.NONE)) {
                 users.put(name, user.withRole(role));
             } else if (user.roles().isEmpty()) {

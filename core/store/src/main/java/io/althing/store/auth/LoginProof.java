@@ -1,0 +1,25 @@
+package io.althing.store.auth;
+
+/// What a client has proved when it logged in. Its connections, streams, tokens and writes carry
+/// this proof, and [AuthState#knows] compares it with the user at each use.
+///
+/// @param userId the [UserIdentity#id] of the user, or [#ANY]
+/// @param generation the [UserIdentity#generation] of the password, or [#ANY] for a login that
+///     outlasts a change of the password
+/// @param token the [AccessToken#id] of the token with which the client has logged in, or 0
+public record LoginProof(long userId, long generation, long token) {
+    public static final long ANY = -1;
+
+    /// Stands for whichever user has the name.
+    public static final LoginProof NONE = new LoginProof(ANY, ANY, 0);
+
+    boolean holdsFor(User user) {
+        return isOf(user) && (generation == ANY || generation == user.identity().generation());
+    }
+
+    /// Returns whether the user and the token are still those of the login.
+    boolean isOf(User user) {
+        return (userId == ANY || userId == user.identity().id())
+                && (token == 0 || user.logins().token(token) != null);
+    }
+}
