@@ -9,9 +9,15 @@ public final class EnabledFeatures {
     private EnabledFeatures() {}
 
     /// Returns whether every voter has published its name and the cluster uses the newest feature
-    /// level.
+    /// level that its members allow.
     public static boolean areComplete(Member member) {
-        return member.store().membership().featureLevel() == FeatureLevel.NEWEST && haveVotersPublished(member);
+        if (!haveVotersPublished(member)) {
+            return false;
+        }
+        var membership = member.store().membership();
+        return membership.featureLevel() == FeatureLevel.NEWEST
+                || membership.members().values().stream()
+                        .anyMatch(each -> each.hasStarted() && each.featureLevel() == membership.featureLevel());
     }
 
     static boolean haveVotersPublished(Member member) {
