@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 
 /// Reads arguments and nested blocks from a block's body. It remembers which ones were read, so
 /// that all others can be reported as unsupported.
@@ -87,11 +88,15 @@ final class BlockReader {
     }
 
     List<Reference> references(String name) {
-        List<Reference> references = new ArrayList<>();
+        return references(name, (reference, _) -> reference);
+    }
+
+    <T> List<T> references(String name, BiFunction<Reference, Expr, T> convert) {
+        List<T> references = new ArrayList<>();
         for (Expr each : list(name)) {
             Reference.of(each)
                     .ifPresentOrElse(
-                            references::add,
+                            reference -> references.add(convert.apply(reference, each)),
                             () -> diagnostics.error(
                                     each.at(), name + " takes only names, without quotes or expressions"));
         }
@@ -134,6 +139,10 @@ final class BlockReader {
         List<CustomCondition> conditions = new ArrayList<>();
         for (Block block : blocks(type, 0)) {
             BlockReader inner = new BlockReader(block.body(), diagnostics);
+            inner.optional("condition")
+                    .filter(condition -> Reference.in(condition).isEmpty())
+                    .ifPresent(constant -> diagnostics.error(
+                            constant.at(), "this condition is constant; refer to the value that it should check"));
             conditions.add(new CustomCondition(inner.required("condition"), inner.required("error_message")));
             inner.refuseRest();
         }

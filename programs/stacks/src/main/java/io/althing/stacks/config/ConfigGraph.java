@@ -8,6 +8,7 @@ import io.althing.format.hcl.syntax.Block;
 import io.althing.format.hcl.syntax.Body;
 import io.althing.format.hcl.syntax.Reference;
 import io.althing.stacks.graph.DependencyGraph;
+import io.althing.stacks.state.ObjectAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -114,16 +115,35 @@ public final class ConfigGraph {
 
     /// Returns the blocks that a data source waits for. If one of them has pending changes, the
     /// data source is read during the apply instead of during the plan.
-    public Set<String> awaitedBy(ResourceConfig data) {
+    ///
+    /// @param edges [#graph], or the result of [#graphWith]
+    public Set<String> awaitedBy(ResourceConfig data, DependencyGraph<String> edges) {
         if (!data.lifecycle().preconditions().isEmpty()
                 || !data.lifecycle().postconditions().isEmpty()) {
-            return resourcesBefore(data.block());
+            return edges.allDependenciesOf(data.block());
         }
-        Set<String> blocks = new HashSet<>(graph.dependenciesOf(data.block()));
+        Set<String> blocks = new HashSet<>(edges.dependenciesOf(data.block()));
         for (String node : awaited.getOrDefault(data.block(), Set.of())) {
-            blocks.addAll(resources.containsKey(node) ? Set.of(node) : resourcesBefore(node));
+            blocks.add(node);
+            blocks.addAll(edges.allDependenciesOf(node));
         }
         return blocks;
+    }
+
+    /// Returns a copy of the graph that also has the blocks of stored objects. A block that is no
+    /// longer configured still belongs to its module.
+    public DependencyGraph<String> graphWith(Set<ObjectAddress> stored) {
+        DependencyGraph<String> copy = graph.copy();
+        for (ObjectAddress address : stored) {
+            String block = address.resource().block();
+            String module = address.resource().module().block();
+            copy.add(block);
+            if (locations.containsKey(module)) {
+                copy.depend(block, module + EXPANSION);
+                copy.depend(module, block);
+            }
+        }
+        return copy;
     }
 
     /// Returns the resources and their direct dependencies as a graph in Graphviz's DOT language.
@@ -198,7 +218,7 @@ public final class ConfigGraph {
                 graph.depend(expansion, expansionOf(module));
             }
             call.repetition().expressions().forEach(each -> link(expansion, module, Reference.in(each), Set.of()));
-            Set<String> explicit = link(expansion, module, call.dependsOn(), Set.of());
+            Set<String> explicit = linkExplicitly(expansion, module, call.dependsOn());
             explicit.addAll(inherited);
             add(child, explicit);
             call.arguments()
@@ -220,9 +240,19 @@ public final class ConfigGraph {
         resource.lifecycle().replaceTriggers().forEach(each -> link(node, module, Reference.in(each), symbols));
         symbols.add("self");
         link(node, module, referencesIn(resource.lifecycle().postconditions()), symbols);
-        Set<String> explicit = link(node, module, resource.dependsOn(), Set.of());
+        Set<String> explicit = linkExplicitly(node, module, resource.dependsOn());
+        // A data source waits for a resource that it names itself, but not for the dependencies of that resource.
+        explicit.removeIf(resources::containsKey);
         explicit.addAll(inherited);
         awaited.put(node, explicit);
+    }
+
+    /// Adds the edges of a `depends_on`, and returns the nodes that data sources wait for. As in
+    /// OpenTofu, these are the blocks that it names as a whole, without a key or an output.
+    private Set<String> linkExplicitly(String node, ModuleConfig module, List<Reference> dependsOn) {
+        Set<String> targets = link(node, module, dependsOn, Set.of());
+        targets.retainAll(dependsOn.stream().map(each -> module.prefix() + each).toList());
+        return targets;
     }
 
     /// Makes the imported resource depend on everything that its `import` block refers to.

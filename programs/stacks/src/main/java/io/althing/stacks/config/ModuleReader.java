@@ -238,7 +238,11 @@ final class ModuleReader {
                 reader.flag("create_before_destroy", false),
                 reader.flag("prevent_destroy", false),
                 ignoresAll,
-                ignoresAll ? List.of() : reader.references("ignore_changes"),
+                ignoresAll
+                        ? List.of()
+                        : reader.references(
+                                "ignore_changes",
+                                (path, written) -> new ResourceConfig.Ignored(path, written instanceof Expr.Index)),
                 reader.list("replace_triggered_by"),
                 before,
                 after);

@@ -14,13 +14,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A `moved` block. Each address is stored as the list of its dot-separated parts.
+/// A `moved` block, or the move that adding or removing `count` implies.
 ///
-/// @param module the path of the module that contains the block. It has no instance keys, because
-///     the block applies to every instance of the module
-/// @param from the old address, relative to that module
-/// @param to the new address, relative to that module
-public record Move(List<Call> module, List<Call> from, List<Call> to, Location at) {
+/// @param depth the number of leading parts of both addresses that name the module with the block.
+///     They match every instance of that module
+public record Move(AddressPattern from, AddressPattern to, int depth, Location at) {
     /// Parses a `moved` block. If the block is invalid, reports an error and returns empty.
     static Optional<Move> read(String prefix, BlockReader block, Location at, Diagnostics diagnostics) {
         List<Call> from = partsOf(block.required("from"));
@@ -35,7 +33,16 @@ public record Move(List<Call> module, List<Call> from, List<Call> to, Location a
         }
         List<Call> module =
                 prefix.isEmpty() ? List.of() : ResourceAddress.parts(prefix.substring(0, prefix.length() - 1));
-        return Optional.of(new Move(module, from, to, at));
+        // If neither address ends with a key, all instances move and keep their keys.
+        boolean isWhole = from.getLast().key().equals(InstanceKey.NONE)
+                && to.getLast().key().equals(InstanceKey.NONE);
+        return Optional.of(new Move(absolute(module, from, isWhole), absolute(module, to, isWhole), module.size(), at));
+    }
+
+    private static AddressPattern absolute(List<Call> module, List<Call> relative, boolean isWhole) {
+        Stream<Call> start = module.stream().map(part -> new Call(part.name(), AddressPattern.ANY));
+        var pattern = new AddressPattern(Stream.concat(start, relative.stream()).toList());
+        return isWhole ? pattern.whole() : pattern;
     }
 
     /// Splits an address expression into its parts. Returns an empty list if the expression is not
@@ -57,7 +64,8 @@ public record Move(List<Call> module, List<Call> from, List<Call> to, Location a
         return parts;
     }
 
-    static Optional<InstanceKey> keyOf(Value key) {
+    /// Converts a value to an instance key; empty if it is no string or whole number.
+    public static Optional<InstanceKey> keyOf(Value key) {
         if (key.isPresent() && key.type().equals(Type.STRING)) {
             return Optional.of(new InstanceKey.Name(key.asString()));
         }
@@ -79,32 +87,33 @@ public record Move(List<Call> module, List<Call> from, List<Call> to, Location a
         return local.matches("(data\\.)?+[^.\\[]+\\.[^.]+\\.") ? local.replaceFirst("[^.]+\\.$", "") : "";
     }
 
-    /// Returns the new address of an instance; empty if this block does not apply to it.
-    public Optional<ResourceAddress> applyTo(ResourceAddress address) {
-        List<Call> parts = ResourceAddress.parts(address.toString());
-        int end = module.size() + from.size();
-        if (parts.size() < end || !address.isWithin(module)) {
+    /// Returns the new address of an instance; empty if this move does not apply to it.
+    public Optional<ResourceAddress> applyTo(AddressPattern instance) {
+        if (!instance.startsWith(from)) {
             return Optional.empty();
         }
-        // If neither address ends with a key, all instances move and keep their keys.
-        boolean keepsKeys = from.getLast().key().equals(InstanceKey.NONE)
-                && to.getLast().key().equals(InstanceKey.NONE);
-        InstanceKey key = parts.get(end - 1).key();
-        if (!parts.subList(module.size(), end).equals(keepsKeys ? withLastKey(from, key) : from)) {
-            return Optional.empty();
-        }
+        List<Call> parts = instance.parts();
+        int end = from.parts().size();
+        List<Call> target = (to.isWhole() ? to.withLastKey(parts.get(end - 1).key()) : to).parts();
         return Optional.of(ResourceAddress.parse(Stream.of(
-                        parts.subList(0, module.size()),
-                        keepsKeys ? withLastKey(to, key) : to,
-                        parts.subList(end, parts.size()))
+                        parts.subList(0, depth), target.subList(depth, target.size()), parts.subList(end, parts.size()))
                 .flatMap(List::stream)
                 .map(part -> part.name() + part.key())
                 .collect(Collectors.joining("."))));
     }
 
-    private static List<Call> withLastKey(List<Call> parts, InstanceKey key) {
-        List<Call> changed = new ArrayList<>(parts);
-        changed.add(new Call(changed.removeLast().name(), key));
-        return changed;
+    /// Returns whether this move must run after another one: it continues that move, works inside
+    /// its destination, or carries away the place in which that move works.
+    public boolean follows(Move other) {
+        if (from.isModule() ? from.overlaps(other.to) : from.canEqual(other.to)) {
+            return true;
+        }
+        boolean isNested = from.isInside(other.to)
+                || to.isInside(other.to)
+                || other.from.isInside(from)
+                || other.to.isInside(from);
+        // A block inside a module applies to each instance, so a change of the module's keys need not wait for it.
+        return isNested
+                && !(depth < other.depth && from.isModule() && from.block().equals(to.block()));
     }
 }

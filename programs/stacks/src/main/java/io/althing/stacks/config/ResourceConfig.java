@@ -33,10 +33,15 @@ public record ResourceConfig(
             boolean createsBeforeDestroy,
             boolean preventsDestroy,
             boolean ignoresAll,
-            List<Reference> ignored,
+            List<Ignored> ignored,
             List<Expr> replaceTriggers,
             List<CustomCondition> preconditions,
             List<CustomCondition> postconditions) {}
+
+    /// An element of `ignore_changes`.
+    ///
+    /// @param endsWithIndex whether the last step is written as in `tags["a"]`, and not `tags.a`
+    public record Ignored(Reference path, boolean endsWithIndex) {}
 
     /// Returns the name within the module, such as `data.local_file.a`.
     public String localName() {

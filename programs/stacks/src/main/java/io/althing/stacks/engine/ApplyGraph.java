@@ -3,9 +3,9 @@ package io.althing.stacks.engine;
 import static java.util.Objects.requireNonNull;
 
 import io.althing.stacks.StackException;
-import io.althing.stacks.config.ConfigGraph;
 import io.althing.stacks.graph.DependencyGraph;
 import io.althing.stacks.plan.Plan;
+import io.althing.stacks.plan.PlannedAction;
 import io.althing.stacks.plan.ResourceChange;
 import io.althing.stacks.state.ApplyListener.Step;
 import io.althing.stacks.state.ObjectAddress;
@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The steps that apply a plan, and the dependencies between them.
@@ -32,32 +31,45 @@ final class ApplyGraph {
     ///     address to which the old object moves; otherwise null
     record Work(Step step, ResourceChange change, @Nullable ObjectAddress deposed) {}
 
+    /// The deletions in one block that run before, or after, the writes of related blocks.
+    private record Deletions(String block, boolean areLast) {
+        String start() {
+            return block + (areLast ? " (destroy last)" : " (destroy)");
+        }
+
+        String end() {
+            return start() + " (done)";
+        }
+    }
+
     private static final String WRITING = " (start)";
-    private static final String DELETING = " (destroy)";
-    private static final String DELETED = " (destroyed)";
 
     final DependencyGraph<String> graph = new DependencyGraph<>();
     final Map<String, Work> works = new LinkedHashMap<>();
     private final Set<String> writing = new HashSet<>();
-    private final Set<String> deleting = new HashSet<>();
+    private final Map<String, Set<Deletions>> deleting = new HashMap<>();
     private final Plan plan;
 
-    ApplyGraph(StackContext context, Plan plan, Set<String> nodes) {
+    /// Orders the steps of a plan.
+    ///
+    /// @throws StackException if the dependencies allow no order
+    ApplyGraph(StackContext context, Plan plan) {
         this.plan = plan;
         DependencyGraph<String> config = context.graph().graph();
-        for (String node : nodes) {
+        for (String node : plan.nodes()) {
             graph.depend(node, node + WRITING);
             config.dependenciesOf(node).forEach(each -> graph.depend(node + WRITING, each));
         }
         plan.pending().forEach(this::add);
         if (!deleting.isEmpty()) {
-            DependencyGraph<String> order = order(context.graph());
-            order.nodes()
-                    .forEach(block -> order.dependenciesOf(block).forEach(dependency -> separate(block, dependency)));
+            orderDeletions(context);
         }
         if (!graph.cycles().isEmpty()) {
-            throw new StackException("these steps would wait for each other: "
-                    + graph.cycles().getFirst() + "; apply them in parts with --target");
+            throw new StackException(
+                    "these steps would wait for each other, because the dependencies have changed since the last apply: "
+                            + graph.cycles().getFirst().stream()
+                                    .filter(works::containsKey)
+                                    .toList() + "; apply the changes in parts, for example with --target");
         }
     }
 
@@ -84,9 +96,19 @@ final class ApplyGraph {
     }
 
     private String delete(ObjectAddress address, ResourceChange change) {
-        String block = address.resource().block();
-        deleting.add(block);
-        return between(block + DELETING, new Work(new Step("delete", address), change, null), block + DELETED);
+        Deletions group = deletionsOf(change);
+        deleting.computeIfAbsent(group.block, _ -> new HashSet<>()).add(group);
+        return between(group.start(), new Work(new Step("delete", address), change, null), group.end());
+    }
+
+    private Deletions deletionsOf(ResourceChange change) {
+        ObjectAddress address = change.address();
+        return new Deletions(
+                address.resource().block(),
+                change.action() == PlannedAction.DELETE
+                        ? address.isDeposed()
+                                || requireNonNull(plan.refreshed().get(address)).isCreateBeforeDestroy()
+                        : change.action() == PlannedAction.REPLACE_CREATING_FIRST);
     }
 
     private String between(String first, Work work, String last) {
@@ -97,48 +119,44 @@ final class ApplyGraph {
         return id;
     }
 
-    /// Returns the dependencies of the blocks that change. It combines the dependencies in the
-    /// state with those in the configuration. If the combination has a cycle, it uses only the
-    /// state's, or only the configuration's if the state's have a cycle too.
-    private DependencyGraph<String> order(ConfigGraph config) {
-        DependencyGraph<String> both = new DependencyGraph<>();
-        DependencyGraph<String> stored = new DependencyGraph<>();
-        DependencyGraph<String> configured = new DependencyGraph<>();
+    /// Adds the edges for the dependencies of the changed objects, in the state and the configuration.
+    private void orderDeletions(StackContext context) {
+        DependencyGraph<String> config =
+                context.graph().graphWith(plan.refreshed().keySet());
+        Map<String, Set<String>> configured = new HashMap<>();
         for (ResourceChange change : plan.pending()) {
             String block = change.address().resource().block();
             StateObject object = plan.refreshed().get(change.address());
-            for (String each : object == null ? List.<String>of() : object.dependencies()) {
-                stored.depend(block, each);
-                both.depend(block, each);
+            Set<String> dependencies = new HashSet<>(object == null ? List.of() : object.dependencies());
+            if (context.resource(block) != null
+                    && (change.action() != PlannedAction.DELETE
+                            || plan.options().destroys())) {
+                dependencies.addAll(configured.computeIfAbsent(block, config::allDependenciesOf));
+            }
+            dependencies.remove(block);
+            dependencies.forEach(dependency -> order(change, block, dependency));
+        }
+    }
+
+    private void order(ResourceChange change, String block, String dependency) {
+        Set<Deletions> others = deleting.getOrDefault(dependency, Set.of());
+        if (change.after().isPresent()) {
+            others.forEach(other -> separate(other, block));
+        }
+        if (change.action().deletes()) {
+            Deletions own = deletionsOf(change);
+            others.forEach(other -> graph.depend(other.start(), own.end()));
+            if (writing.contains(dependency)) {
+                separate(own, dependency);
             }
         }
-        Stream.concat(writing.stream(), deleting.stream())
-                .forEach(block -> config.resourcesBefore(block).forEach(each -> {
-                    configured.depend(block, each);
-                    both.depend(block, each);
-                }));
-        return Stream.of(both, stored)
-                .filter(each -> each.cycles().isEmpty())
-                .findFirst()
-                .orElse(configured);
     }
 
-    private void separate(String block, String dependency) {
-        if (deleting.contains(block) && deleting.contains(dependency)) {
-            graph.depend(dependency + DELETING, block + DELETED);
-        }
-        deleteAround(block, dependency);
-        deleteAround(dependency, block);
-    }
-
-    private void deleteAround(String deleted, String written) {
-        if (!deleting.contains(deleted) || !writing.contains(written)) {
-            return;
-        }
-        if (plan.createdFirst().contains(deleted)) {
-            graph.depend(deleted + DELETING, written);
+    private void separate(Deletions deletions, String written) {
+        if (deletions.areLast) {
+            graph.depend(deletions.start(), written);
         } else {
-            graph.depend(written + WRITING, deleted + DELETED);
+            graph.depend(written + WRITING, deletions.end());
         }
     }
 

@@ -10,11 +10,10 @@ import io.althing.stacks.scope.Evaluation;
 import io.althing.stacks.scope.ModuleScope;
 import io.althing.stacks.state.InstanceKey;
 import io.althing.stacks.state.ResourceAddress;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /// Evaluates the `check` blocks at the end of a plan or an apply. A failed check is a warning, and
 /// never stops the run. An assertion whose values are unknown is skipped. The data source of a
@@ -43,15 +42,14 @@ final class CheckBlocks {
 
     /// Reports the failed checks to the stack's warnings.
     ///
-    /// @param changing the blocks that have pending changes. A data source that waits for one of
-    ///     them is not read
-    void run(Set<String> changing) {
+    /// @param waits whether a data source waits for pending changes, and so cannot be read
+    void run(Predicate<ResourceInstance> waits) {
         for (ModuleConfig module : context.configuration().root().withDescendants()) {
             module.checks().forEach((name, check) -> {
                 for (ModuleScope scope : evaluation.scopes(module.prefix())) {
                     String subject = scope.path().prefix() + "check." + name;
                     try {
-                        check.data().forEach(source -> read(source, scope, changing));
+                        check.data().forEach(source -> read(source, scope, waits));
                         scope.require(check.assertions(), subject + " has failed", Map.of());
                     } catch (HclException e) {
                         e.diagnostics().forEach(each -> context.warnings().accept("Warning: " + each));
@@ -64,10 +62,10 @@ final class CheckBlocks {
         }
     }
 
-    private void read(ResourceConfig source, ModuleScope scope, Set<String> changing) {
+    private void read(ResourceConfig source, ModuleScope scope, Predicate<ResourceInstance> waits) {
         var instance = new ResourceInstance(source, scope, source.address(scope.path(), InstanceKey.NONE), Map.of());
         Value config = instance.decode(context.providers().schema(source));
-        if (config.isWhollyKnown() && Collections.disjoint(context.graph().awaitedBy(source), changing)) {
+        if (config.isWhollyKnown() && !waits.test(instance)) {
             context.providers().validate(source, config);
             Value value = context.providers()
                     .driver(source.provider(), instance.address(), evaluation)

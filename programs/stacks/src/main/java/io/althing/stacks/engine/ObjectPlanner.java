@@ -1,11 +1,10 @@
 package io.althing.stacks.engine;
 
-import static java.util.Objects.requireNonNull;
-
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.StackException;
 import io.althing.stacks.config.Removal;
 import io.althing.stacks.config.ResourceConfig;
+import io.althing.stacks.graph.DependencyGraph;
 import io.althing.stacks.plan.PlanOptions;
 import io.althing.stacks.plan.PlannedAction;
 import io.althing.stacks.plan.ResourceChange;
@@ -13,11 +12,12 @@ import io.althing.stacks.provider.Provider.Stored;
 import io.althing.stacks.resource.ResourceDriver;
 import io.althing.stacks.resource.ValuePaths;
 import io.althing.stacks.scope.Evaluation;
+import io.althing.stacks.state.InstanceKey;
+import io.althing.stacks.state.ModulePath;
 import io.althing.stacks.state.ObjectAddress;
 import io.althing.stacks.state.ProviderAddress;
 import io.althing.stacks.state.ResourceAddress;
 import io.althing.stacks.state.StateObject;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,7 +39,13 @@ final class ObjectPlanner {
     private final Map<ResourceAddress, String> importIds = new ConcurrentHashMap<>();
     private final Map<ResourceAddress, String> imports = new ConcurrentHashMap<>();
     private final List<Removal> removals;
-    private final Set<String> changingBlocks = ConcurrentHashMap.newKeySet();
+    private final DependencyGraph<String> graph;
+
+    /// The changes of current objects, by the address of their resource without its key.
+    private final Map<ResourceAddress, Map<InstanceKey, ResourceChange>> byResource = new ConcurrentHashMap<>();
+
+    /// For each block, the module instances in which it has pending changes.
+    private final Map<String, Set<ModulePath>> changing = new ConcurrentHashMap<>();
 
     /// Creates the planner for one plan.
     ///
@@ -48,7 +54,10 @@ final class ObjectPlanner {
             StackContext context,
             PlanOptions options,
             Map<ObjectAddress, StateObject> objects,
-            Set<String> createdFirst) {
+            Set<String> createdFirst,
+            DependencyGraph<String> graph,
+            Evaluation.Stage stage) {
+        this.graph = graph;
         this.context = context;
         this.options = options;
         this.objects = objects;
@@ -56,7 +65,7 @@ final class ObjectPlanner {
         this.removals = context.configuration().removals();
         this.replacements =
                 options.replacements().stream().map(ResourceAddress::parse).collect(Collectors.toSet());
-        this.evaluation = context.evaluation(Evaluation.Stage.PLAN, this::plannedValue);
+        this.evaluation = context.evaluation(stage, this::plannedValue);
     }
 
     private Value plannedValue(ResourceConfig resource, ResourceAddress address) {
@@ -70,7 +79,14 @@ final class ObjectPlanner {
 
     /// Evaluates the `check` blocks with the planned values. Call it after all objects are planned.
     void runChecks() {
-        new CheckBlocks(context, Evaluation.Stage.PLAN, this::plannedValue).run(changingBlocks);
+        new CheckBlocks(context, Evaluation.Stage.PLAN, this::plannedValue).run(this::waits);
+    }
+
+    /// Returns whether a data source depends on a pending change.
+    private boolean waits(ResourceInstance data) {
+        return context.graph().awaitedBy(data.resource(), graph).stream()
+                .flatMap(block -> changing.getOrDefault(block, Set.of()).stream())
+                .anyMatch(module -> !module.isSiblingOf(data.address().module()));
     }
 
     Evaluation evaluation() {
@@ -125,9 +141,7 @@ final class ObjectPlanner {
 
     private ResourceChange read(ResourceInstance instance, ResourceDriver driver, Value config) {
         Value none = driver.absent().value();
-        boolean waits = !options.destroys()
-                && !Collections.disjoint(context.graph().awaitedBy(instance.resource()), changingBlocks);
-        if (waits || !config.isWhollyKnown()) {
+        if ((!options.destroys() && waits(instance)) || !config.isWhollyKnown()) {
             objects.remove(instance.current());
             return ResourceChange.of(
                     instance.current(),
@@ -154,10 +168,11 @@ final class ObjectPlanner {
         Value before = prior.value();
         ResourceDriver.Proposal proposal = driver.propose(prior, config, lifecycle);
         Value after = proposal.planned().value();
+        String reason = reasonToReplace(instance);
         if (before.isNull()) {
             return ResourceChange.of(address, PlannedAction.CREATE, before, after, "");
         }
-        String reason = reasonToReplace(instance);
+
         if (!reason.isEmpty() || !proposal.forcing().isEmpty()) {
             PlannedAction action = createdFirst.contains(instance.resource().block())
                     ? PlannedAction.REPLACE_CREATING_FIRST
@@ -193,15 +208,16 @@ final class ObjectPlanner {
     }
 
     private String reasonToReplace(ResourceInstance instance) {
-        if (requireNonNull(objects.get(instance.current())).isTainted()) {
+        boolean isTriggered = instance.resource().lifecycle().replaceTriggers().stream()
+                .map(each -> ReplaceTrigger.of(each, instance).orElseThrow())
+                .anyMatch(each -> each.fires(
+                        changesOf(each.resource().address(instance.scope().path(), InstanceKey.NONE))));
+        if (objects.get(instance.current()) instanceof StateObject object && object.isTainted()) {
             return "because it is tainted";
         }
         if (replacements.contains(instance.address())) {
             return "as requested";
         }
-        boolean isTriggered = instance.resource().lifecycle().replaceTriggers().stream()
-                .anyMatch(
-                        each -> ReplaceTrigger.of(each, instance).orElseThrow().fires(instance.scope(), changes));
         return isTriggered ? "due to changes in replace_triggered_by" : "";
     }
 
@@ -210,14 +226,13 @@ final class ObjectPlanner {
             objects.remove(address);
             return;
         }
-        if (isForgotten(address)) {
-            objects.remove(address);
-            add(ResourceChange.of(address, PlannedAction.FORGET, Value.NULL, Value.NULL, ""));
-            return;
-        }
+
         ResourceDriver driver = context.providers().driver(provider, address.resource(), evaluation);
         Value before = refresh(address, provider, driver).value();
-        if (!before.isNull()) {
+        if (!before.isNull() && isForgotten(address)) {
+            objects.remove(address);
+            add(ResourceChange.of(address, PlannedAction.FORGET, Value.NULL, Value.NULL, ""));
+        } else if (!before.isNull()) {
             String reason = options.destroys()
                     ? ""
                     : address.isDeposed()
@@ -259,8 +274,16 @@ final class ObjectPlanner {
             throw Problems.at(resource, address, "the plan would destroy it, but it has prevent_destroy");
         }
         changes.put(change.address(), change);
-        if (change.action() != PlannedAction.NO_OP && !address.isData()) {
-            changingBlocks.add(address.block());
+        if (!address.isData() && !change.address().isDeposed()) {
+            changesOf(address).put(address.key(), change);
+            if (change.action() != PlannedAction.NO_OP) {
+                changing.computeIfAbsent(address.block(), _ -> ConcurrentHashMap.newKeySet())
+                        .add(address.module());
+            }
         }
+    }
+
+    private Map<InstanceKey, ResourceChange> changesOf(ResourceAddress resource) {
+        return byResource.computeIfAbsent(resource.withKey(InstanceKey.NONE), _ -> new ConcurrentHashMap<>());
     }
 }

@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,12 +39,7 @@ final class PlanApplier implements GraphWalk.Visitor<String> {
         this.plan = plan;
         this.state = new WorkingState(plan.basis(), writer);
         this.listeners = List.of(writer.listener(), listener);
-        Set<String> nodes = plan.options().destroys()
-                ? Set.of()
-                : new PlanSelection(
-                                context, plan.options(), plan.basis().state().objects())
-                        .nodes();
-        this.graph = new ApplyGraph(context, plan, nodes);
+        this.graph = new ApplyGraph(context, plan);
         this.applier = new ObjectApplier(context, plan, state);
         this.outputs = new TreeMap<>(plan.basis().state().outputs());
     }
@@ -88,7 +82,7 @@ final class PlanApplier implements GraphWalk.Visitor<String> {
         if (all.isEmpty()
                 && !plan.options().destroys()
                 && plan.options().targets().isEmpty()) {
-            new CheckBlocks(context, Evaluation.Stage.APPLY, context.valuesOf(state::get)).run(Set.of());
+            new CheckBlocks(context, Evaluation.Stage.APPLY, context.valuesOf(state::get)).run(_ -> false);
         }
         String summary = (all.isEmpty() ? "Apply complete!" : "Apply failed.") + " Resources: "
                 + (plan.imports().isEmpty() ? "" : plan.imports().size() + " imported, ") + done("create") + " added, "

@@ -1,20 +1,22 @@
 package io.althing.stacks.engine;
 
 import io.althing.stacks.StackException;
+import io.althing.stacks.config.AddressPattern;
 import io.althing.stacks.graph.DependencyGraph;
 import io.althing.stacks.plan.PlanOptions;
 import io.althing.stacks.state.InstanceKey;
 import io.althing.stacks.state.ModulePath;
 import io.althing.stacks.state.ObjectAddress;
 import io.althing.stacks.state.ResourceAddress;
-import io.althing.stacks.state.StateObject;
+import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Selects the part of a stack that a plan covers. Without targets, that is the whole stack. A
 /// normal plan covers its targets and their dependencies. A destroy plan covers its targets and
@@ -25,46 +27,65 @@ final class PlanSelection {
     private final Set<String> named = new HashSet<>();
     private final Set<String> nodes = new LinkedHashSet<>();
 
-    PlanSelection(StackContext context, PlanOptions options, Map<ObjectAddress, StateObject> objects) {
+    private final DependencyGraph<String> graph;
+
+    PlanSelection(StackContext context, PlanOptions options, Set<ObjectAddress> stored, DependencyGraph<String> graph) {
         this.context = context;
+        this.graph = graph;
         this.targets = options.targets().stream().map(ResourceAddress::parts).toList();
-        DependencyGraph<String> graph = context.graph().graph();
-        Set<String> blocks = new LinkedHashSet<>(context.graph().resources().keySet());
-        objects.keySet().forEach(address -> blocks.add(address.resource().block()));
         if (targets.isEmpty()) {
             nodes.addAll(graph.nodes());
-            nodes.addAll(blocks);
             return;
         }
         for (String target : options.targets()) {
-            String name = ResourceAddress.parts(target).stream()
-                    .map(ModulePath.Call::name)
-                    .collect(Collectors.joining("."));
-            List<String> matches = blocks.stream()
-                    .filter(block -> (block + ".").startsWith(name + "."))
-                    .toList();
-            if (matches.isEmpty() || !name.contains(".")) {
-                throw new StackException("--target " + target + " is neither in the configuration nor in the state");
-            }
-            named.addAll(matches);
+            String start = AddressPattern.of(target).block() + ".";
+            context.graph().resources().keySet().stream()
+                    .filter(block -> (block + ".").startsWith(start))
+                    .forEach(named::add);
         }
         nodes.addAll(named);
-        if (options.destroys()) {
-            addDependants(objects);
-        } else {
-            named.forEach(block -> nodes.addAll(graph.allDependenciesOf(block)));
-            context.configuration().root().outputs().keySet().forEach(name -> addOutput("output." + name));
+        stored.stream().map(ObjectAddress::resource).filter(this::isTarget).forEach(each -> nodes.add(each.block()));
+        List.copyOf(nodes).forEach(block -> nodes.addAll(graph.allDependenciesOf(block)));
+        context.configuration().root().outputs().keySet().forEach(name -> addOutput("output." + name));
+    }
+
+    /// Throws if a target is mistyped, or if the targets leave out one end of a move.
+    void validate(PlanOptions options, Map<ResourceAddress, ResourceAddress> moves) {
+        moves.forEach((from, to) -> {
+            if (!isTarget(from) || !isTarget(to)) {
+                throw new StackException(
+                        from + " moves to " + to + "; add both addresses to the targets, or apply without targets");
+            }
+        });
+        for (String target : options.targets()) {
+            String name = AddressPattern.of(target).block();
+            if (!name.contains(".")
+                    || Stream.concat(nodes.stream(), moves.keySet().stream().map(ResourceAddress::block))
+                            .noneMatch(block -> (block + ".").startsWith(name + "."))) {
+                throw new StackException("--target " + target + " is neither in the configuration nor in the state");
+            }
         }
     }
 
-    private void addDependants(Map<ObjectAddress, StateObject> objects) {
-        objects.forEach((address, object) -> {
-            String block = address.resource().block();
-            if (!Collections.disjoint(object.dependencies(), named)
-                    || !Collections.disjoint(context.graph().resourcesBefore(block), named)) {
-                nodes.add(block);
-            }
-        });
+    /// Returns the objects that a destroy plan covers.
+    ///
+    /// @param dependencies the blocks on which each existing object depends
+    Set<ObjectAddress> withDependants(Map<ObjectAddress, Set<String>> dependencies) {
+        Set<ObjectAddress> found = new HashSet<>(dependencies.keySet());
+        found.removeIf(address -> !isTarget(address.resource()));
+        Deque<ObjectAddress> open = new ArrayDeque<>(isWhole() ? Set.of() : found);
+        while (!open.isEmpty()) {
+            ResourceAddress next = open.removeFirst().resource();
+            String block = next.block();
+            dependencies.forEach((address, blocks) -> {
+                if (blocks.contains(block)
+                        && !address.resource().module().isSiblingOf(next.module())
+                        && found.add(address)) {
+                    open.add(address);
+                }
+            });
+        }
+        return found;
     }
 
     private void addOutput(String node) {
@@ -72,9 +93,13 @@ final class PlanSelection {
         boolean hasKeys = targets.stream()
                 .flatMap(List::stream)
                 .anyMatch(part -> !part.key().equals(InstanceKey.NONE));
-        if (nodes.containsAll(needed) && !(hasKeys && !Collections.disjoint(needed, named))) {
+        boolean isCovered = nodes.containsAll(needed)
+                && graph.allDependenciesOf(node).stream()
+                        .allMatch(each -> nodes.contains(each)
+                                || context.graph().graph().nodes().contains(each));
+        if (isCovered && !(hasKeys && !Collections.disjoint(needed, named))) {
             nodes.add(node);
-            nodes.addAll(context.graph().graph().allDependenciesOf(node));
+            nodes.addAll(graph.allDependenciesOf(node));
         }
     }
 
@@ -86,9 +111,17 @@ final class PlanSelection {
         return nodes;
     }
 
-    boolean covers(ResourceAddress address) {
-        return named.contains(address.block())
-                ? targets.stream().anyMatch(address::isWithin)
-                : nodes.contains(address.block());
+    boolean isTarget(ResourceAddress address) {
+        return isWhole() || targets.stream().anyMatch(address::isWithin);
+    }
+
+    /// Returns whether a normal plan covers an object.
+    boolean covers(ObjectAddress object) {
+        ResourceAddress address = object.resource();
+        // Nothing refers to a deposed object or to a removed block, except through its whole module.
+        boolean isNeeded = object.isDeposed() || context.resource(address.block()) == null
+                ? nodes.contains(address.module().block())
+                : nodes.contains(address.block()) && !named.contains(address.block());
+        return isNeeded || isTarget(address);
     }
 }

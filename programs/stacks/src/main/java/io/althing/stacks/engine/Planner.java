@@ -5,22 +5,27 @@ import static java.util.Objects.requireNonNull;
 import com.google.gson.JsonObject;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.StackException;
+import io.althing.stacks.config.ConfigGraph;
+import io.althing.stacks.config.ModuleConfig;
 import io.althing.stacks.config.ResourceConfig;
 import io.althing.stacks.graph.DependencyGraph;
 import io.althing.stacks.graph.GraphWalk;
 import io.althing.stacks.plan.OutputChange;
 import io.althing.stacks.plan.Plan;
 import io.althing.stacks.plan.PlanOptions;
+import io.althing.stacks.plan.PlannedAction;
+import io.althing.stacks.plan.ResourceChange;
 import io.althing.stacks.resource.ValuePaths;
+import io.althing.stacks.scope.Evaluation;
+import io.althing.stacks.scope.ModuleScope;
 import io.althing.stacks.state.JournaledState;
 import io.althing.stacks.state.ObjectAddress;
 import io.althing.stacks.state.ProviderAddress;
 import io.althing.stacks.state.ResourceAddress;
 import io.althing.stacks.state.StateObject;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +53,16 @@ final class Planner implements GraphWalk.Visitor<String> {
     private final Problems problems = new Problems();
     private final Set<String> providerInputs = new HashSet<>();
 
+    private final DependencyGraph<String> graph;
+
+    /// The objects that a destroy plan covers.
+    private final Set<ObjectAddress> doomed = new HashSet<>();
+
     Planner(StackContext context, PlanOptions options, JournaledState basis) {
+        this(context, options, basis, Evaluation.Stage.PLAN);
+    }
+
+    private Planner(StackContext context, PlanOptions options, JournaledState basis, Evaluation.Stage stage) {
         this.context = context;
         this.options = options;
         this.basis = basis;
@@ -61,9 +75,13 @@ final class Planner implements GraphWalk.Visitor<String> {
         this.storedByBlock = objects.keySet().stream()
                 .sorted()
                 .collect(Collectors.groupingBy(each -> each.resource().block()));
-        this.selection = new PlanSelection(context, options, objects);
+        this.graph = context.graph().graphWith(objects.keySet());
+        objects.forEach((address, object) -> graph.depend(
+                address.resource().block(),
+                context.providerOf(address, object).normalized().toString()));
+        this.selection = new PlanSelection(context, options, objects.keySet(), graph);
         this.createdFirst = createdFirst();
-        this.planner = new ObjectPlanner(context, options, objects, createdFirst);
+        this.planner = new ObjectPlanner(context, options, objects, createdFirst, graph, stage);
     }
 
     /// Rejects the move of an instance whose creation has an unknown outcome. The object may exist
@@ -79,26 +97,13 @@ final class Planner implements GraphWalk.Visitor<String> {
     /// Returns the blocks that are replaced with `create_before_destroy`. The dependencies of such
     /// a block are included too, because otherwise the steps would form a cycle.
     private Set<String> createdFirst() {
-        Deque<String> open = new ArrayDeque<>();
-        context.graph().resources().values().stream()
-                .filter(each -> each.lifecycle().createsBeforeDestroy())
-                .forEach(each -> open.add(each.block()));
-        objects.forEach((address, object) -> {
-            String block = address.resource().block();
-            if (address.isDeposed() || (object.isCreateBeforeDestroy() && context.resource(block) == null)) {
-                open.add(block);
+        Set<String> blocks = new HashSet<>();
+        context.graph().resources().forEach((block, resource) -> {
+            if (resource.lifecycle().createsBeforeDestroy() && selection.nodes().contains(block)) {
+                blocks.add(block);
+                blocks.addAll(context.graph().resourcesBefore(block));
             }
         });
-        Set<String> blocks = new HashSet<>();
-        while (!open.isEmpty()) {
-            String block = open.removeFirst();
-            if (blocks.add(block)) {
-                open.addAll(context.graph().resourcesBefore(block));
-                stored(block)
-                        .forEach(each ->
-                                open.addAll(requireNonNull(objects.get(each)).dependencies()));
-            }
-        }
         return blocks;
     }
 
@@ -108,24 +113,17 @@ final class Planner implements GraphWalk.Visitor<String> {
 
     Plan plan() {
         requireKnownOutcomes();
-        DependencyGraph<String> all = context.graph().graph();
-        DependencyGraph<String> graph = new DependencyGraph<>();
-        for (String node : all.nodes()) {
-            graph.add(node);
-            all.dependenciesOf(node).forEach(each -> graph.depend(node, each));
+        selection.validate(options, moves);
+        if (options.destroys() && !objects.isEmpty()) {
+            var normal = new PlanOptions(false, options.targets(), List.of(), options.assumesNotCreated());
+            doomed.addAll(new Planner(context, normal, basis, Evaluation.Stage.BEFORE_DESTROY).selectForDestruction());
+            context.configuration()
+                    .providers()
+                    .keySet()
+                    .forEach(each -> providerInputs.addAll(graph.allDependenciesOf(each.toString())));
         }
-        objects.forEach((address, object) -> graph.depend(
-                address.resource().block(),
-                context.providerOf(address, object).normalized().toString()));
-        context.configuration()
-                .providers()
-                .keySet()
-                .forEach(each -> providerInputs.addAll(all.allDependenciesOf(each.toString())));
-        boolean isDone = GraphWalk.run(graph, context.parallelism(), this);
-        problems.throwIfAny();
-        if (!isDone) {
-            throw new StackException("the plan was interrupted");
-        }
+        walk();
+        mover.requireNoMissedMove(planner.changes());
         planner.requireReplacements();
         if (selection.isWhole() && !options.destroys()) {
             planner.runChecks();
@@ -140,7 +138,57 @@ final class Planner implements GraphWalk.Visitor<String> {
                 planner.changes(),
                 planner.drift(),
                 outputs(),
-                createdFirst);
+                createdFirst,
+                options.destroys() ? Set.of() : selection.nodes());
+    }
+
+    private void walk() {
+        boolean isDone = GraphWalk.run(graph, context.parallelism(), this);
+        problems.throwIfAny();
+        if (!isDone) {
+            throw new StackException("the plan was interrupted");
+        }
+        for (ModuleConfig module : context.configuration().root().withDescendants()) {
+            module.calls().forEach((name, call) -> {
+                if (!options.destroys() && selection.nodes().contains(ConfigGraph.expansionOf(call.module()))) {
+                    for (ModuleScope scope : planner.evaluation().scopes(module.prefix())) {
+                        mover.requireNotMoved(
+                                scope.path().prefix() + "module." + name,
+                                scope.children(name).keySet());
+                    }
+                }
+            });
+        }
+    }
+
+    /// Plans normally, as OpenTofu does before a destroy, and returns the objects to destroy. This
+    /// finds errors in the configuration, and updates the dependencies of the planned objects.
+    private Set<ObjectAddress> selectForDestruction() {
+        walk();
+        Map<ObjectAddress, Set<String>> dependencies = new HashMap<>();
+        basis.state()
+                .objects()
+                .forEach((address, object) -> dependencies.put(
+                        new ObjectAddress(
+                                moves.getOrDefault(address.resource(), address.resource()), address.deposed()),
+                        new HashSet<>(object.dependencies())));
+        Set<ObjectAddress> existing = new HashSet<>(objects.keySet());
+        for (ResourceChange change : planner.changes()) {
+            ResourceAddress address = change.address().resource();
+            Set<String> blocks = dependencies.get(change.address());
+            if (change.action() == PlannedAction.FORGET) {
+                existing.add(change.address());
+            } else if (address.isData()) {
+                dependencies.put(change.address(), Set.of());
+            } else if (blocks != null && !change.after().isNull()) {
+                if (change.action() == PlannedAction.NO_OP) {
+                    blocks.clear();
+                }
+                blocks.addAll(graph.allDependenciesOf(address.block()));
+            }
+        }
+        dependencies.keySet().retainAll(existing);
+        return selection.withDependants(dependencies);
     }
 
     @Override
@@ -156,12 +204,16 @@ final class Planner implements GraphWalk.Visitor<String> {
         Map<ResourceAddress, ResourceInstance> instances = Map.of();
         if (isEvaluated && resource != null) {
             instances = ResourceInstance.allOf(resource, planner.evaluation());
-            instances.keySet().forEach(mover::requireNotMoved);
+            for (ModuleScope scope : planner.evaluation().scopes(resource.prefix())) {
+                mover.requireNotMoved(
+                        scope.path().prefix() + resource.localName(),
+                        scope.instances(resource).keySet());
+            }
             planner.expectImports(ImportIds.of(
                     resource, instances.keySet(), planner.evaluation().root()));
             Set<String> dependencies = context.graph().resourcesBefore(node);
             instances.values().stream()
-                    .filter(each -> options.destroys() || selection.covers(each.address()))
+                    .filter(each -> options.destroys() || selection.covers(each.current()))
                     .forEach(each -> tasks.add(new GraphWalk.Task(
                             resource.provider().type(),
                             Problems.about(resource, each.address(), () -> planner.plan(each, dependencies)))));
@@ -169,8 +221,10 @@ final class Planner implements GraphWalk.Visitor<String> {
             planner.evaluation().settle(node);
         }
         for (ObjectAddress address : stored(node)) {
-            if ((address.isDeposed() || !instances.containsKey(address.resource()))
-                    && selection.covers(address.resource())) {
+            boolean isCovered = options.destroys()
+                    ? doomed.contains(address) || selection.isTarget(address.resource())
+                    : selection.covers(address);
+            if (isCovered && (address.isDeposed() || !instances.containsKey(address.resource()))) {
                 ProviderAddress provider = context.providerOf(address, requireNonNull(objects.get(address)));
                 tasks.add(new GraphWalk.Task(
                         provider.type(),
@@ -195,12 +249,14 @@ final class Planner implements GraphWalk.Visitor<String> {
         SortedSet<String> names = new TreeSet<>(stored.keySet());
         Set<String> declared = context.configuration().root().outputs().keySet();
         names.addAll(declared);
+        Set<String> destroyed =
+                doomed.stream().map(each -> each.resource().block()).collect(Collectors.toSet());
         List<OutputChange> changes = new ArrayList<>();
         for (String name : names) {
             String node = "output." + name;
             Value before = stored.containsKey(name) ? StoredOutputs.decode(stored.get(name)) : Value.NULL;
             Value after = selection.isWhole() ? Value.NULL : before;
-            if (options.destroys() && !Collections.disjoint(context.graph().resourcesBefore(node), selection.nodes())) {
+            if (!Collections.disjoint(context.graph().resourcesBefore(node), destroyed)) {
                 after = Value.NULL;
             } else if (!options.destroys()
                     && declared.contains(name)

@@ -1,16 +1,15 @@
 package io.althing.stacks.engine;
 
 import io.althing.format.hcl.syntax.Expr;
-import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
+import io.althing.format.hcl.value.ValueException;
+import io.althing.stacks.config.Move;
 import io.althing.stacks.config.Repetition;
 import io.althing.stacks.config.ResourceConfig;
 import io.althing.stacks.plan.PlannedAction;
 import io.althing.stacks.plan.ResourceChange;
 import io.althing.stacks.resource.ValuePaths;
-import io.althing.stacks.scope.ModuleScope;
 import io.althing.stacks.state.InstanceKey;
-import io.althing.stacks.state.ObjectAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -47,28 +46,25 @@ record ReplaceTrigger(ResourceConfig resource, List<Value> steps) {
         }
     }
 
-    boolean fires(ModuleScope scope, Map<ObjectAddress, ResourceChange> changes) {
-        Collection<InstanceKey> keys = scope.instances(resource).keySet();
-        List<Value> path = steps;
-        if (!steps.isEmpty() && !(resource.repetition() instanceof Repetition.Once)) {
-            Value key = steps.getFirst();
-            keys = List.of(
-                    key.type().equals(Type.NUMBER)
-                            ? new InstanceKey.Index(key.asInt())
-                            : new InstanceKey.Name(key.asString()));
-            path = steps.subList(1, steps.size());
+    /// Returns whether the plan updates or replaces what this trigger names.
+    ///
+    /// @param changes the planned changes of the resource, in the module instance of the trigger
+    /// @throws ValueException if the plan has no such instance
+    boolean fires(Map<InstanceKey, ResourceChange> changes) {
+        boolean hasKey = !steps.isEmpty() && !(resource.repetition() instanceof Repetition.Once);
+        List<Value> path = steps.subList(hasKey ? 1 : 0, steps.size());
+        Collection<ResourceChange> named =
+                hasKey ? Move.keyOf(steps.getFirst()).map(changes::get).stream().toList() : changes.values();
+        if (named.isEmpty()) {
+            throw new ValueException("replace_triggered_by names no instance of " + resource.localName()
+                    + " in this plan; correct the reference, or the targets");
         }
-        for (InstanceKey key : keys) {
-            ResourceChange change = changes.get(ObjectAddress.current(resource.address(scope.path(), key)));
-            if (change != null
-                    && change.action() != PlannedAction.NO_OP
-                    && change.action() != PlannedAction.CREATE
-                    && (path.isEmpty()
-                            || !ValuePaths.isSame(
-                                    ValuePaths.get(change.before(), path), ValuePaths.get(change.after(), path)))) {
-                return true;
-            }
-        }
-        return false;
+        return named.stream()
+                .filter(change -> change.before().isPresent()
+                        && change.after().isPresent()
+                        && change.action() != PlannedAction.NO_OP)
+                .anyMatch(change -> path.isEmpty()
+                        || !ValuePaths.isSame(
+                                ValuePaths.get(change.before(), path), ValuePaths.get(change.after(), path)));
     }
 }

@@ -180,7 +180,10 @@ public final class Stack implements AutoCloseable {
             throw new StackException("the stack has no state in the cluster, but " + local + " has one; upload it with"
                     + " `ctl state push`, or remove it");
         }
-        return new Planner(context, what, basis).plan();
+        Plan plan = new Planner(context, what, basis).plan();
+        // Refuse a plan whose steps have no order now, and not after its approval.
+        var _ = new ApplyGraph(context, plan);
+        return plan;
     }
 
     /// Converts a plan to the form that is saved in a file. Sensitive variables are omitted.

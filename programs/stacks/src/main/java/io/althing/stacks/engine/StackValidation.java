@@ -126,7 +126,8 @@ final class StackValidation {
         ResourceInstance instance =
                 new ResourceInstance(resource, scope, resource.address(scope.path(), InstanceKey.NONE), symbols);
         instance.requireAfter(Value.unknown(schema.type()));
-        for (Reference ignored : resource.lifecycle().ignored()) {
+        for (ResourceConfig.Ignored each : resource.lifecycle().ignored()) {
+            Reference ignored = each.path();
             if (!schema.type().attributes().containsKey(ignored.root())) {
                 errors.error(ignored.at(), resource.type() + " has no attribute \"" + ignored.root() + "\"");
             }

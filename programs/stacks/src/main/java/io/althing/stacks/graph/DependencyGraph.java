@@ -27,6 +27,12 @@ public final class DependencyGraph<N> {
         add(dependency);
     }
 
+    public DependencyGraph<N> copy() {
+        DependencyGraph<N> copy = new DependencyGraph<>();
+        dependencies.forEach((node, all) -> copy.dependencies.put(node, new LinkedHashSet<>(all)));
+        return copy;
+    }
+
     public Set<N> nodes() {
         return Collections.unmodifiableSet(dependencies.keySet());
     }
@@ -60,10 +66,10 @@ public final class DependencyGraph<N> {
         return found;
     }
 
-    /// Returns each group of nodes that depend on each other.
-    public List<Set<N>> cycles() {
+    /// Returns the nodes, each after its dependencies. It omits nodes that depend on a cycle.
+    public List<N> sorted() {
         Map<N, List<N>> dependants = dependants();
-        Set<N> left = new LinkedHashSet<>(nodes());
+        List<N> sorted = new ArrayList<>();
         Map<N, Integer> missing = new HashMap<>();
         Deque<N> free = new ArrayDeque<>();
         dependencies.forEach((node, all) -> {
@@ -74,13 +80,20 @@ public final class DependencyGraph<N> {
         });
         while (!free.isEmpty()) {
             N next = free.removeFirst();
-            left.remove(next);
+            sorted.add(next);
             for (N dependant : dependants.getOrDefault(next, List.of())) {
                 if (missing.merge(dependant, -1, Integer::sum) == 0) {
                     free.add(dependant);
                 }
             }
         }
+        return sorted;
+    }
+
+    /// Returns each group of nodes that depend on each other.
+    public List<Set<N>> cycles() {
+        Set<N> left = new LinkedHashSet<>(nodes());
+        sorted().forEach(left::remove);
         List<Set<N>> cycles = new ArrayList<>();
         while (!left.isEmpty()) {
             N next = left.iterator().next();

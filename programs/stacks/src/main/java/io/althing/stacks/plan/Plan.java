@@ -27,6 +27,7 @@ import javax.crypto.spec.PBEKeySpec;
 /// @param changes one change for each object that was planned, including no-ops, sorted by address
 /// @param drift the changes that were made outside this stack since the last apply
 /// @param createdFirst the blocks whose objects are destroyed only after their replacements exist
+/// @param nodes the nodes of the configuration's graph that the apply evaluates
 public record Plan(
         PlanOptions options,
         JournaledState basis,
@@ -37,7 +38,8 @@ public record Plan(
         List<ResourceChange> changes,
         List<ResourceChange> drift,
         List<OutputChange> outputs,
-        Set<String> createdFirst) {
+        Set<String> createdFirst,
+        Set<String> nodes) {
     private static final int DIGEST_ROUNDS = 20_000;
 
     /// Returns all changes except no-ops.

@@ -10,11 +10,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// Merges a configuration with the prior value of its object, following Terraform's rules. All
-/// values passed to this class must be free of sensitive marks.
+/// Merges a configuration with the prior value of its object, following Terraform's rules. Only
+/// [#ignoring] accepts values with sensitive marks.
 final class Proposals {
     private Proposals() {}
 
@@ -65,25 +66,39 @@ final class Proposals {
     }
 
     /// Returns the configuration with the prior values of the attributes that `ignore_changes`
-    /// lists.
+    /// lists. These attributes also keep their prior marks.
     static Value ignoring(ResourceConfig.Lifecycle lifecycle, BlockSchema schema, Value prior, Value config) {
         if (lifecycle.ignoresAll()) {
-            return computed(schema, prior, value -> Value.nullOf(value.type()));
+            return computed(
+                    schema,
+                    prior,
+                    (field, value) -> field.is(BlockSchema.Flag.OPTIONAL) ? value : Value.nullOf(value.type()));
         }
         Value result = config;
-        for (Reference ignored : lifecycle.ignored()) {
+        for (ResourceConfig.Ignored each : lifecycle.ignored()) {
+            Reference ignored = each.path();
             BlockSchema.Field field = schema.attributes().get(ignored.root());
             if (field != null && !field.is(BlockSchema.Flag.OPTIONAL) && !field.is(BlockSchema.Flag.REQUIRED)) {
                 continue;
             }
             List<Value> path = Stream.concat(Stream.of(Value.of(ignored.root())), ignored.steps().stream())
                     .toList();
+            List<Value> parent = path.subList(0, path.size() - 1);
+            boolean isInMap = ValuePaths.get(config, parent).type() instanceof Type.MapOf;
+            if (!isInMap && each.endsWithIndex() && path.getLast().type().equals(Type.STRING)) {
+                // OpenTofu ignores single keys only in a map. Of any other value, it ignores the whole.
+                path = parent;
+            }
+            List<Value> needed = isInMap ? parent : path;
+            if (!ValuePaths.exists(prior, needed) || !ValuePaths.exists(config, needed)) {
+                continue;
+            }
             Value old = ValuePaths.get(prior, path);
             if (!old.isNull()) {
                 // Create an empty map if the configuration has none, so that the ignored key can be kept.
                 result = ValuePaths.change(
                         result,
-                        path.subList(0, path.size() - 1),
+                        parent,
                         around -> around.isNull() && around.type() instanceof Type.MapOf map
                                 ? Value.map(map.element(), Map.of())
                                 : around);
@@ -94,7 +109,7 @@ final class Proposals {
     }
 
     /// Applies `change` to every computed attribute, including nested ones.
-    static Value computed(BlockSchema schema, Value object, UnaryOperator<Value> change) {
+    static Value computed(BlockSchema schema, Value object, BiFunction<BlockSchema.Field, Value, Value> change) {
         if (!object.isPresent()) {
             return object;
         }
@@ -104,7 +119,7 @@ final class Proposals {
             Value part = nested == null
                     ? object.get(name)
                     : eachObject(object.get(name), nested, each -> computed(nested.block(), each, change));
-            parts.put(name, field.is(BlockSchema.Flag.COMPUTED) ? change.apply(part) : part);
+            parts.put(name, field.is(BlockSchema.Flag.COMPUTED) ? change.apply(field, part) : part);
         });
         schema.blocks()
                 .forEach((name, nested) -> parts.put(

@@ -112,15 +112,15 @@ public final class ResourceDriver {
     /// the computed attributes unknown.
     public Value unreadData(Value config) {
         Value value = Proposals.computed(
-                schema, config.unmarked(), part -> part.isNull() ? Value.unknown(part.type()) : part);
+                schema, config.unmarked(), (_, part) -> part.isNull() ? Value.unknown(part.type()) : part);
         return marked(new Stored(value), config).value();
     }
 
     /// Plans a creation if `prior` is [#absent], and else an update.
     public Proposal propose(Stored prior, Value config, ResourceConfig.Lifecycle lifecycle) {
         Value before = prior.value().unmarked();
-        Value given =
-                before.isNull() ? config.unmarked() : Proposals.ignoring(lifecycle, schema, before, config.unmarked());
+        Value effective = before.isNull() ? config : Proposals.ignoring(lifecycle, schema, prior.value(), config);
+        Value given = effective.unmarked();
         Provider.Planned answer = call(
                 () -> provider.plan(type, prior, Proposals.proposed(schema, before, given), given),
                 prior.value(),
@@ -138,7 +138,7 @@ public final class ResourceDriver {
                 forcing.add(path);
             }
         }
-        return new Proposal(marked(new Stored(after, answer.state().privateData()), config), given, forcing);
+        return new Proposal(marked(new Stored(after, answer.state().privateData()), effective), given, forcing);
     }
 
     /// Returns whether the same parts of both values are marked as sensitive. The values themselves

@@ -35,6 +35,13 @@ public final class ValuePaths {
         return value;
     }
 
+    /// Returns whether a value has a part at a path. The part may be null.
+    static boolean exists(Value whole, List<Value> path) {
+        Value parent = get(whole, path.subList(0, path.size() - 1));
+        Value step = path.getLast();
+        return isKey(parent, step) ? parent.entries().containsKey(step.asString()) : isIndex(parent, step);
+    }
+
     /// Returns a copy of `whole` with the part at a path changed. Nothing changes if the enclosing
     /// value does not exist. In a map, a change to [Value#NULL] removes the key, and a change from
     /// it adds the key.

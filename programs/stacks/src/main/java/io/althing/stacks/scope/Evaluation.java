@@ -33,6 +33,8 @@ public final class Evaluation {
         /// exactly one instance.
         CHECK,
         PLAN,
+        /// The normal plan that precedes a destroy plan. It skips preconditions and postconditions.
+        BEFORE_DESTROY,
         APPLY
     }
 

@@ -68,7 +68,8 @@ public final class ModuleScope {
         return Evaluation.once(instances, resource.localName(), () -> expand(resource.repetition()));
     }
 
-    Map<InstanceKey, ModuleScope> children(String name) {
+    /// Returns the instances of a module that this module calls.
+    public Map<InstanceKey, ModuleScope> children(String name) {
         return Evaluation.once(children, name, () -> {
             ModuleConfig.Call call = requireNonNull(module.calls().get(name));
             Map<InstanceKey, ModuleScope> scopes = new LinkedHashMap<>();
@@ -100,6 +101,12 @@ public final class ModuleScope {
 
     /// Reports each condition that is known to be false.
     public void require(List<CustomCondition> conditions, String subject, Map<String, Value> symbols) {
+        if (evaluation.stage != Evaluation.Stage.BEFORE_DESTROY) {
+            check(conditions, subject, symbols);
+        }
+    }
+
+    private void check(List<CustomCondition> conditions, String subject, Map<String, Value> symbols) {
         evaluation.checked(errors -> {
             for (CustomCondition each : conditions) {
                 Value holds = evaluate(each.condition(), Type.BOOL, symbols, errors);
@@ -121,7 +128,7 @@ public final class ModuleScope {
 
     void validate(ModuleConfig.InputVariable variable) {
         variable(variable.name());
-        require(variable.validations(), path.prefix() + "var." + variable.name() + " is invalid", Map.of());
+        check(variable.validations(), path.prefix() + "var." + variable.name() + " is invalid", Map.of());
     }
 
     private Value variable(String name) {

@@ -25,10 +25,15 @@ public record ModulePath(List<Call> calls) {
         return new ModulePath(longer);
     }
 
-    /// Returns the path without instance keys, as the prefix of a block name, such as
-    /// `module.zone.`.
-    public String blockPrefix() {
-        return calls.stream().map(call -> "module." + call.name() + ".").collect(Collectors.joining());
+    /// Returns the path without instance keys, such as `module.zone`.
+    public String block() {
+        return calls.stream().map(call -> "module." + call.name()).collect(Collectors.joining("."));
+    }
+
+    /// Returns whether both paths are different instances of one module. Their objects cannot
+    /// depend on each other.
+    public boolean isSiblingOf(ModulePath other) {
+        return !equals(other) && block().equals(other.block());
     }
 
     /// Returns the path with a trailing dot, as the prefix of an address. The root module's prefix

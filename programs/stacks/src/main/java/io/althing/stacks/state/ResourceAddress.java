@@ -92,21 +92,18 @@ public record ResourceAddress(ModulePath module, boolean isData, String type, St
 
     /// Returns the address without any keys, which names the block in the configuration.
     public String block() {
-        return module.blockPrefix() + local();
+        return module.isRoot() ? local() : module.block() + "." + local();
     }
 
     /// Returns whether this address equals `target`, or belongs to the resource or module that
-    /// `target` names.
+    /// `target` names. Only the last part of a target stands for all instances if it has no key.
     public boolean isWithin(List<ModulePath.Call> target) {
         List<ModulePath.Call> own = parts(toString());
-        for (int i = 0; i < target.size(); i++) {
-            ModulePath.Call part = target.get(i);
-            if (i >= own.size()
-                    || !(part.equals(own.get(i)) || isWord(part, own.get(i).name()))) {
-                return false;
-            }
-        }
-        return true;
+        int last = target.size() - 1;
+        return last < own.size()
+                && own.subList(0, last).equals(target.subList(0, last))
+                && (target.getLast().equals(own.get(last))
+                        || isWord(target.getLast(), own.get(last).name()));
     }
 
     private String local() {

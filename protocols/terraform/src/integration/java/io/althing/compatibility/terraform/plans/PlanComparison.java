@@ -38,6 +38,7 @@ final class PlanComparison implements AutoCloseable {
     }
 
     List<Difference> run(StackHistory history) throws IOException {
+        count("histories");
         var folder = new StackFolder(root);
         List<Difference> differences = new ArrayList<>();
         for (String line : history.lines()) {
@@ -50,7 +51,7 @@ final class PlanComparison implements AutoCloseable {
                 List<Difference> found = compare(folder, line);
                 count(found.isEmpty() ? "plans that agree" : "plans that differ");
                 if (!found.isEmpty()) {
-                    System.out.println(before);
+                    System.out.println("History " + counts.get("histories") + " of this run:\n" + before);
                     found.forEach(System.out::println);
                     System.out.println();
                 }

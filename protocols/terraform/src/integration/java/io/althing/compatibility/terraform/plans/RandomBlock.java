@@ -252,7 +252,8 @@ final class RandomBlock {
 
     private String condition(List<RandomBlock> earlier) {
         String rest = " != \"q\"; error_message = \"It is q.\"; }";
-        String input = input(Trait.CONDITION, earlier);
+        // A condition must refer to something.
+        String input = "coalesce(" + input(Trait.CONDITION, earlier) + ", path.root)";
         return variant(
                 Trait.CONDITION,
                 "precondition {; condition = " + input + rest,

@@ -73,8 +73,9 @@ final class RandomHistory {
         writeEdits();
         statements.removeAll(mistakes);
         if (chance(30)) {
-            lines.add(
-                    chance(25) ? "reverse" : pick(List.of("lose ", "lose ", "taint ", "depose ")) + random.nextInt(9));
+            // In OpenTofu, a race decides whether a data source waits for the deletion of a deposed object.
+            String failure = written.toString().contains(": data ") ? "taint " : "depose ";
+            lines.add(chance(25) ? "reverse" : pick(List.of("lose ", "lose ", "taint ", failure)) + random.nextInt(9));
         }
         lines.add("apply" + flags());
     }
@@ -278,8 +279,8 @@ final class RandomHistory {
                 now.add(folder + ": " + blocks.get(i).text(folder, blocks.subList(0, i)));
             }
             String value = blocks.isEmpty() ? "var.in" : blocks.getLast().value(blocks.size() * 3);
-            now.add("%s: output \"out\" {; value = %s%s; }"
-                    .formatted(folder, value, folder.equals("root") ? "; sensitive = true" : ""));
+            now.add("%s: output \"out\" {; value = %s; }"
+                    .formatted(folder, folder.equals("root") ? "nonsensitive(sensitive(" + value + "))" : value));
         }
         List<String> kept = now.stream().map(StackHistory::nameOf).toList();
         written.stream()
