@@ -9,8 +9,11 @@ import io.althing.stacks.engine.Stack;
 import io.althing.stacks.plan.Plan;
 import io.althing.stacks.plan.PlanOptions;
 import io.althing.stacks.plan.PlannedAction;
+import io.althing.stacks.plan.ResourceChange;
 import io.althing.stacks.state.ApplyListener;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// One drift check of a stack. It creates a plan, reports the difference, and applies the plan if
@@ -58,15 +61,18 @@ record DriftCheck(Stack stack, RemoteStack remote, DriftOptions.Policy policy, S
                 || now.state().filter(state -> state.serial() == plan.serial()).isEmpty();
     }
 
-    /// Returns whether the plan repairs a drifted resource and deletes nothing. Only such a plan is
-    /// applied without approval, because the agent's files may be older than the files that were
-    /// applied last. A plan from old files would destroy newer resources, or undo changes although
-    /// nothing has drifted.
+    /// Returns whether the plan repairs a drifted object, replaces only drifted objects, and
+    /// deletes nothing else. Only such a plan is applied without approval. A repair can force the
+    /// replacement of intact objects, and the agent's files may be older than the files that were
+    /// applied last.
     private static boolean onlyRepairs(Plan plan) {
-        return plan.pending().stream()
-                        .anyMatch(change ->
-                                plan.drifted().contains(change.address().toString()))
-                && plan.pending().stream().noneMatch(change -> change.action() == PlannedAction.DELETE);
+        Set<String> drifted = Set.copyOf(plan.drifted());
+        Predicate<ResourceChange> isRepair = change -> change.action() != PlannedAction.DELETE
+                && drifted.contains(change.address().toString());
+        return plan.pending().stream().anyMatch(isRepair)
+                && plan.pending().stream()
+                        .filter(change -> change.action().deletes())
+                        .allMatch(isRepair);
     }
 
     private Outcome apply(Plan plan) {

@@ -111,6 +111,23 @@ class DriftAgentTest {
     }
 
     @Test
+    void aRepairThatReplacesAnObjectWithoutDriftWaitsForApproval() throws IOException {
+        tofu.write("more.tf", "resource \"terraform_data\" \"built\" { triggers_replace = local_file.motd.id }")
+                .succeed("apply", "-auto-approve");
+        tofu.write("motd", "defaced");
+        try (var _ = start("converge", 3_600)) {
+            awaitReport("the stack is checked", _ -> true);
+            assertThat(stack.describe().plans())
+                    .extracting(StackPlan::status)
+                    .containsExactly(StackPlan.Status.PENDING);
+            assertThat(folder.resolve("motd")).hasContent("defaced");
+            cluster.ctl("state approve " + name + " 1");
+            awaitReport("the drift is gone", drift -> drift.count() == 0);
+        }
+        assertThat(folder.resolve("motd")).hasContent("welcome");
+    }
+
+    @Test
     void thePolicyRestoresAFileButDestroysNothingWithoutApproval() throws IOException {
         try (var _ = start("converge", 1)) {
             awaitReport("the stack is checked", drift -> drift.count() == 0);
