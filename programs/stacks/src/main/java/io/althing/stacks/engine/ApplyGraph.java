@@ -65,11 +65,10 @@ final class ApplyGraph {
             orderDeletions(context);
         }
         if (!graph.cycles().isEmpty()) {
-            throw new StackException(
-                    "these steps would wait for each other, because the dependencies have changed since the last apply: "
-                            + graph.cycles().getFirst().stream()
-                                    .filter(works::containsKey)
-                                    .toList() + "; apply the changes in parts, for example with --target");
+            throw new StackException("these steps would wait for each other, because dependencies have changed: "
+                    + graph.cycles().getFirst().stream()
+                            .filter(works::containsKey)
+                            .toList() + "; apply the changes in parts, for example with --target");
         }
     }
 
@@ -128,8 +127,13 @@ final class ApplyGraph {
             String block = change.address().resource().block();
             StateObject object = plan.refreshed().get(change.address());
             Set<String> dependencies = new HashSet<>(object == null ? List.of() : object.dependencies());
+            boolean isDeposed = change.address().isDeposed();
+            if (isDeposed && change.action().deletes() && writing.contains(block)) {
+                separate(deletionsOf(change), block);
+            }
             if (context.resource(block) != null
-                    && (change.action() != PlannedAction.DELETE
+                    && (change.after().isPresent()
+                            || isDeposed
                             || plan.options().destroys())) {
                 dependencies.addAll(configured.computeIfAbsent(block, config::allDependenciesOf));
             }

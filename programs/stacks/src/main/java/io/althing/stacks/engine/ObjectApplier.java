@@ -52,6 +52,10 @@ final class ObjectApplier {
         this.plan = plan;
         this.state = state;
         this.evaluation = context.evaluationOf(state::get);
+        if (!plan.options().targets().isEmpty()) {
+            evaluation.showOnly(
+                    () -> PlanSelection.instancesAfter(plan.refreshed().keySet(), plan.changes()));
+        }
         this.before = context.evaluationOf(plan.refreshed()::get);
         this.unknownCreations = plan.options().assumesNotCreated() ? Set.of() : Set.copyOf(plan.unknownCreations());
         this.unchanged = plan.changes().stream()

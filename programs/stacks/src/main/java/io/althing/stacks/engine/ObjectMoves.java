@@ -156,7 +156,8 @@ final class ObjectMoves {
             ResourceAddress to = followCount(from);
             if (change.action() == PlannedAction.DELETE && !to.equals(from) && created.contains(to)) {
                 throw new StackException(from
-                        + " would be destroyed, because count was added or removed; to keep it, add a moved block from that address to "
+                        + " would be destroyed, because count was added or removed;"
+                        + " to keep it, add a moved block from that address to "
                         + to);
             }
         }

@@ -66,6 +66,9 @@ final class ObjectPlanner {
         this.replacements =
                 options.replacements().stream().map(ResourceAddress::parse).collect(Collectors.toSet());
         this.evaluation = context.evaluation(stage, this::plannedValue);
+        if (!options.targets().isEmpty() && !options.destroys()) {
+            evaluation.showOnly(() -> PlanSelection.instancesAfter(objects.keySet(), changes.values()));
+        }
     }
 
     private Value plannedValue(ResourceConfig resource, ResourceAddress address) {
@@ -177,8 +180,7 @@ final class ObjectPlanner {
             PlannedAction action = createdFirst.contains(instance.resource().block())
                     ? PlannedAction.REPLACE_CREATING_FIRST
                     : PlannedAction.REPLACE;
-            Value replacement =
-                    driver.propose(driver.absent(), config, lifecycle).planned().value();
+            Value replacement = driver.replacement(after, config, lifecycle);
             return new ResourceChange(address, action, before, replacement, proposal.forcing(), reason);
         }
         if (!ValuePaths.isSame(before, after)) {

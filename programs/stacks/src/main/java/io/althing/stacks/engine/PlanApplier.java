@@ -1,6 +1,7 @@
 package io.althing.stacks.engine;
 
 import com.google.gson.JsonObject;
+import io.althing.format.hcl.value.Value;
 import io.althing.stacks.graph.GraphWalk;
 import io.althing.stacks.plan.Plan;
 import io.althing.stacks.scope.Evaluation;
@@ -124,7 +125,11 @@ final class PlanApplier implements GraphWalk.Visitor<String> {
         applier.settle(node);
         String output = node.startsWith("output.") ? node.substring("output.".length()) : "";
         if (context.configuration().root().outputs().containsKey(output)) {
-            StoredOutputs.put(outputs, output, applier.evaluation().root().output(output));
+            Value value = applier.evaluation().root().output(output);
+            // An output stays unknown if it needs an instance that the targets leave out.
+            if (value.isWhollyKnown()) {
+                StoredOutputs.put(outputs, output, value);
+            }
         }
         return List.of();
     }

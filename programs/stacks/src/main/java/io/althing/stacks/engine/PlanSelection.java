@@ -4,11 +4,12 @@ import io.althing.stacks.StackException;
 import io.althing.stacks.config.AddressPattern;
 import io.althing.stacks.graph.DependencyGraph;
 import io.althing.stacks.plan.PlanOptions;
-import io.althing.stacks.state.InstanceKey;
+import io.althing.stacks.plan.ResourceChange;
 import io.althing.stacks.state.ModulePath;
 import io.althing.stacks.state.ObjectAddress;
 import io.althing.stacks.state.ResourceAddress;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
@@ -16,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Selects the part of a stack that a plan covers. Without targets, that is the whole stack. A
@@ -46,7 +48,12 @@ final class PlanSelection {
         nodes.addAll(named);
         stored.stream().map(ObjectAddress::resource).filter(this::isTarget).forEach(each -> nodes.add(each.block()));
         List.copyOf(nodes).forEach(block -> nodes.addAll(graph.allDependenciesOf(block)));
-        context.configuration().root().outputs().keySet().forEach(name -> addOutput("output." + name));
+        Set<String> leftOut = new HashSet<>(context.graph().resources().keySet());
+        leftOut.removeAll(nodes);
+        stored.stream()
+                .filter(each -> isUnreferenced(each) && !covers(each))
+                .forEach(each -> leftOut.add(each.resource().module().block()));
+        context.configuration().root().outputs().keySet().forEach(name -> addOutput("output." + name, leftOut));
     }
 
     /// Throws if a target is mistyped, or if the targets leave out one end of a move.
@@ -88,19 +95,28 @@ final class PlanSelection {
         return found;
     }
 
-    private void addOutput(String node) {
-        Set<String> needed = context.graph().resourcesBefore(node);
-        boolean hasKeys = targets.stream()
-                .flatMap(List::stream)
-                .anyMatch(part -> !part.key().equals(InstanceKey.NONE));
-        boolean isCovered = nodes.containsAll(needed)
-                && graph.allDependenciesOf(node).stream()
-                        .allMatch(each -> nodes.contains(each)
-                                || context.graph().graph().nodes().contains(each));
-        if (isCovered && !(hasKeys && !Collections.disjoint(needed, named))) {
+    private void addOutput(String node, Set<String> leftOut) {
+        Set<String> needed = graph.allDependenciesOf(node);
+        if (Collections.disjoint(needed, leftOut)) {
             nodes.add(node);
-            nodes.addAll(graph.allDependenciesOf(node));
+            nodes.addAll(needed);
         }
+    }
+
+    /// Returns the instances that exist once the changes are applied.
+    static Set<ResourceAddress> instancesAfter(Set<ObjectAddress> stored, Collection<ResourceChange> changes) {
+        Set<ObjectAddress> objects = new HashSet<>(stored);
+        for (ResourceChange change : changes) {
+            if (change.after().isNull()) {
+                objects.remove(change.address());
+            } else {
+                objects.add(change.address());
+            }
+        }
+        return objects.stream()
+                .filter(each -> !each.isDeposed())
+                .map(ObjectAddress::resource)
+                .collect(Collectors.toSet());
     }
 
     boolean isWhole() {
@@ -118,10 +134,14 @@ final class PlanSelection {
     /// Returns whether a normal plan covers an object.
     boolean covers(ObjectAddress object) {
         ResourceAddress address = object.resource();
-        // Nothing refers to a deposed object or to a removed block, except through its whole module.
-        boolean isNeeded = object.isDeposed() || context.resource(address.block()) == null
+        boolean isNeeded = isUnreferenced(object)
                 ? nodes.contains(address.module().block())
                 : nodes.contains(address.block()) && !named.contains(address.block());
         return isNeeded || isTarget(address);
+    }
+
+    /// Nothing refers to a deposed object or to a removed block, except through its whole module.
+    private boolean isUnreferenced(ObjectAddress object) {
+        return object.isDeposed() || context.resource(object.resource().block()) == null;
     }
 }

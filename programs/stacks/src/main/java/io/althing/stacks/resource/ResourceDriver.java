@@ -141,6 +141,14 @@ public final class ResourceDriver {
         return new Proposal(marked(new Stored(after, answer.state().privateData()), effective), given, forcing);
     }
 
+    /// Returns the planned value of a replacement. As in OpenTofu, ignored attributes that were
+    /// sensitive stay so in the plan.
+    ///
+    /// @param update the value that an update in place would have had
+    public Value replacement(Value update, Value config, ResourceConfig.Lifecycle lifecycle) {
+        return marked(propose(absent(), config, lifecycle).planned(), update).value();
+    }
+
     /// Returns whether the same parts of both values are marked as sensitive. The values themselves
     /// are not compared.
     public static boolean hasSameMarks(Value one, Value other) {

@@ -60,11 +60,7 @@ public final class ValuePaths {
                     && next.type().isDynamic()) {
                 entries.remove(step.asString());
             } else if (entries.containsKey(step.asString()) || !next.isNull()) {
-                entries.put(
-                        step.asString(),
-                        next.equals(Value.NULL) && whole.type() instanceof Type.ObjectOf
-                                ? Value.nullOf(old.type())
-                                : next);
+                entries.put(step.asString(), next);
             }
             return whole.withEntries(entries);
         }

@@ -17,11 +17,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Evaluates the expressions of a configuration for one stage: validation, plan or apply. Each
 /// value is computed on first use and then cached, so callers must request a node only after its
@@ -43,6 +45,7 @@ public final class Evaluation {
     final Stage stage;
     final Map<String, Value> inputs;
     final BiFunction<ResourceConfig, ResourceAddress, Value> objects;
+    volatile @Nullable Supplier<Set<ResourceAddress>> visible;
     private final Diagnostics found = new Diagnostics();
     private final ModuleScope root;
     private final Map<String, Runnable> nodes = new LinkedHashMap<>();
@@ -75,6 +78,12 @@ public final class Evaluation {
 
     private void node(ModuleConfig module, String name, Consumer<ModuleScope> work) {
         nodes.put(module.prefix() + name, () -> scopes(module.prefix()).forEach(work));
+    }
+
+    /// Lets references see these instances instead of the declared ones. With targets, a resource
+    /// can lack declared instances and keep former ones. Call this before any evaluation.
+    public void showOnly(Supplier<Set<ResourceAddress>> instances) {
+        visible = instances;
     }
 
     public ModuleScope root() {

@@ -23,6 +23,8 @@ import io.althing.stacks.config.ResourceConfig;
 import io.althing.stacks.provider.BlockSchema;
 import io.althing.stacks.state.InstanceKey;
 import io.althing.stacks.state.ModulePath;
+import io.althing.stacks.state.ResourceAddress;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +32,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates expressions in one instance of a module, and caches its values. A `symbols` parameter
@@ -194,9 +199,28 @@ public final class ModuleScope {
             }
             return InstanceKeys.gather(
                     resource.repetition(),
-                    instances(resource).keySet(),
+                    visibleKeys(resource),
                     key -> evaluation.objects.apply(resource, resource.address(path, key)));
         });
+    }
+
+    private Collection<InstanceKey> visibleKeys(ResourceConfig resource) {
+        Supplier<Set<ResourceAddress>> visible = evaluation.visible;
+        if (visible == null) {
+            return instances(resource).keySet();
+        }
+        Stream<InstanceKey> keys = visible.get().stream()
+                .filter(each -> each.equals(resource.address(path, each.key())))
+                .map(ResourceAddress::key);
+        if (resource.repetition() instanceof Repetition.ByCount) {
+            int last = keys.mapToInt(key -> key instanceof InstanceKey.Index(int index) ? index : -1)
+                    .max()
+                    .orElse(-1);
+            return IntStream.rangeClosed(0, last)
+                    .<InstanceKey>mapToObj(InstanceKey.Index::new)
+                    .toList();
+        }
+        return keys.filter(InstanceKey.Name.class::isInstance).toList();
     }
 
     /// Returns the value of a module call, with only the outputs that the expression `user` refers

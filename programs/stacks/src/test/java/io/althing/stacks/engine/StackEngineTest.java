@@ -354,6 +354,16 @@ class StackEngineTest {
     }
 
     @Test
+    void aRenamedResourceThatGainsCountNeedsAMoveToItsKey() {
+        apply(box("a", "null"));
+        String renamed =
+                box("a", "null\n count = 1").replaceFirst("\"a\"", "\"b\"") + moved("fake_box.a", "fake_box.b");
+        assertThatThrownBy(() -> plan(renamed))
+                .hasMessageContainingAll("fake_box.b would be destroyed", "fake_box.b[0]");
+        applyWithoutCalls(renamed + moved("fake_box.b", "fake_box.b[0]"), "fake_box.a has moved to fake_box.b[0]");
+    }
+
+    @Test
     void aMoveThatWouldDestroyOrDuplicateAnObjectIsRefused() {
         apply(box("a", "null") + box("b", "null"));
         assertThatThrownBy(() -> plan(box("b", "null") + moved("fake_box.a", "fake_box.b")))
