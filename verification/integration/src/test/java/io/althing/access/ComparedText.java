@@ -24,7 +24,7 @@ final class ComparedText {
 
     /// All numbers in the responses to these requests are times, revisions or ports.
     private static final Pattern NUMBERS = Pattern.compile(
-            "(P?TTL|ALTHING.REVISION|CLIENT|HELLO|SENTINEL|KV/RangeStream) .*|.*/(kubeconfig|agent/self)");
+            "(P?TTL|ALTHING.REVISION|CLIENT|HELLO|SENTINEL|KV/RangeStream) .*|.*/(kubeconfig|agent/self|cluster/node/list)");
 
     /// The key of a lock contains the id of its lease.
     private static final Pattern ENCODED_KEY = Pattern.compile("(?<=\"key\":\")([A-Za-z0-9+/=]{4}){6,}(?=\")");
@@ -53,6 +53,7 @@ final class ComparedText {
                     // Revisions and durations, and the values that are derived from them.
                     "(),\"(ageMillis\":\"\\d+|(\\d+[ms])+)\"",
                     "(\"tokens\"|\"expired\"):\\[[^\\]]*",
+                    "(with token|current release|at revision) \\d+",
                     "(cancelled: |\\+application\":|\"label\":\"default\",\"version\":\")\\d+",
                     "(\"version\":\")\\p{XDigit}+-",
                     "(?i)()(?=[\"=:])(?<=revision|rev|snapshot|index|millis|seconds|ttl|zxid|token|release|draft"
@@ -81,6 +82,10 @@ final class ComparedText {
                     .distinct()
                     .sorted()
                     .collect(Collectors.joining());
+        }
+        if (request.matches("GET /nacos/\\S+/listener\\?.*") && reply.isOk()) {
+            // Members report their listeners some seconds later. None may be in the other team's namespace.
+            return "foreign: " + text.contains(sent.client() == Client.BANK ? "+shop\"" : "+bank\"");
         }
         if (BINARY.matcher(sent.line().protocol() + " " + request).matches()) {
             return reply.isOk() + " " + text.length() + " " + namesIn(text);

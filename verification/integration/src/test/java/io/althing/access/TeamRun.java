@@ -30,7 +30,6 @@ import java.util.regex.Pattern;
 final class TeamRun {
     private static final int FLOOD_REQUESTS_MAX = 300;
     private static final int FLOOD_BYTES = 8_000;
-    private static final int FLOOD_LEASES = 20;
 
     enum Activity {
         /// `bank` sends each request with its own names.
@@ -157,7 +156,7 @@ final class TeamRun {
             }
         }
         if (isLimited) {
-            limit("shop", "'stored-bytes':0,leases:0");
+            limit("shop", "'stored-bytes':0");
         }
     }
 
@@ -183,30 +182,26 @@ final class TeamRun {
     /// Returns whether the request creates something, so that `shop` has got low limits.
     private boolean flood(int number, TeamRequest line) {
         long bytes = usedBytes();
-        long leases = usedLeases();
+
         sendOwn(number + " before", line, Client.SHOP_ADMIN, "shop");
-        if (line.mayWait() || usedBytes() <= bytes && usedLeases() <= leases) {
+        if (line.mayWait() || usedBytes() <= bytes) {
             return false;
         }
-        limit("shop", "'stored-bytes':" + (bytes + FLOOD_BYTES) + ",leases:" + (leases + FLOOD_LEASES));
+        limit("shop", "'stored-bytes':" + (bytes + FLOOD_BYTES));
         for (int i = 0, useless = 0; i < FLOOD_REQUESTS_MAX && useless < 10; i++) {
-            long before = usedBytes() + usedLeases();
+            long before = usedBytes();
             Wire.Reply reply = send(line.protocol(), line.numbered("shop", number * 1_000 + i), Client.SHOP_ADMIN);
             if (!reply.isOk() && reply.text().matches("(?s).*(stored-bytes|RESOURCE_EXHAUSTED|error -125).*")) {
                 limitsReached++;
                 break;
             }
-            useless = usedBytes() + usedLeases() > before ? 0 : useless + 1;
+            useless = usedBytes() > before ? 0 : useless + 1;
         }
         return true;
     }
 
     private long usedBytes() {
         return cluster.store().account(User.account("shop:team")).storedBytes;
-    }
-
-    private long usedLeases() {
-        return cluster.store().account(User.account("shop:team")).leases;
     }
 
     private void limit(String team, String limits) {
