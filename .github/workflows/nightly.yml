@@ -36,6 +36,12 @@ jobs:
         with:
           go-version-file: protocols/kubernetes/src/integration/go/go.mod
           cache-dependency-path: protocols/kubernetes/src/integration/go/go.sum
+      # So is Vitess' suite.
+      - uses: actions/setup-go@v6
+        if: contains(matrix.folders, 'verification')
+        with:
+          go-version-file: verification/acceptance/src/test/go/go.mod
+          cache-dependency-path: verification/acceptance/src/test/go/go.sum
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

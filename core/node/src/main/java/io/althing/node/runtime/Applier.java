@@ -312,9 +312,8 @@ final class Applier {
             return;
         }
         switch (command) {
-            case Command.GrantLease grant ->
-                notifications.add(
-                        () -> listener.leaseGranted(new GrantedLease(grant.id(), grant.ttl(), ""), logEntry.index()));
+            case Command.GrantLease(var id, var ttl) ->
+                notifications.add(() -> listener.leaseGranted(new GrantedLease(id, ttl, ""), logEntry.index()));
             case Command.RevokeLease revoke -> notifications.add(() -> notifyIfRevoked(revoke.id()));
             case Command.ExpireLeases expire ->
                 notifications.add(() -> expire.ids().forEach(this::notifyIfRevoked));

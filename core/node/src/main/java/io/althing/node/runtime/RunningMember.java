@@ -44,7 +44,6 @@ import io.althing.store.module.ClusterTime;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -99,29 +98,18 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public void write(Command command, Consumer<Outcome<CommandResult>> reply) {
-        authorize(command, reply, () -> submit(command, false, reply));
+        authorize(command, reply, () -> enqueue(List.of(command), false, List.of(reply)));
     }
 
     @Override
     public void write(List<Command> commands, Consumer<Outcome<List<CommandResult>>> reply) {
-        authorization.check(commands, () -> submit(commands, reply), reply);
-    }
-
-    private void submit(List<Command> commands, Consumer<Outcome<List<CommandResult>>> reply) {
-        for (Command command : commands) {
-            ModuleRejection rejection = FeatureGate.refusal(command, store().membership(), environment.modules());
-            if (rejection != null) {
-                var refused = new CommandResult.ModuleResult(store().revision(), rejection);
-                reply.accept(new Outcome.Answered<>(Collections.nCopies(commands.size(), refused)));
-                return;
-            }
-        }
-        enqueue(commands, false, CollectedResults.replies(commands.size(), reply));
+        authorization.check(
+                commands, () -> enqueue(commands, false, CollectedResults.replies(commands.size(), reply)), reply);
     }
 
     @Override
     public void writeDeferred(Command command, Consumer<Outcome<CommandResult>> reply) {
-        authorize(command, reply, () -> submit(command, true, reply));
+        authorize(command, reply, () -> enqueue(List.of(command), true, List.of(reply)));
     }
 
     private void authorize(Command command, Consumer<Outcome<CommandResult>> reply, Runnable propose) {
@@ -136,18 +124,17 @@ public final class RunningMember implements Member, AutoCloseable {
                         }));
     }
 
-    private void submit(Command command, boolean isDeferred, Consumer<Outcome<CommandResult>> reply) {
-        ModuleRejection rejection = FeatureGate.refusal(command, store().membership(), environment.modules());
-        if (rejection != null) {
-            reply.accept(new Outcome.Answered<>(new CommandResult.ModuleResult(store().revision(), rejection)));
-            return;
-        }
-        enqueue(List.of(command), isDeferred, List.of(reply));
-    }
-
     /// Submits commands to the write queue. Commands that raise or clear the quota alarm go first
     /// in the same request, so that they are applied before the write.
     private void enqueue(List<Command> commands, boolean isDeferred, List<Consumer<Outcome<CommandResult>>> replies) {
+        for (Command command : commands) {
+            ModuleRejection rejection = FeatureGate.refusal(command, store().membership(), environment.modules());
+            if (rejection != null) {
+                var refused = new CommandResult.ModuleResult(store().revision(), rejection);
+                replies.forEach(reply -> reply.accept(new Outcome.Answered<>(refused)));
+                return;
+            }
+        }
         long self = options.self().value();
         var admission =
                 new WriteAdmission(options.storage().quota(), memory(HeapShare.LEASES), store(), self, diskReserve);

@@ -6,12 +6,10 @@ import io.althing.node.MemberOptions;
 import io.althing.node.StorageQuota;
 import io.althing.node.environment.Peer;
 import io.althing.node.maintenance.CompactionPolicy;
-import io.althing.node.transport.NettyChannels;
 import io.althing.platform.settings.GoDuration;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.memory.HeapShare;
-import java.net.UnknownHostException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Validates the raw [Settings] and converts them into a [ServerConfig].
@@ -69,7 +66,7 @@ public final class ServerConfigParser {
         long election = number(Setting.ELECTION_TIMEOUT, 1, ELECTION_MILLIS_MAX);
         // Check combinations of settings only if each setting is valid by itself.
         if (configErrors.size() == before) {
-            checkMembership(name, advertisePeers, cluster);
+            InitialClusterCheck.check(name, advertisePeers, cluster, configErrors);
             checkElection(heartbeat, election);
         }
         String dataDir = settings.value(Setting.DATA_DIR);
@@ -163,33 +160,6 @@ public final class ServerConfigParser {
             configErrors.add("--election-timeout " + election + " ms must be at least 5 times --heartbeat-interval "
                     + heartbeat + " ms");
         }
-    }
-
-    private void checkMembership(String name, List<String> advertisePeers, Map<String, List<String>> cluster) {
-        List<String> own = cluster.get(name);
-        if (own == null) {
-            configErrors.add("--name " + name + " is not in --initial-cluster " + cluster.keySet());
-        } else if (!Set.copyOf(own).equals(Set.copyOf(advertisePeers))
-                && !addresses(own).equals(addresses(advertisePeers))) {
-            configErrors.add("--initial-cluster has " + own + " for " + name + " but --initial-advertise-peer-urls is "
-                    + advertisePeers + "; they must be equal");
-        }
-    }
-
-    /// Resolves URLs to their addresses, so that a URL with a host name can be compared with a URL
-    /// that has the IP address.
-    private static Set<String> addresses(List<String> urls) {
-        Set<String> addresses = new TreeSet<>();
-        for (String url : urls) {
-            try {
-                addresses.add(NettyChannels.resolve(Peer.Endpoint.of(url).address())
-                        .toString()
-                        .replaceFirst("^[^/]*/", ""));
-            } catch (UnknownHostException _) {
-                addresses.add(url);
-            }
-        }
-        return addresses;
     }
 
     private boolean isJoining() {

@@ -57,7 +57,7 @@ final class PatroniNode implements AutoCloseable {
         var program = ChildProgram.of(ForeignPrograms.pythonWith("patroni"), "-m", "patroni", configuration.toString());
         if ("root".equals(System.getProperty("user.name"))) {
             // PostgreSQL refuses to run as root. Unlike another user, a mapped user can still read root's Python.
-            program.wrappedIn(List.of("unshare", "--map-user=nobody"));
+            program.wrappedIn(List.of("unshare", "--map-user=65534"));
         }
         patroni = program.in(folder).limit(Duration.ofMinutes(3)).start();
     }

@@ -145,7 +145,8 @@ final class Percolator {
                 && account != User.account(own.ownRole())
                 && keys.auth().teams().all().stream().anyMatch(team -> User.account(team.ownRole()) == account)) {
             throw Refusal.Kind.PERMISSION_DENIED.because(
-                    "this transaction belongs to another team. If it was abandoned, root can run `ctl shards clean-up`");
+                    "this transaction belongs to another team. If it was abandoned,"
+                            + " root can run `ctl shards clean-up`");
         }
     }
 

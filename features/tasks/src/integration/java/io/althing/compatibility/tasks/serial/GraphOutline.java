@@ -43,7 +43,7 @@ record GraphOutline(String text, Map<String, GraphOutline> parts) {
         if (contents.isEmpty()) {
             return new GraphOutline(value.getClass().isArray() ? type : type + " " + value, Map.of());
         }
-        // A collection that nobody can change may arrive as two equal ones. Its elements must stay shared.
+        // An immutable collection may arrive as two equal ones. Its elements must stay shared.
         if (!type.contains("Immutable") && !type.contains("Unmodifiable")) {
             seen.put(value, path);
         }

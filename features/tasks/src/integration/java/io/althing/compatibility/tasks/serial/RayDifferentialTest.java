@@ -46,9 +46,9 @@ class RayDifferentialTest {
         assumeTrue(RAY_JAR != null, "RAY_JAR does not name ray_dist.jar of Ray's Python package; .ci/run installs it");
         var program =
                 ChildProgram.java(RayDifferentialTest.class).jvmOptions("--add-opens=java.sql/java.sql=ALL-UNNAMED");
-        for (String name :
-                "io lang math net text time util util.concurrent util.concurrent.atomic util.concurrent.locks util.regex"
-                        .split(" ", -1)) {
+        for (String name : ("io lang math net text time util util.regex"
+                        + " util.concurrent util.concurrent.atomic util.concurrent.locks")
+                .split(" ", -1)) {
             program.jvmOptions("--add-opens=java.base/java." + name + "=ALL-UNNAMED");
         }
         System.getProperties().stringPropertyNames().stream()

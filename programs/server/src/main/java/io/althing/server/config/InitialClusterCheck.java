@@ -1,0 +1,42 @@
+package io.althing.server.config;
+
+import io.althing.node.environment.Peer;
+import io.althing.node.transport.NettyChannels;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Checks that `--initial-cluster` lists this member with the URLs that it advertises.
+final class InitialClusterCheck {
+    private InitialClusterCheck() {}
+
+    static void check(
+            String name, List<String> advertisePeers, Map<String, List<String>> cluster, ConfigErrors configErrors) {
+        List<String> own = cluster.get(name);
+        if (own == null) {
+            configErrors.add("--name " + name + " is not in --initial-cluster " + cluster.keySet());
+        } else if (!Set.copyOf(own).equals(Set.copyOf(advertisePeers))
+                && !addresses(own).equals(addresses(advertisePeers))) {
+            configErrors.add("--initial-cluster has " + own + " for " + name + " but --initial-advertise-peer-urls is "
+                    + advertisePeers + "; they must be equal");
+        }
+    }
+
+    /// Resolves URLs to their addresses, so that a URL with a host name can be compared with a URL
+    /// that has the IP address.
+    private static Set<String> addresses(List<String> urls) {
+        Set<String> addresses = new TreeSet<>();
+        for (String url : urls) {
+            try {
+                addresses.add(NettyChannels.resolve(Peer.Endpoint.of(url).address())
+                        .toString()
+                        .replaceFirst("^[^/]*/", ""));
+            } catch (UnknownHostException _) {
+                addresses.add(url);
+            }
+        }
+        return addresses;
+    }
+}
