@@ -125,8 +125,8 @@ final class ConnectionWatches {
     }
 
     /// Restores the watches that the client had on its previous connection. A one-time watch whose
-    /// node has changed in the meantime fires at once. As in ZooKeeper, the node's ACL is not
-    /// checked for that event. Clients log in before they send this request.
+    /// node has changed in the meantime fires at once. As in ZooKeeper, the event is dropped if the
+    /// node's ACL forbids reading. Clients log in before they send this request.
     ///
     /// This method only reads. The result sets the watches, and must be called on the event loop.
     Supplier<Response> restore(ZnodeTree tree, SetWatches2 request) {
@@ -157,6 +157,10 @@ final class ConnectionWatches {
                             ? WatchNotification.NODE_DELETED
                             : node.stat().pzxid() > seen ? WatchNotification.NODE_CHILDREN_CHANGED : 0));
         }
+        all.removeIf(each -> {
+            var acl = each.missedEvent == 0 ? null : tree.acl(each.path);
+            return acl != null && !credentials.mayRead(each.path, acl);
+        });
         return () -> {
             all.forEach(each -> restore(each.path, each.mode, each.missedEvent));
             paths(request.getPersistentWatches()).forEach(path -> restore(path, WatchMode.PERSISTENT, 0));
