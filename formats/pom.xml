@@ -14,8 +14,13 @@
 
   <dependencies>
     <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.google.re2j</groupId>
@@ -51,6 +56,7 @@
               <sources>
                 <source>bolt/src/main/java</source>
                 <source>hcl/src/main/java</source>
+                <source>json/src/main/java</source>
               </sources>
             </configuration>
           </execution>
@@ -74,6 +80,7 @@
               <sources>
                 <source>bolt/src/test/java</source>
                 <source>hcl/src/test/java</source>
+                <source>json/src/test/java</source>
               </sources>
             </configuration>
           </execution>

@@ -40,6 +40,11 @@
       <artifactId>grpc-protobuf</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-formats</artifactId>
+    </dependency>
+    <!-- Only for protobuf's JsonFormat, and as an independent parser in tests. -->
+    <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>

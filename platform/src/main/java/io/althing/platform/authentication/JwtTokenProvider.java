@@ -1,8 +1,9 @@
 package io.althing.platform.authentication;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.format.json.InvalidJsonException;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.expansion.JsonText;
 import io.althing.store.auth.AuthState;
@@ -45,14 +46,13 @@ public final class JwtTokenProvider implements TokenProvider {
     public JwtTokenProvider(Supplier<ClusterTime> clock, JwtOptions options) {
         this.clock = clock;
         this.options = options;
-        JsonObject headerJson = new JsonObject();
-        headerJson.addProperty("alg", options.method().name());
-        headerJson.addProperty("typ", "JWT");
+        ObjectNode headerJson =
+                JsonTrees.object().put("alg", options.method().name()).put("typ", "JWT");
         this.header = encoded(headerJson);
     }
 
-    private static String encoded(JsonObject object) {
-        return ENCODER.encodeToString(object.toString().getBytes(StandardCharsets.UTF_8));
+    private static String encoded(ObjectNode object) {
+        return ENCODER.encodeToString(JsonTrees.write(object).getBytes(StandardCharsets.UTF_8));
     }
 
     @Override
@@ -60,15 +60,15 @@ public final class JwtTokenProvider implements TokenProvider {
         if (options.signing() == null) {
             throw RequestErrors.tokenSigningDisabled();
         }
-        JsonObject claims = new JsonObject();
-        claims.addProperty("exp", (clock.get().dateMillis() + options.life().toMillis()) / 1_000);
-        claims.addProperty("revision", authState.revision());
-        claims.addProperty("username", user.name());
+        ObjectNode claims = JsonTrees.object()
+                .put("exp", (clock.get().dateMillis() + options.life().toMillis()) / 1_000)
+                .put("revision", authState.revision())
+                .put("username", user.name());
         if (accessToken != 0) {
-            claims.addProperty("access_token_id", accessToken);
+            claims.put("access_token_id", accessToken);
         } else if (user.identity().generation() != user.passwordRevision()) {
             // Unlike the revision, the generation does not come again after a restore.
-            claims.addProperty("generation", user.identity().generation());
+            claims.put("generation", user.identity().generation());
         }
         String signed = header + "." + encoded(claims);
         try {
@@ -86,18 +86,18 @@ public final class JwtTokenProvider implements TokenProvider {
 
     @Override
     public Caller verify(AuthState authState, String token) {
-        JsonObject claims = claims(token);
+        ObjectNode claims = claims(token);
         String user = claims == null ? null : text(claims, "username");
         if (claims == null || user == null || !isWithinValidity(claims) || !isNumber(claims, "revision")) {
             throw RequestErrors.invalidToken();
         }
-        if (claims.get("revision").getAsLong() < oldestRevision(authState, user)) {
+        if (claims.get("revision").asLong() < oldestRevision(authState, user)) {
             throw RequestErrors.authRevisionIsOld();
         }
         long generation =
-                isNumber(claims, "generation") ? claims.get("generation").getAsLong() : LoginProof.ANY;
+                isNumber(claims, "generation") ? claims.get("generation").asLong() : LoginProof.ANY;
         long accessToken = isNumber(claims, "access_token_id")
-                ? claims.get("access_token_id").getAsLong()
+                ? claims.get("access_token_id").asLong()
                 : 0;
         return TokenProvider.callerOf(authState, user, generation, accessToken);
     }
@@ -112,13 +112,13 @@ public final class JwtTokenProvider implements TokenProvider {
     }
 
     /// Returns the claims of a token, or null if its signature is not valid.
-    private @Nullable JsonObject claims(String token) {
+    private @Nullable ObjectNode claims(String token) {
         String[] parts = token.split("\\.", -1);
         if (parts.length != PARTS) {
             return null;
         }
         try {
-            JsonObject headerJson = object(parts[0]);
+            ObjectNode headerJson = object(parts[0]);
             if (headerJson == null
                     || !options.method().name().equals(text(headerJson, "alg"))
                     || headerJson.has("crit")) {
@@ -126,7 +126,7 @@ public final class JwtTokenProvider implements TokenProvider {
             }
             byte[] signed = (parts[0] + "." + parts[1]).getBytes(StandardCharsets.US_ASCII);
             return verifySignature(signed, DECODER.decode(parts[2])) ? object(parts[1]) : null;
-        } catch (IllegalArgumentException | JsonParseException _) {
+        } catch (IllegalArgumentException | InvalidJsonException _) {
             return null;
         } catch (GeneralSecurityException _) {
             // Some algorithms throw for a malformed signature instead of returning false.
@@ -134,38 +134,30 @@ public final class JwtTokenProvider implements TokenProvider {
         }
     }
 
-    private static @Nullable JsonObject object(String part) {
-        JsonElement parsed = JsonText.ofLimited(new String(DECODER.decode(part), StandardCharsets.UTF_8))
+    private static @Nullable ObjectNode object(String part) {
+        JsonNode parsed = JsonText.ofLimited(new String(DECODER.decode(part), StandardCharsets.UTF_8))
                 .tree();
-        return parsed instanceof JsonObject object ? object : null;
+        return parsed instanceof ObjectNode object ? object : null;
     }
 
-    private static @Nullable String text(JsonObject object, String name) {
-        JsonElement value = object.get(name);
-        return value != null
-                        && value.isJsonPrimitive()
-                        && value.getAsJsonPrimitive().isString()
-                ? value.getAsString()
-                : null;
+    private static @Nullable String text(ObjectNode object, String name) {
+        return object.path(name).textValue();
     }
 
-    private static boolean isNumber(JsonObject object, String name) {
-        JsonElement value = object.get(name);
-        return value != null
-                && value.isJsonPrimitive()
-                && value.getAsJsonPrimitive().isNumber();
+    private static boolean isNumber(ObjectNode object, String name) {
+        return object.path(name).isNumber();
     }
 
     /// Returns whether the claims `exp` and `nbf` allow the token now. A token without `exp` is not
     /// valid.
-    private boolean isWithinValidity(JsonObject claims) {
+    private boolean isWithinValidity(ObjectNode claims) {
         ClusterTime now = clock.get();
-        long endMillis = isNumber(claims, "exp") ? (long) (claims.get("exp").getAsDouble() * 1_000) : 0;
+        long endMillis = isNumber(claims, "exp") ? (long) (claims.get("exp").asDouble() * 1_000) : 0;
         return endMillis > 0
                 && !now.hasEnded(endMillis - options.life().toMillis(), endMillis)
                 && (!claims.has("nbf")
                         || isNumber(claims, "nbf")
-                                && now.dateMillis() >= claims.get("nbf").getAsDouble() * 1_000);
+                                && now.dateMillis() >= claims.get("nbf").asDouble() * 1_000);
     }
 
     private byte[] sign(Key key, byte[] content) throws GeneralSecurityException {

@@ -1,8 +1,8 @@
 package io.althing.platform.expansion;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonParser;
-import com.google.gson.stream.JsonReader;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.format.json.InvalidJsonException;
+import io.althing.format.json.JsonDialect;
 import io.althing.platform.scope.WorkScope;
 import java.io.FilterReader;
 import java.io.IOException;
@@ -46,14 +46,9 @@ public final class JsonText extends FilterReader {
 
     /// Parses the whole text leniently. An empty text is JSON's null.
     ///
-    /// @throws JsonParseException if the text is not one JSON value
-    public JsonElement tree() {
-        return JsonParser.parseReader(this);
-    }
-
-    /// Returns a parser that reads the text token by token.
-    public JsonReader tokens() {
-        return new JsonReader(this);
+    /// @throws InvalidJsonException if the text is not one JSON value
+    public JsonNode tree() {
+        return JsonDialect.LENIENT.parse(this);
     }
 
     @Override

@@ -1,19 +1,17 @@
 package io.althing.platform.gateway;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonStreamParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
+import io.althing.format.json.InvalidJsonException;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.expansion.CountedRequests;
-import io.althing.platform.expansion.JsonText;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.JsonRoute;
 import io.althing.platform.usage.ClientMeter;
@@ -196,7 +194,7 @@ public final class JsonGateway implements AutoCloseable {
         List<byte[]> requests;
         try {
             requests = requests(route, body);
-        } catch (JsonParseException | InvalidProtocolBufferException e) {
+        } catch (InvalidJsonException | InvalidProtocolBufferException e) {
             return refuse(
                     sink,
                     Status.INVALID_ARGUMENT.withDescription(
@@ -234,20 +232,18 @@ public final class JsonGateway implements AutoCloseable {
             return List.of(new byte[0]);
         }
 
-        StrictJson.check(body);
+        List<JsonNode> objects = StrictJson.parse(body);
         List<byte[]> requests = new ArrayList<>();
-        JsonStreamParser parser = new JsonStreamParser(JsonText.ofLimited(body));
-        while (parser.hasNext()) {
+        for (JsonNode json : objects) {
             DynamicMessage.Builder request = DynamicMessage.newBuilder(route.request());
-            JsonElement json = parser.next();
             if (route.isStrict()) {
                 KnownNames.check(route.request(), json);
             }
-            JsonFormat.parser().ignoringUnknownFields().merge(json.toString(), request);
+            JsonFormat.parser().ignoringUnknownFields().merge(JsonTrees.write(json), request);
             requests.add(request.build().toByteArray());
             if (route.method().getType().clientSendsOneMessage()) {
-                if (route.isStrict() && parser.hasNext()) {
-                    throw new JsonParseException("this call takes one object, not several");
+                if (route.isStrict() && objects.size() > 1) {
+                    throw new InvalidJsonException("this call takes one object, not several");
                 }
                 return requests;
             }
@@ -256,11 +252,11 @@ public final class JsonGateway implements AutoCloseable {
     }
 
     private static String error(Status status) {
-        JsonObject error = new JsonObject();
-        error.addProperty("code", status.getCode().value());
-        error.addProperty("message", String.valueOf(status.getDescription()));
-        error.add("details", new JsonArray());
-        return error.toString();
+        ObjectNode error = JsonTrees.object()
+                .put("code", status.getCode().value())
+                .put("message", String.valueOf(status.getDescription()));
+        error.set("details", JsonTrees.array());
+        return JsonTrees.write(error);
     }
 
     @Override

@@ -1,13 +1,13 @@
 package io.althing.platform.gateway;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.settings.Spelling;
@@ -27,23 +27,23 @@ final class KnownNames {
     ///
     /// @throws RequestException if the JSON has an unknown field or enum value, or bytes that are
     ///     not Base64
-    static void check(Descriptor message, JsonElement json) {
+    static void check(Descriptor message, JsonNode json) {
         checkObject(message, json, "");
     }
 
     /// Checks the fields of an object. A value that is not an object is skipped, because protobuf's
     /// parser refuses it later.
-    private static void checkObject(Descriptor message, JsonElement json, String prefix) {
-        if (!(json instanceof JsonObject object)) {
+    private static void checkObject(Descriptor message, JsonNode json, String prefix) {
+        if (!(json instanceof ObjectNode object)) {
             return;
         }
-        object.asMap().forEach((name, value) -> {
+        object.forEachEntry((name, value) -> {
             FieldDescriptor field = message.getFields().stream()
                     .filter(each ->
                             each.getName().equals(name) || each.getJsonName().equals(name))
                     .findAny()
                     .orElseThrow(() -> refusal("unknown field " + prefix + cut(name), name, fields(message)));
-            if (field.isRepeated() && value instanceof JsonArray array) {
+            if (field.isRepeated() && value instanceof ArrayNode array) {
                 for (int i = 0; i < array.size(); i++) {
                     checkValue(field, array.get(i), prefix + name + "[" + i + "]");
                 }
@@ -53,15 +53,12 @@ final class KnownNames {
         });
     }
 
-    private static void checkValue(FieldDescriptor field, JsonElement value, String path) {
+    private static void checkValue(FieldDescriptor field, JsonNode value, String path) {
         if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
             checkObject(field.getMessageType(), value, path + ".");
-        } else if (field.getJavaType() == FieldDescriptor.JavaType.ENUM && !value.isJsonNull()) {
-            checkEnum(
-                    field.getEnumType(), value instanceof JsonPrimitive ? value.getAsString() : value.toString(), path);
-        } else if (field.getJavaType() == FieldDescriptor.JavaType.BYTE_STRING
-                && !value.isJsonNull()
-                && !isBase64(value)) {
+        } else if (field.getJavaType() == FieldDescriptor.JavaType.ENUM && !value.isNull()) {
+            checkEnum(field.getEnumType(), JsonTrees.isScalar(value) ? value.asText() : JsonTrees.write(value), path);
+        } else if (field.getJavaType() == FieldDescriptor.JavaType.BYTE_STRING && !value.isNull() && !isBase64(value)) {
             throw new RequestException(
                     ErrorKind.INVALID_ARGUMENT, "the field " + path + " holds bytes: send them as a string in Base64");
         }
@@ -69,11 +66,11 @@ final class KnownNames {
 
     /// Returns whether protobuf's parser accepts a value as bytes. It accepts both the standard and
     /// the URL-safe alphabet, with any padding.
-    private static boolean isBase64(JsonElement value) {
-        if (!(value instanceof JsonPrimitive)) {
+    private static boolean isBase64(JsonNode value) {
+        if (!JsonTrees.isScalar(value)) {
             return false;
         }
-        String text = value.getAsString();
+        String text = value.asText();
         int length = text.length();
         while (length > 0 && text.charAt(length - 1) == '=') {
             length--;

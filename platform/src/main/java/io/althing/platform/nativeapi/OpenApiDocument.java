@@ -1,6 +1,5 @@
 package io.althing.platform.nativeapi;
 
-import com.google.gson.Gson;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -9,6 +8,7 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.althing.api.v1.MethodPolicy;
 import io.althing.api.v1.Options;
+import io.althing.format.json.JsonTrees;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ final class OpenApiDocument {
     ///
     /// @param methods the gRPC methods, by the paths of their JSON routes
     static String of(SortedMap<String, MethodDescriptor> methods) {
-        return new Gson().toJson(new OpenApiDocument().document(methods));
+        return JsonTrees.write(new OpenApiDocument().document(methods));
     }
 
     private Map<String, Object> document(SortedMap<String, MethodDescriptor> methods) {

@@ -1,8 +1,9 @@
 package io.althing.platform.sso;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.format.json.InvalidJsonException;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.IdTokens;
 import io.althing.platform.concurrent.Background;
@@ -61,33 +62,30 @@ public final class SingleSignOn {
     public List<HttpRoute> routes() {
         return List.of(
                 HttpRoute.ofPublic("POST", "/sso/status", exchange -> {
-                    var status = new JsonObject();
-                    status.addProperty("enabled", signIns != null);
+                    var status = JsonTrees.object().put("enabled", signIns != null);
                     respond(exchange, 200, status);
                 }),
                 HttpRoute.ofPublic("POST", "/sso/begin", exchange -> serve(exchange, this::begin)),
                 HttpRoute.ofPublic("POST", "/sso/finish", exchange -> serve(exchange, this::finish)));
     }
 
-    private CompletableFuture<JsonObject> begin(JsonObject request, String address) {
+    private CompletableFuture<ObjectNode> begin(ObjectNode request, String address) {
         return enabled().begin(redirect(request), address).thenApply(challenge -> {
-            var response = new JsonObject();
-            response.addProperty("url", challenge.url().toString());
-            response.addProperty("state", challenge.state());
-            response.addProperty("verifier", challenge.verifier());
-            return response;
+            return JsonTrees.object()
+                    .put("url", challenge.url().toString())
+                    .put("state", challenge.state())
+                    .put("verifier", challenge.verifier());
         });
     }
 
-    private CompletableFuture<JsonObject> finish(JsonObject request, String address) {
+    private CompletableFuture<ObjectNode> finish(ObjectNode request, String address) {
         return enabled()
                 .finish(text(request, "code"), text(request, "verifier"), redirect(request), address)
                 .thenApply(session -> {
-                    var response = new JsonObject();
-                    response.addProperty("user", session.user());
-                    response.addProperty("token", session.secret());
-                    response.addProperty("expires_millis", session.expiresMillis());
-                    return response;
+                    return JsonTrees.object()
+                            .put("user", session.user())
+                            .put("token", session.secret())
+                            .put("expires_millis", session.expiresMillis());
                 });
     }
 
@@ -100,7 +98,7 @@ public final class SingleSignOn {
     }
 
     /// The provider compares the address with those that its administrator has registered.
-    private static URI redirect(JsonObject request) {
+    private static URI redirect(ObjectNode request) {
         URI url = URI.create(text(request, "redirect_uri"));
         if (url.getHost() == null
                 || url.getFragment() != null
@@ -110,17 +108,18 @@ public final class SingleSignOn {
         return url;
     }
 
-    private static String text(JsonObject request, String name) {
-        if (request.get(name) instanceof JsonPrimitive value
-                && !value.getAsString().isBlank()) {
-            return value.getAsString();
+    private static String text(ObjectNode request, String name) {
+        if (request.get(name) instanceof JsonNode value
+                && JsonTrees.isScalar(value)
+                && !value.asText().isBlank()) {
+            return value.asText();
         }
         throw new IllegalArgumentException("the request lacks the text " + name);
     }
 
     private static void serve(
-            HttpExchange exchange, BiFunction<JsonObject, String, CompletableFuture<JsonObject>> handler) {
-        CompletableFuture<JsonObject> result;
+            HttpExchange exchange, BiFunction<ObjectNode, String, CompletableFuture<ObjectNode>> handler) {
+        CompletableFuture<ObjectNode> result;
         try {
             result = handler.apply(body(exchange), exchange.client().address());
         } catch (IllegalArgumentException | RequestException e) {
@@ -129,32 +128,31 @@ public final class SingleSignOn {
         Background.logFailure(result.thenAccept(response -> respond(exchange, 200, response))
                 .exceptionally(failure -> {
                     RequestException error = RequestErrors.of(failure);
-                    var response = new JsonObject();
-                    response.addProperty(
-                            "message", RequestErrors.plainText(error).replaceFirst("^althing: ", ""));
+                    var response = JsonTrees.object()
+                            .put("message", RequestErrors.plainText(error).replaceFirst("^althing: ", ""));
                     respond(exchange, error.kind().httpStatus(), response);
                     return null;
                 }));
     }
 
-    private static JsonObject body(HttpExchange exchange) {
+    private static ObjectNode body(HttpExchange exchange) {
         var content = exchange.request().content();
         try {
             if (content.readableBytes() <= BODY_BYTES_MAX
                     && JsonText.ofRequest(content.toString(StandardCharsets.UTF_8))
                                     .tree()
-                            instanceof JsonObject object) {
+                            instanceof ObjectNode object) {
                 return object;
             }
-        } catch (JsonParseException _) {
+        } catch (InvalidJsonException _) {
             // The exception below reports the invalid body.
         }
         throw new IllegalArgumentException("the body must be a JSON object of at most " + BODY_BYTES_MAX + " bytes");
     }
 
-    private static void respond(HttpExchange exchange, int status, JsonObject body) {
+    private static void respond(HttpExchange exchange, int status, ObjectNode body) {
         var response = HttpExchange.response(
-                status, "application/json", Unpooled.copiedBuffer(body.toString(), StandardCharsets.UTF_8));
+                status, "application/json", Unpooled.copiedBuffer(JsonTrees.write(body), StandardCharsets.UTF_8));
         response.headers().set(HttpHeaderNames.CACHE_CONTROL, "no-store");
         exchange.respond(response);
     }

@@ -8,7 +8,7 @@ class StrictJsonTest {
     /// Protobuf would log a stack trace for each such key of a map.
     @Test
     void aNameWithALoneSurrogateIsRefused() {
-        assertThatThrownBy(() -> StrictJson.check("{\"labels\": {\"a\\ud800\": \"\"}}"))
-                .hasMessageContaining("Unpaired surrogate");
+        assertThatThrownBy(() -> StrictJson.parse("{\"labels\": {\"a\\ud800\": \"\"}}"))
+                .hasMessageContaining("Broken surrogate pair");
     }
 }

@@ -227,7 +227,7 @@ class WorkScopeTest {
     }
 
     private static final class LoadedLate {
-        static final boolean IS_OBJECT = JsonText.ofLimited("{}").tree().isJsonObject();
+        static final boolean IS_OBJECT = JsonText.ofLimited("{}").tree().isObject();
     }
 
     @Test

@@ -1,13 +1,14 @@
 package io.althing.agent;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
+import io.althing.format.json.InvalidJsonException;
+import io.althing.format.json.JsonDialect;
+import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.http.JsonFields;
 import io.althing.protocol.consul.json.HealthText;
 import io.althing.protocol.consul.json.NodeJson;
@@ -56,18 +57,18 @@ final class CachedDirectory implements DnsDirectory {
     /// Returns the cached JSON response for a path of the API.
     ///
     /// @throws IllegalStateException if there is no response; DNS then reports a server failure
-    private JsonElement get(String path) {
+    private JsonNode get(String path) {
         String uri = datacenter.isEmpty() ? path : path + "?dc=" + ApiQuery.encoded(datacenter);
         try {
             CachedResponse cached = cache.get(uri, token, 0, FIRST_RESPONSE_TIMEOUT);
             if (cached == null || cached.response().status() != 200) {
                 throw new IllegalStateException("no response to " + uri);
             }
-            return JsonParser.parseString(cached.response().text());
+            return JsonDialect.LENIENT.parse(cached.response().text());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("the agent is stopping", e);
-        } catch (JsonParseException e) {
+        } catch (InvalidJsonException e) {
             throw new IllegalStateException("no JSON from " + uri, e);
         }
     }
@@ -81,8 +82,8 @@ final class CachedDirectory implements DnsDirectory {
     /// first, so that invented names cannot fill the cache.
     @Override
     public @Nullable DnsDirectory datacenter(String name) {
-        for (JsonElement each : get("/v1/catalog/datacenters").getAsJsonArray()) {
-            if (each.getAsString().equals(name)) {
+        for (JsonNode each : JsonTrees.asArray(get("/v1/catalog/datacenters"))) {
+            if (JsonTrees.asText(each).equals(name)) {
                 return new CachedDirectory(cache, token, server, name);
             }
         }
@@ -93,19 +94,19 @@ final class CachedDirectory implements DnsDirectory {
     public List<ServiceInstance> instances(String service) {
         try {
             // Query only services that exist, because each query takes an entry in the cache.
-            for (String name : get(SERVICES).getAsJsonObject().keySet()) {
+            for (String name : JsonTrees.names(JsonTrees.asObject(get(SERVICES)))) {
                 if (name.equalsIgnoreCase(service)) {
                     return instances(get(HEALTH + ApiQuery.encoded(name)));
                 }
             }
         } catch (IllegalStateException e) {
-            JsonElement known = readOverHttp(service);
+            JsonNode known = readOverHttp(service);
             if (known == null) {
                 throw e;
             }
             return instances(known);
         }
-        JsonElement known = isCurrent(SERVICES) ? null : readOverHttp(service);
+        JsonNode known = isCurrent(SERVICES) ? null : readOverHttp(service);
         return known == null ? List.of() : instances(known);
     }
 
@@ -125,7 +126,7 @@ final class CachedDirectory implements DnsDirectory {
             if (response.status() != 200) {
                 throw new IllegalStateException("no result of the query " + name);
             }
-            JsonFields result = JsonFields.of(JsonParser.parseString(response.text()), "");
+            JsonFields result = JsonFields.of(JsonDialect.LENIENT.parse(response.text()), "");
             return new QueryResult(
                     result.list("Nodes").stream()
                             .map(entry -> instance(JsonFields.of(entry, "")))
@@ -137,9 +138,9 @@ final class CachedDirectory implements DnsDirectory {
         }
     }
 
-    private static List<ServiceInstance> instances(JsonElement entries) {
+    private static List<ServiceInstance> instances(JsonNode entries) {
         List<ServiceInstance> instances = new ArrayList<>();
-        entries.getAsJsonArray().forEach(entry -> instances.add(instance(JsonFields.of(entry, ""))));
+        JsonTrees.asArray(entries).forEach(entry -> instances.add(instance(JsonFields.of(entry, ""))));
         return instances;
     }
 
@@ -160,14 +161,14 @@ final class CachedDirectory implements DnsDirectory {
     /// Returns the instances of a service from a response that was cached for an HTTP client. This
     /// is the fallback while no member responds. Returns null if there is no such response, or if
     /// this directory is for another data centre.
-    private @Nullable JsonElement readOverHttp(String service) {
+    private @Nullable JsonNode readOverHttp(String service) {
         if (!datacenter.isEmpty()) {
             return null;
         }
         for (String parameters : HTTP_PARAMETERS) {
             CachedResponse cached = known(HEALTH + ApiQuery.encoded(service) + parameters);
             if (cached != null && cached.response().status() == 200) {
-                return JsonParser.parseString(cached.response().text());
+                return JsonDialect.LENIENT.parse(cached.response().text());
             }
         }
         return null;
@@ -194,7 +195,7 @@ final class CachedDirectory implements DnsDirectory {
 
     private List<Node> nodes() {
         List<Node> nodes = new ArrayList<>();
-        for (JsonElement each : get("/v1/catalog/nodes").getAsJsonArray()) {
+        for (JsonNode each : JsonTrees.asArray(get("/v1/catalog/nodes"))) {
             nodes.add(NodeJson.parse(JsonFields.of(each, ""), "Meta"));
         }
         return nodes;

@@ -1,11 +1,11 @@
 package io.althing.agent;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
 import io.althing.agent.files.ServiceFiles;
 import io.althing.agent.files.ServiceFiles.Definition;
+import io.althing.format.json.JsonDialect;
+import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLDecoder;
@@ -122,7 +122,7 @@ final class ConfiguredServices {
             }
             deregister(found);
             register(found);
-        } catch (IOException | JsonParseException | IllegalStateException e) {
+        } catch (IOException | IllegalStateException e) {
             found.add("the registration failed, and is tried again: " + e);
         }
         found.stream()
@@ -144,7 +144,7 @@ final class ConfiguredServices {
     private void forgetRemoved(String kind) throws IOException {
         ServerResponse response = servers.get(uri(kind + "s"), options.token(), Servers.SHORT);
         if (response.status() == 200) {
-            JsonObject known = JsonParser.parseString(response.text()).getAsJsonObject();
+            ObjectNode known = JsonTrees.asObject(JsonDialect.LENIENT.parse(response.text()));
             var definitions = wanted.definitions();
             registered
                     .values()

@@ -1,11 +1,8 @@
 package io.althing.agent;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
 import io.althing.feature.registry.service.healthcheck.CheckRegistry;
 import io.althing.feature.registry.service.healthcheck.CheckSchedule;
 import io.althing.feature.registry.service.healthcheck.probe.CheckResult;
@@ -13,6 +10,8 @@ import io.althing.feature.registry.service.healthcheck.probe.CheckRunner;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Health;
+import io.althing.format.json.JsonDialect;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.OutboundThreads;
 import io.althing.platform.TargetNetworks;
 import io.althing.platform.concurrent.Background;
@@ -97,8 +96,8 @@ final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoClos
     private void updateChecks(String json) {
         try {
             Map<String, Check> read = new TreeMap<>();
-            JsonArray listed = JsonParser.parseString(json).getAsJsonArray();
-            for (JsonElement each : listed) {
+            ArrayNode listed = JsonTrees.asArray(JsonDialect.LENIENT.parse(json));
+            for (JsonNode each : listed) {
                 Check check = CheckJson.parseForCatalog(JsonFields.of(each, ""), options.node());
                 if (!check.definition().agent().isEmpty()) {
                     read.put(check.id().name(), check);
@@ -107,7 +106,7 @@ final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoClos
             checks = read;
             schedule.setChecks(read.values());
             scripts.removeDeregistered(listed);
-        } catch (JsonParseException | IllegalStateException | ApiException e) {
+        } catch (IllegalStateException | ApiException e) {
             LOG.log(System.Logger.Level.WARNING, "event=checks_not_read reason=\"{0}\"", e.toString());
         }
     }
@@ -139,14 +138,12 @@ final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoClos
 
     @Override
     public void report(CheckId id, Health health, String output) {
-        var result = new JsonObject();
-        result.addProperty("Status", HealthText.of(health));
-        result.addProperty("Output", output);
+        var result = JsonTrees.object().put("Status", HealthText.of(health)).put("Output", output);
         String update = "/v1/agent/check/update/" + ApiQuery.encoded(id.name()) + "?agent-node="
                 + ApiQuery.encoded(options.node());
         Thread.ofVirtual().start(() -> {
             try {
-                byte[] body = result.toString().getBytes(StandardCharsets.UTF_8);
+                byte[] body = JsonTrees.write(result).getBytes(StandardCharsets.UTF_8);
                 ServerResponse response = servers.send("PUT", update, options.token(), body, Servers.SHORT);
                 if (response.status() != 200) {
                     logRefusal(id, response);

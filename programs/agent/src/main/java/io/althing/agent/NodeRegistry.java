@@ -1,10 +1,10 @@
 package io.althing.agent;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.format.json.JsonDialect;
+import io.althing.format.json.JsonTrees;
 import io.althing.gossip.message.Agent;
 import io.althing.platform.concurrent.Background;
 import java.io.IOException;
@@ -73,17 +73,13 @@ final class NodeRegistry implements GossipLoop.Registry, AutoCloseable {
     /// whether the node is registered now.
     private boolean register() {
         try {
-            JsonObject check = check(node);
+            ObjectNode check = check(node);
             if (check != null && status(check).equals("passing") && isAddressKnown()) {
                 return true;
             }
-            var registration = new JsonObject();
-            registration.addProperty("Node", node);
-            registration.addProperty("Address", address);
-            registration.add("Check", check("passing", "Agent alive and reachable"));
-            var labels = new JsonObject();
-            labels.addProperty("althing-agent", "true");
-            registration.add("NodeMeta", labels);
+            var registration = JsonTrees.object().put("Node", node).put("Address", address);
+            registration.set("Check", check("passing", "Agent alive and reachable"));
+            registration.putObject("NodeMeta").put("althing-agent", "true");
             ServerResponse response = write("/v1/catalog/register", registration);
             if (response.status() == 200) {
                 LOG.log(System.Logger.Level.INFO, "event=node_registered node={0} address={1}", node, address);
@@ -94,7 +90,7 @@ final class NodeRegistry implements GossipLoop.Registry, AutoCloseable {
                     "event=node_not_registered status={0} reason=\"{1}\"",
                     response.status(),
                     response.text());
-        } catch (IOException | JsonParseException | IllegalStateException e) {
+        } catch (IOException | IllegalStateException e) {
             LOG.log(System.Logger.Level.WARNING, "event=node_not_registered reason=\"{0}\"", e.toString());
         }
         return false;
@@ -102,12 +98,10 @@ final class NodeRegistry implements GossipLoop.Registry, AutoCloseable {
 
     private boolean isAddressKnown() throws IOException {
         String uri = "/v1/catalog/node/" + ApiQuery.encoded(node);
-        JsonElement known = JsonParser.parseString(read(uri).text());
-        return known.isJsonObject()
-                && known.getAsJsonObject()
-                        .getAsJsonObject("Node")
-                        .get("Address")
-                        .getAsString()
+        JsonNode known = JsonDialect.LENIENT.parse(read(uri).text());
+        return known.isObject()
+                && JsonTrees.asText(JsonTrees.asObject(JsonTrees.asObject(known).get("Node"))
+                                .get("Address"))
                         .equals(address);
     }
 
@@ -119,34 +113,32 @@ final class NodeRegistry implements GossipLoop.Registry, AutoCloseable {
         return response;
     }
 
-    private ServerResponse write(String uri, JsonElement body) throws IOException {
-        return servers.send("PUT", uri, token, body.toString().getBytes(StandardCharsets.UTF_8), Servers.SHORT);
+    private ServerResponse write(String uri, JsonNode body) throws IOException {
+        return servers.send("PUT", uri, token, JsonTrees.write(body).getBytes(StandardCharsets.UTF_8), Servers.SHORT);
     }
 
     /// Returns the `serfHealth` check of a node, or null if the node has none.
-    private @Nullable JsonObject check(String of) throws IOException {
-        JsonArray checks = JsonParser.parseString(
-                        read("/v1/health/node/" + ApiQuery.encoded(of)).text())
-                .getAsJsonArray();
-        for (JsonElement check : checks) {
-            if (check.getAsJsonObject().get("CheckID").getAsString().equals(CHECK)) {
-                return check.getAsJsonObject();
+    private @Nullable ObjectNode check(String of) throws IOException {
+        ArrayNode checks = JsonTrees.asArray(JsonDialect.LENIENT.parse(
+                read("/v1/health/node/" + ApiQuery.encoded(of)).text()));
+        for (JsonNode check : checks) {
+            if (JsonTrees.asText(JsonTrees.asObject(check).get("CheckID")).equals(CHECK)) {
+                return JsonTrees.asObject(check);
             }
         }
         return null;
     }
 
-    private static String status(JsonObject check) {
-        return check.get("Status").getAsString();
+    private static String status(ObjectNode check) {
+        return JsonTrees.asText(check.get("Status"));
     }
 
-    private static JsonObject check(String status, String output) {
-        var check = new JsonObject();
-        check.addProperty("CheckID", CHECK);
-        check.addProperty("Name", "Serf Health Status");
-        check.addProperty("Status", status);
-        check.addProperty("Output", output);
-        return check;
+    private static ObjectNode check(String status, String output) {
+        return JsonTrees.object()
+                .put("CheckID", CHECK)
+                .put("Name", "Serf Health Status")
+                .put("Status", status)
+                .put("Output", output);
     }
 
     /// Marks the node of a failed agent as critical, in the background. The write is a
@@ -156,12 +148,12 @@ final class NodeRegistry implements GossipLoop.Registry, AutoCloseable {
     public void recordFailure(Agent failed) {
         execute(() -> {
             try {
-                JsonObject known = check(failed.name());
+                ObjectNode known = check(failed.name());
                 if (known != null && !status(known).equals("critical") && !writeFailure(failed, known)) {
                     return;
                 }
                 onRecorded.accept(failed);
-            } catch (IOException | JsonParseException | IllegalStateException e) {
+            } catch (IOException | IllegalStateException e) {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "event=failure_not_recorded node={0} reason=\"{1}\"",
@@ -171,17 +163,12 @@ final class NodeRegistry implements GossipLoop.Registry, AutoCloseable {
         });
     }
 
-    private boolean writeFailure(Agent failed, JsonObject known) throws IOException {
-        JsonObject check = check("critical", "Agent not live or unreachable");
-        check.addProperty("Node", failed.name());
-        check.add("ModifyIndex", known.get("ModifyIndex"));
-        var change = new JsonObject();
-        change.addProperty("Verb", "cas");
-        change.add("Check", check);
-        var operation = new JsonObject();
-        operation.add("Check", change);
-        var transaction = new JsonArray();
-        transaction.add(operation);
+    private boolean writeFailure(Agent failed, ObjectNode known) throws IOException {
+        ObjectNode check = check("critical", "Agent not live or unreachable");
+        check.put("Node", failed.name());
+        check.set("ModifyIndex", known.get("ModifyIndex"));
+        var transaction = JsonTrees.array();
+        transaction.addObject().putObject("Check").put("Verb", "cas").set("Check", check);
         ServerResponse response = write("/v1/txn", transaction);
         LOG.log(
                 System.Logger.Level.INFO,
@@ -193,8 +180,7 @@ final class NodeRegistry implements GossipLoop.Registry, AutoCloseable {
 
     /// Removes this node and its services from the registry.
     void deregister() {
-        var removed = new JsonObject();
-        removed.addProperty("Node", node);
+        var removed = JsonTrees.object().put("Node", node);
         try {
             write("/v1/catalog/deregister", removed);
         } catch (IOException e) {

@@ -1,8 +1,8 @@
 package io.althing.agent;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.agent.flags.AgentFlags;
+import io.althing.format.json.JsonTrees;
 import io.althing.gossip.message.Agent;
 import io.althing.gossip.message.AgentStatus;
 import io.althing.gossip.packet.PacketError;
@@ -40,7 +40,7 @@ final class OwnAgent {
 
     private final HttpRouter<Route> router = new HttpRouter<>(List.of(
             new Route("GET", "/v1/agent/members", this::members),
-            new Route("GET", "/v1/agent/self", _ -> ServerResponse.json(self().toString())),
+            new Route("GET", "/v1/agent/self", _ -> ServerResponse.json(JsonTrees.write(self()))),
             new Route("GET", "/metrics", _ -> ServerResponse.text(200, metrics())),
             new Route(RoutePattern.ANY_METHOD, "/v1/agent/host", OwnAgent::refuse),
             new Route("GET", "/v1/agent/metrics", this::consulMetrics),
@@ -83,13 +83,13 @@ final class OwnAgent {
     }
 
     private ServerResponse members(ApiQuery request) {
-        var members = new JsonArray();
+        var members = JsonTrees.array();
         // As in Consul, only servers know the WAN members, so an agent returns an empty list.
         if (request.value("wan").isEmpty()) {
             gossip.agents().forEach(agent -> members.add(member(agent)));
         }
         return ServerResponse.json(
-                Filter.parse(request.value("filter")).apply(members).toString());
+                JsonTrees.write(Filter.parse(request.value("filter")).apply(members)));
     }
 
     /// Rejects a request with status 501. Forwarding it would be wrong, because the member would
@@ -115,7 +115,7 @@ final class OwnAgent {
         metrics.gauge("cache.entries_count", "Queries that are kept up to date.", cache.size());
         return request.value("format").equals("prometheus")
                 ? ServerResponse.text(200, metrics.prometheus())
-                : ServerResponse.json(metrics.json().toString());
+                : ServerResponse.json(JsonTrees.write(metrics.json()));
     }
 
     private ServerResponse join(String address) {
@@ -156,45 +156,40 @@ final class OwnAgent {
         return value.name().toLowerCase(Locale.ROOT);
     }
 
-    private JsonObject self() {
-        var config = new JsonObject();
-        config.addProperty("Datacenter", options.datacenter());
-        config.addProperty("PrimaryDatacenter", options.datacenter());
-        config.addProperty("NodeName", options.node());
-        config.addProperty("NodeID", "");
-        config.addProperty("Server", false);
-        config.addProperty("Revision", "althing");
-        config.addProperty("Version", API_VERSION);
-        var self = new JsonObject();
-        self.add("Config", config);
+    private ObjectNode self() {
+        var config = JsonTrees.object()
+                .put("Datacenter", options.datacenter())
+                .put("PrimaryDatacenter", options.datacenter())
+                .put("NodeName", options.node())
+                .put("NodeID", "")
+                .put("Server", false)
+                .put("Revision", "althing")
+                .put("Version", API_VERSION);
+        var self = JsonTrees.object();
+        self.set("Config", config);
         var own = gossip.agents().get(options.node());
         if (own != null) {
-            self.add("Member", member(own));
+            self.set("Member", member(own));
         }
-        self.add("Meta", new JsonObject());
-        var consul = new JsonObject();
-        consul.addProperty("server", "false");
-        var stats = new JsonObject();
-        stats.add("consul", consul);
-        self.add("Stats", stats);
+        self.set("Meta", JsonTrees.object());
+        self.putObject("Stats").putObject("consul").put("server", "false");
         return self;
     }
 
-    private JsonObject member(Agent agent) {
+    private ObjectNode member(Agent agent) {
         URI address = URI.create("tcp://" + agent.address());
-        var tags = new JsonObject();
-        tags.addProperty("role", "node");
-        tags.addProperty("build", API_VERSION + ":althing");
-        tags.addProperty("dc", options.datacenter());
-        var member = new JsonObject();
-        member.addProperty("Name", agent.name());
-        member.addProperty("Addr", address.getHost());
-        member.addProperty("Port", address.getPort());
-        member.add("Tags", tags);
-        member.addProperty(
-                "Status", agent.status().isLive() ? ALIVE : agent.status() == AgentStatus.LEFT ? LEFT : FAILED);
-        member.addProperty("State", lowerCase(agent.status()));
-        member.addProperty("Incarnation", agent.incarnation());
+        var tags = JsonTrees.object()
+                .put("role", "node")
+                .put("build", API_VERSION + ":althing")
+                .put("dc", options.datacenter());
+        var member = JsonTrees.object()
+                .put("Name", agent.name())
+                .put("Addr", address.getHost())
+                .put("Port", address.getPort());
+        member.set("Tags", tags);
+        member.put("Status", agent.status().isLive() ? ALIVE : agent.status() == AgentStatus.LEFT ? LEFT : FAILED);
+        member.put("State", lowerCase(agent.status()));
+        member.put("Incarnation", agent.incarnation());
         return member;
     }
 }

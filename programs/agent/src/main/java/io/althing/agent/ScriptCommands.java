@@ -1,11 +1,10 @@
 package io.althing.agent;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import com.google.gson.Gson;
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import io.althing.format.json.JsonDialect;
+import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
 import io.althing.protocol.consul.json.CheckJson;
@@ -44,11 +43,11 @@ final class ScriptCommands {
         this.file = options.dataDirectory().resolve("script-checks.json");
         if (Files.exists(file)) {
             try {
-                JsonParser.parseString(Files.readString(file))
-                        .getAsJsonObject()
-                        .asMap()
-                        .forEach((id, command) -> commands.put(id, JsonFields.texts(command, id)));
-            } catch (JsonParseException | IllegalStateException | ApiException e) {
+                var stored = JsonTrees.asObject(JsonDialect.LENIENT.parse(Files.readString(file)));
+                for (String id : JsonTrees.names(stored)) {
+                    commands.put(id, JsonFields.texts(stored.get(id), id));
+                }
+            } catch (IllegalStateException | ApiException e) {
                 throw new IOException(file + " is damaged: delete it, and register the script checks again", e);
             }
         }
@@ -111,7 +110,7 @@ final class ScriptCommands {
     ///
     /// @param cached the cached checks of this node. The cache can be older than a registration, so
     ///     a member is asked before a command is deleted
-    synchronized void removeDeregistered(JsonArray cached) {
+    synchronized void removeDeregistered(ArrayNode cached) {
         if (scriptIds(cached).containsAll(commands.keySet())) {
             return;
         }
@@ -119,9 +118,7 @@ final class ScriptCommands {
             String uri = "/v1/health/node/" + ApiQuery.encoded(options.node()) + "?consistent";
             ServerResponse current = servers.get(uri, options.token(), Servers.SHORT);
             if (current.status() == 200) {
-                commands.keySet()
-                        .retainAll(
-                                scriptIds(JsonParser.parseString(current.text()).getAsJsonArray()));
+                commands.keySet().retainAll(scriptIds(JsonTrees.asArray(JsonDialect.LENIENT.parse(current.text()))));
                 save();
             }
         } catch (IOException e) {
@@ -129,9 +126,9 @@ final class ScriptCommands {
         }
     }
 
-    private static Set<String> scriptIds(JsonArray checks) {
+    private static Set<String> scriptIds(ArrayNode checks) {
         Set<String> ids = new TreeSet<>();
-        for (JsonElement each : checks) {
+        for (JsonNode each : checks) {
             JsonFields check = JsonFields.of(each, "");
             if (check.text("Type").equals("script")) {
                 ids.add(check.text("CheckID"));
@@ -145,7 +142,7 @@ final class ScriptCommands {
         // A temporary file is readable only by its owner. That matters because the arguments can contain passwords.
         Path written = Files.createTempFile(options.dataDirectory(), "script-checks", ".new");
         try {
-            Files.writeString(written, new Gson().toJson(commands), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+            Files.writeString(written, JsonTrees.write(commands), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
             Files.move(written, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } finally {
             Files.deleteIfExists(written);

@@ -2,7 +2,7 @@ package io.althing.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonArray;
+import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,14 +48,14 @@ class ScriptCommandsTest {
 
     @Test
     void theCommandOfADeregisteredCheckIsRemoved() throws IOException {
-        scripts.removeDeregistered(new JsonArray());
+        scripts.removeDeregistered(JsonTrees.array());
         assertThat(open("--enable-script-checks").command("disk")).isEmpty();
     }
 
     @Test
     void aListFromBeforeTheRegistrationRemovesNothing() {
         member.set("/v1/health/node/n1", "[{\"CheckID\": \"disk\", \"Type\": \"script\"}]");
-        scripts.removeDeregistered(new JsonArray());
+        scripts.removeDeregistered(JsonTrees.array());
         assertThat(scripts.command("disk")).containsExactly("df");
     }
 }

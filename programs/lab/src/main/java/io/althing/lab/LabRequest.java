@@ -1,9 +1,9 @@
 package io.althing.lab;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.format.json.JsonDialect;
+import io.althing.format.json.JsonTrees;
 import io.althing.lab.stage.StageMove;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,13 +63,13 @@ sealed interface LabRequest {
     /// @throws IllegalArgumentException if the request is invalid; the message says why
     static LabRequest parse(String json) {
         try {
-            JsonObject in = JsonParser.parseString(json).getAsJsonObject();
-            String kind = field(in, "kind").getAsString();
+            ObjectNode in = JsonTrees.asObject(JsonDialect.LENIENT.parse(json));
+            String kind = JsonTrees.asText(field(in, "kind"));
             return switch (kind) {
                 case "start" ->
                     new Start(
                             number(in, "timeline"),
-                            field(in, "token").getAsString(),
+                            JsonTrees.asText(field(in, "token")),
                             new LabScript(number(in, "seed"), number(in, "voters"), moves(in)),
                             number(in, "from"),
                             number(in, "until"));
@@ -78,48 +78,48 @@ sealed interface LabRequest {
                             number(in, "timeline"),
                             moves(in),
                             number(in, "until"),
-                            field(in, "toChange").getAsBoolean());
+                            JsonTrees.asBoolean(field(in, "toChange")));
                 case "compare" ->
                     new Compare(
                             number(in, "timeline"),
-                            field(in, "token").getAsString(),
-                            elements(in, "models").map(JsonElement::getAsString).toList(),
+                            JsonTrees.asText(field(in, "token")),
+                            elements(in, "models").map(JsonTrees::asText).toList(),
                             number(in, "seed"),
                             elements(in, "moves")
-                                    .map(move -> stageMove(move.getAsJsonObject()))
+                                    .map(move -> stageMove(JsonTrees.asObject(move)))
                                     .toList(),
-                            field(in, "wantsCatalog").getAsBoolean());
+                            JsonTrees.asBoolean(field(in, "wantsCatalog")));
                 default ->
                     throw new IllegalArgumentException(
                             "unknown kind '" + kind + "': use 'start', 'continue' or 'compare'");
             };
-        } catch (JsonParseException | IllegalStateException | UnsupportedOperationException e) {
+        } catch (IllegalStateException e) {
             // Gson reports values of the wrong type with these exceptions.
             throw new IllegalArgumentException("invalid request: " + e.getMessage(), e);
         }
     }
 
-    private static List<LabScript.Move> moves(JsonObject in) {
+    private static List<LabScript.Move> moves(ObjectNode in) {
         List<LabScript.Move> moves = new ArrayList<>();
-        for (JsonElement each : field(in, "moves").getAsJsonArray()) {
-            JsonObject move = each.getAsJsonObject();
+        for (JsonNode each : JsonTrees.asArray(field(in, "moves"))) {
+            ObjectNode move = JsonTrees.asObject(each);
             LabScript.Action action = action(LabScript.Action.values(), move);
             moves.add(new LabScript.Move(number(move, "at"), action, number(move, "a"), number(move, "b")));
         }
         return moves;
     }
 
-    private static StageMove stageMove(JsonObject move) {
+    private static StageMove stageMove(ObjectNode move) {
         return new StageMove(
                 number(move, "at"), action(StageMove.Action.values(), move), number(move, "a"), number(move, "b"));
     }
 
-    private static Stream<JsonElement> elements(JsonObject in, String name) {
-        return field(in, name).getAsJsonArray().asList().stream();
+    private static Stream<JsonNode> elements(ObjectNode in, String name) {
+        return JsonTrees.asArray(field(in, name)).valueStream();
     }
 
-    private static <A extends Enum<A>> A action(A[] all, JsonObject move) {
-        String name = field(move, "action").getAsString();
+    private static <A extends Enum<A>> A action(A[] all, ObjectNode move) {
+        String name = JsonTrees.asText(field(move, "action"));
         for (A each : all) {
             if (each.name().toLowerCase(Locale.ROOT).equals(name)) {
                 return each;
@@ -128,12 +128,12 @@ sealed interface LabRequest {
         throw new IllegalArgumentException("unknown action '" + name + "'");
     }
 
-    private static int number(JsonObject in, String name) {
-        return field(in, name).getAsInt();
+    private static int number(ObjectNode in, String name) {
+        return (int) JsonTrees.asLong(field(in, name));
     }
 
-    private static JsonElement field(JsonObject in, String name) {
-        JsonElement value = in.get(name);
+    private static JsonNode field(ObjectNode in, String name) {
+        JsonNode value = in.get(name);
         if (value == null) {
             throw new IllegalArgumentException("invalid request: it lacks '" + name + "'");
         }

@@ -1,7 +1,8 @@
 package io.althing.lab;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.format.json.JsonTrees;
 import io.althing.lab.stage.LabNetwork;
 import io.althing.raft.Raft;
 import io.althing.raft.RaftMessage;
@@ -35,10 +36,10 @@ final class LabTimeline implements LabCluster.Observer {
     private final int fromMillis;
     private final LabCluster labCluster;
     private final Set<Integer> changed = new TreeSet<>();
-    private final TreeMap<Integer, JsonObject> last = new TreeMap<>();
-    private JsonArray messages = new JsonArray();
-    private JsonArray states = new JsonArray();
-    private JsonArray notes = new JsonArray();
+    private final TreeMap<Integer, ObjectNode> last = new TreeMap<>();
+    private ArrayNode messages = JsonTrees.array();
+    private ArrayNode states = JsonTrees.array();
+    private ArrayNode notes = JsonTrees.array();
 
     LabTimeline(LabRequest.Start start) {
         this.number = start.timeline();
@@ -68,17 +69,17 @@ final class LabTimeline implements LabCluster.Observer {
         }
         boolean isLast = labCluster.nowMillis() > untilMillis || isToChange && hasChanged();
         boolean isReported = isLast || labCluster.nowMillis() > fromMillis;
-        JsonObject out = new JsonObject();
-        out.addProperty("timeline", number);
-        out.addProperty("until", labCluster.nowMillis() - 1);
-        out.addProperty("isLast", isLast);
-        out.add("states", states);
-        out.add("messages", messages);
-        out.add("notes", notes);
-        states = new JsonArray();
-        messages = new JsonArray();
-        notes = new JsonArray();
-        return new Piece(out.toString(), isReported, isLast);
+        ObjectNode out = JsonTrees.object()
+                .put("timeline", number)
+                .put("until", labCluster.nowMillis() - 1)
+                .put("isLast", isLast);
+        out.set("states", states);
+        out.set("messages", messages);
+        out.set("notes", notes);
+        states = JsonTrees.array();
+        messages = JsonTrees.array();
+        notes = JsonTrees.array();
+        return new Piece(JsonTrees.write(out), isReported, isLast);
     }
 
     private int rows() {
@@ -104,11 +105,10 @@ final class LabTimeline implements LabCluster.Observer {
     }
 
     private void reportChange(int atMillis, int member) {
-        JsonObject state = state(member);
+        ObjectNode state = state(member);
         if (!state.equals(last.put(member, state))) {
-            JsonObject reported = new JsonObject();
-            reported.addProperty("at", atMillis);
-            state.asMap().forEach(reported::add);
+            ObjectNode reported = JsonTrees.object().put("at", atMillis);
+            state.forEachEntry(reported::set);
             states.add(reported);
         }
     }
@@ -127,15 +127,14 @@ final class LabTimeline implements LabCluster.Observer {
         if (!isReported()) {
             return;
         }
-        JsonObject each = new JsonObject();
-        each.addProperty("from", sentMessage.from());
-        each.addProperty("to", sentMessage.to());
-        each.addProperty("kind", kind(sentMessage.message()));
-        each.addProperty("term", sentMessage.message().term());
-        each.addProperty("sent", sentMessage.sentMillis());
-        each.addProperty("arrives", sentMessage.arrivesMillis());
-        each.addProperty("isLost", sentMessage.isLost());
-        messages.add(each);
+        messages.addObject()
+                .put("from", sentMessage.from())
+                .put("to", sentMessage.to())
+                .put("kind", kind(sentMessage.message()))
+                .put("term", sentMessage.message().term())
+                .put("sent", sentMessage.sentMillis())
+                .put("arrives", sentMessage.arrivesMillis())
+                .put("isLost", sentMessage.isLost());
     }
 
     private static String kind(RaftMessage raftMessage) {
@@ -156,36 +155,29 @@ final class LabTimeline implements LabCluster.Observer {
     @Override
     public void noted(int atMillis, int member, String text) {
         if (isReported() && !text.isEmpty()) {
-            JsonObject note = new JsonObject();
-            note.addProperty("at", atMillis);
-            note.addProperty("member", member);
-            note.addProperty("text", text);
-            notes.add(note);
+            notes.addObject().put("at", atMillis).put("member", member).put("text", text);
         }
     }
 
-    private JsonObject state(int member) {
+    private ObjectNode state(int member) {
         Raft raft = labCluster.raft(member);
-        JsonObject out = new JsonObject();
-        out.addProperty("member", member);
-        out.addProperty("isUp", raft != null);
+        ObjectNode out = JsonTrees.object().put("member", member).put("isUp", raft != null);
         if (raft == null) {
-            out.addProperty("term", labCluster.disk(member).hardState().term());
+            out.put("term", labCluster.disk(member).hardState().term());
         } else {
             Raft.RaftStatus status = raft.status();
-            out.addProperty("role", status.role().name().toLowerCase(Locale.ROOT));
-            out.addProperty("term", status.term());
-            out.addProperty("vote", status.vote() == null ? 0 : status.vote().value());
-            out.addProperty(
-                    "leader", status.leader() == null ? 0 : status.leader().value());
-            out.addProperty("commit", status.commitIndex());
-            out.addProperty("isVoter", status.configuration().isVoter(status.self()));
+            out.put("role", status.role().name().toLowerCase(Locale.ROOT));
+            out.put("term", status.term());
+            out.put("vote", status.vote() == null ? 0 : status.vote().value());
+            out.put("leader", status.leader() == null ? 0 : status.leader().value());
+            out.put("commit", status.commitIndex());
+            out.put("isVoter", status.configuration().isVoter(status.self()));
         }
-        JsonArray log = new JsonArray();
+        ArrayNode log = JsonTrees.array();
         for (LogEntry logEntry : labCluster.disk(member).log()) {
             log.add(logEntry.term() + ":" + text(logEntry));
         }
-        out.add("log", log);
+        out.set("log", log);
         return out;
     }
 

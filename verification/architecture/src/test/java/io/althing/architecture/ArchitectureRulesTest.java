@@ -52,7 +52,7 @@ class ArchitectureRulesTest {
     private static final int TYPES_PER_PACKAGE_MAX = 25;
 
     /// What every feature and protocol may use.
-    private static final String BELOW_FEATURES = "platform api raft store node";
+    private static final String BELOW_FEATURES = "platform api raft store node format.json";
 
     /// Replicated logic: the same input must lead to the same state on every member and in every
     /// replay.
@@ -132,7 +132,7 @@ class ArchitectureRulesTest {
                 Map.entry("node", "raft journal store"),
                 Map.entry("backup", "raft journal store node"),
                 Map.entry("format.bolt", ""),
-                Map.entry("platform", "raft store node api"),
+                Map.entry("platform", "raft store node api format.json"),
                 Map.entry("feature.coordination", BELOW_FEATURES),
                 Map.entry("feature.zookeeper", BELOW_FEATURES),
                 Map.entry("feature.registry", BELOW_FEATURES + " client"),
@@ -158,17 +158,18 @@ class ArchitectureRulesTest {
                 Map.entry("protocol.kubernetes", BELOW_FEATURES + " feature.kubernetes feature.coordination"),
                 Map.entry("protocol.redis", BELOW_FEATURES + " feature.redis"),
                 Map.entry("server", BELOW_FEATURES + " protocol.etcd agent backup journal cli client lab"),
-                Map.entry("lab", "raft gossip store"),
+                Map.entry("lab", "raft gossip store format.json"),
                 Map.entry("api", ""),
                 Map.entry("client", "api"),
-                Map.entry("format.hcl", ""),
-                Map.entry("stacks", "client format.hcl"),
+                Map.entry("format.json", ""),
+                Map.entry("format.hcl", "format.json"),
+                Map.entry("stacks", "client format.hcl format.json"),
                 Map.entry("tasks", "client api"),
-                Map.entry("cli", "api client stacks format.hcl"),
+                Map.entry("cli", "api client stacks format.hcl format.json"),
                 Map.entry(
                         "agent",
                         "gossip store platform feature.registry feature.kubernetes protocol.consul protocol.dns"
-                                + " format.hcl client stacks"),
+                                + " format.hcl format.json client stacks"),
                 Map.entry("spring", "client"),
                 Map.entry("kafka", "client"),
                 Map.entry("examples", "client"),
@@ -312,7 +313,6 @@ class ArchitectureRulesTest {
                 "picocli..",
                 // The SDK returns the messages of live migrations unchanged.
                 "com.google.protobuf..",
-                "com.google.gson..",
                 "com.fasterxml.jackson..",
                 "com.github.difflib..",
                 // The command `api` passes generated methods to the SDK.
@@ -652,18 +652,41 @@ class ArchitectureRulesTest {
 
     private static boolean parsesJsonDirectly(JavaAccess<?> access) {
         String target = access.getTarget().getFullName();
-        boolean isParser = target.matches("com\\.google\\.gson\\.(JsonParser\\.parse|Gson\\.fromJson|"
-                        + "JsonStreamParser\\.<init>|stream\\.JsonReader\\.<init>).*")
+        boolean isParser = target.matches(".*\\.Json(Dialect|Records)\\.(parse|tokens)\\(.*")
                 || target.matches("com\\.fasterxml\\.jackson\\..*\\.(readTree|readValues?|createParser)\\(.*");
-        if (!isParser || target.matches(".*\\([\\w.]*\\.(JsonReader|JsonParser|JsonElement)[,)].*")) {
+        if (!isParser || target.matches(".*\\([\\w.]*\\.JsonParser[,)].*")) {
             return false;
         }
-        // A subclass of JsonReader gets its source in another constructor.
-        boolean isOwnParser = access.getOriginOwner().isAssignableTo("com.google.gson.stream.JsonReader")
-                && access.getOriginOwner().getAccessesFromSelf().stream()
-                        .anyMatch(other -> other.getTargetOwner().isEquivalentTo(JsonText.class));
-        return !target.matches(".*\\(java\\.io\\.(Reader|InputStream)[,)].*")
-                || !(isOwnParser || originUses(access, JsonText.class));
+        return !target.matches(".*\\(java\\.io\\.(Reader|InputStream)[,)].*") || !originUses(access, JsonText.class);
+    }
+
+    @Test
+    void jacksonIsTheOnlyJsonLibrary() {
+        check(noClasses()
+                .that()
+                .resideOutsideOfPackages("io.althing.testkit..", "io.althing.chaos..", "io.althing.bench..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("com.google.gson..", "com.alibaba.fastjson*..", "net.minidev.json..")
+                .because("other libraries bring these along: use Jackson, through formats/json"));
+    }
+
+    /// The JDK's client can neither use a Unix socket nor connect to an address that has been checked.
+    @Test
+    void outboundHttpUsesTheJdkClientWherePossible() {
+        check(noClasses()
+                .that()
+                .resideOutsideOfPackage("io.althing.bench..")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(".*\\.Https?URLConnection|(okhttp3|org\\.apache\\.(hc|http))\\..*"));
+        check(noClasses()
+                .that()
+                .haveNameNotMatching(".*\\.(UnixSocketRequest|CheckRunner|HttpsTransport|HttpConnections)(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .haveSimpleName("HttpClientCodec")
+                .because("java.net.http is the client for outbound HTTP"));
     }
 
     /// The platform opens a scope for each task of its threads, and for each message on an event

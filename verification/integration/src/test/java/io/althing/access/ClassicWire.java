@@ -3,7 +3,7 @@ package io.althing.access;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.althing.platform.permission.DeclaredRoute;
 import io.althing.protocol.rocketmq.client.SigningSecrets;
 import io.althing.protocol.rocketmq.remoting.RemotingCodec;
@@ -33,9 +33,10 @@ record ClassicWire(SecuredCluster cluster) implements Wire {
     @Override
     public Reply send(String request, Client client) throws Exception {
         String[] words = (request + " ").split(" ", 4);
-        JsonObject given = RemotingJson.read(words[2].getBytes(UTF_8));
+        var given =
+                RemotingJson.read(JsonParser.parseString(words[2]).toString().getBytes(UTF_8));
         var fields = new TreeMap<String, String>();
-        given.keySet().forEach(name -> fields.put(name, RemotingJson.text(given, name)));
+        given.fieldNames().forEachRemaining(name -> fields.put(name, RemotingJson.text(given, name)));
         var body = Bytes.utf8(words[3].strip());
         if (client != Client.ANONYMOUS) {
             fields.put("AccessKey", client.user);

@@ -1,15 +1,15 @@
 package io.althing.agent.files;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.format.hcl.legacy.LegacyHcl;
 import io.althing.format.hcl.legacy.LegacyHcl.Item;
 import io.althing.format.hcl.legacy.LegacyHcl.Member;
 import io.althing.format.hcl.legacy.LegacyHcl.Members;
 import io.althing.format.hcl.legacy.LegacyHcl.Scalar;
 import io.althing.format.hcl.legacy.LegacyHcl.Sequence;
+import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
 import io.althing.protocol.consul.json.BodySchema;
@@ -92,7 +92,7 @@ public record ServiceFiles(Map<String, Definition> definitions, List<String> ign
                     ignored.add(member.name() + " in " + file);
                     continue;
                 }
-                for (JsonElement each : elements(member.item())) {
+                for (JsonNode each : elements(member.item())) {
                     definitions.add(definition(member.name().replaceFirst("s$", ""), each, file));
                 }
             }
@@ -101,7 +101,7 @@ public record ServiceFiles(Map<String, Definition> definitions, List<String> ign
         }
     }
 
-    private static Definition definition(String kind, JsonElement json, Path file) {
+    private static Definition definition(String kind, JsonNode json, Path file) {
         JsonFields fields =
                 (kind.equals("service") ? BodySchema.AGENT_SERVICE : BodySchema.AGENT_CHECK).read(json, kind);
         String id = kind.equals("check")
@@ -110,21 +110,19 @@ public record ServiceFiles(Map<String, Definition> definitions, List<String> ign
         if (id.isEmpty()) {
             throw new IllegalArgumentException("a " + kind + " has no name");
         }
-        json.getAsJsonObject().keySet().removeIf(name -> name.equalsIgnoreCase("token"));
-        return new Definition(kind, id, json.toString(), fields.text("Token"), file.toString());
+        json.properties().removeIf(field -> field.getKey().equalsIgnoreCase("token"));
+        return new Definition(kind, id, JsonTrees.write(json), fields.text("Token"), file.toString());
     }
 
-    private static JsonArray elements(Item item) {
-        var list = new JsonArray();
+    private static ArrayNode elements(Item item) {
+        var list = JsonTrees.array();
         (item instanceof Sequence(var items) ? items : List.of(item)).forEach(each -> list.add(json(each)));
         return list;
     }
 
-    private static JsonElement json(Item item) {
+    private static JsonNode json(Item item) {
         return switch (item) {
-            case Scalar(Boolean flag) -> new JsonPrimitive(flag);
-            case Scalar(Number number) -> new JsonPrimitive(number);
-            case Scalar(var text) -> new JsonPrimitive(text.toString());
+            case Scalar(var value) -> JsonTrees.of(value);
             case Sequence _ -> elements(item);
             case Members(var members) -> object(members);
         };
@@ -132,21 +130,21 @@ public record ServiceFiles(Map<String, Definition> definitions, List<String> ign
 
     /// Converts an HCL block to JSON. Nested `check` and `checks` blocks are collected into one
     /// list. Other nested blocks with the same name are merged.
-    private static JsonObject object(List<Member> members) {
-        var object = new JsonObject();
-        var checks = new JsonArray();
+    private static ObjectNode object(List<Member> members) {
+        var object = JsonTrees.object();
+        var checks = JsonTrees.array();
         for (Member member : members) {
-            JsonElement value = json(member.item());
-            if (member.name().matches("(?i)checks?") && !value.isJsonPrimitive()) {
+            JsonNode value = json(member.item());
+            if (member.name().matches("(?i)checks?") && !JsonTrees.isScalar(value)) {
                 checks.addAll(elements(member.item()));
-            } else if (object.get(member.name()) instanceof JsonObject earlier && value instanceof JsonObject more) {
-                more.asMap().forEach(earlier::add);
+            } else if (object.get(member.name()) instanceof ObjectNode earlier && value instanceof ObjectNode more) {
+                more.forEachEntry(earlier::set);
             } else {
-                object.add(member.name(), value);
+                object.set(member.name(), value);
             }
         }
         if (!checks.isEmpty()) {
-            object.add("checks", checks);
+            object.set("checks", checks);
         }
         return object;
     }

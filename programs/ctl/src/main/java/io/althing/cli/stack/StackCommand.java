@@ -1,13 +1,12 @@
 package io.althing.cli.stack;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.terminal.Json;
-import io.althing.cli.terminal.JsonInput;
 import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
+import io.althing.format.json.JsonTrees;
 import io.althing.stacks.StackException;
 import io.althing.stacks.plan.OutputChange;
 import io.althing.stacks.plan.Plan;
@@ -50,7 +49,7 @@ abstract class StackCommand extends ClusterCommand {
                                 "deposed",
                                 change.address().isDeposed() ? change.address().deposed() : null)
                         .with("actions", change.action().words())
-                        .with("after", json(shown(change.after()))));
+                        .with("after", HclJson.encode(shown(change.after()))));
         commonOptions.print(Json.of("changes", changes.toList())
                 .with("outputs", plan.outputs().stream().map(OutputChange::name).toList())
                 .with("drifted", texts(plan.drifted()))
@@ -82,18 +81,14 @@ abstract class StackCommand extends ClusterCommand {
         return items.stream().map(Object::toString).toList();
     }
 
-    private static JsonNode json(Value value) {
-        return JsonInput.parse(HclJson.encode(value).toString());
-    }
-
     /// Prints an output of a stack. A sensitive value is hidden.
     protected void printOutput(String name, Value value) {
-        printOutput(name, value, name + " = " + (value.isSensitive() ? value : HclJson.encode(value)));
+        printOutput(name, value, name + " = " + (value.isSensitive() ? value : JsonTrees.write(HclJson.encode(value))));
     }
 
     protected void printOutput(String name, Value value, String human) {
         Json json = Json.of("name", name);
         commonOptions.print(
-                human, value.isSensitive() ? json.with("sensitive", true) : json.with("value", json(value)));
+                human, value.isSensitive() ? json.with("sensitive", true) : json.with("value", HclJson.encode(value)));
     }
 }

@@ -12,6 +12,7 @@ import io.althing.format.hcl.HclException;
 import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
+import io.althing.format.json.JsonTrees;
 import io.althing.stacks.StackException;
 import io.althing.stacks.config.ConfigGraph;
 import io.althing.stacks.config.StackConfig;
@@ -173,9 +174,7 @@ public final class StackCommands {
             printOutput(
                     raw,
                     value,
-                    value.type().equals(Type.STRING)
-                            ? value.asString()
-                            : HclJson.encode(value).toString());
+                    value.type().equals(Type.STRING) ? value.asString() : JsonTrees.write(HclJson.encode(value)));
         }
     }
 

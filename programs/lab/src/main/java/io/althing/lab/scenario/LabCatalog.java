@@ -1,7 +1,7 @@
 package io.althing.lab.scenario;
 
-import com.google.gson.Gson;
-import com.google.gson.reflect.TypeToken;
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.althing.format.json.JsonRecords;
 import io.althing.lab.model.ModelKind;
 import io.althing.lab.stage.StageMove;
 import java.io.IOException;
@@ -30,18 +30,18 @@ public record LabCatalog(
     public static LabCatalog load() {
         Map<String, List<ModelKind.Option>> models = new LinkedHashMap<>();
         Stream.of(ModelKind.values()).forEach(kind -> models.put(kind.word(), kind.options()));
-        List<LabScenario> scenarios = read("scenarios.json", new TypeToken<List<LabScenario>>() {});
+        List<LabScenario> scenarios = read("scenarios.json", new TypeReference<List<LabScenario>>() {});
         return new LabCatalog(
                 models,
                 scenarios,
                 scenarios.stream().collect(Collectors.toMap(LabScenario::name, LabScenario::moves)),
-                read("texts.json", new TypeToken<Map<String, Map<String, String>>>() {}));
+                read("texts.json", new TypeReference<Map<String, Map<String, String>>>() {}));
     }
 
-    private static <T> T read(String name, TypeToken<T> type) {
+    private static <T> T read(String name, TypeReference<T> type) {
         try (var json = new InputStreamReader(
                 Objects.requireNonNull(LabCatalog.class.getResourceAsStream(name)), StandardCharsets.UTF_8)) {
-            return new Gson().fromJson(json, type);
+            return JsonRecords.parse(json, type.getType());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

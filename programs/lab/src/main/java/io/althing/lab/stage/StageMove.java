@@ -1,5 +1,6 @@
 package io.althing.lab.stage;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -24,7 +25,13 @@ public record StageMove(int at, Action action, int a, int b) {
         SLOW,
         FAST,
         WRITE,
-        READ
+        READ;
+
+        /// Returns the name that the console uses.
+        @JsonValue
+        String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
     public static final int NODES_MAX = 8;

@@ -2,15 +2,15 @@ package io.althing.cli.migrate;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.cli.migrate.engine.Waits;
 import io.althing.cli.terminal.EscapedText;
+import io.althing.format.json.InvalidJsonException;
+import io.althing.format.json.JsonDialect;
+import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -87,10 +87,10 @@ public final class JsonServer implements AutoCloseable {
         }
 
         /// Parses the body of a successful response. An empty body is returned as `JsonNull`.
-        public JsonElement json() throws IOException {
+        public JsonNode json() throws IOException {
             try {
-                return JsonParser.parseString(accepted().body);
-            } catch (JsonParseException e) {
+                return JsonDialect.LENIENT.parse(accepted().body);
+            } catch (InvalidJsonException e) {
                 throw new IOException(request + " does not respond with JSON: is this the right system?", e);
             }
         }
@@ -156,7 +156,7 @@ public final class JsonServer implements AutoCloseable {
     }
 
     /// Sends a GET request and parses the response.
-    public JsonElement get(String path, Map<String, String> parameters) throws IOException {
+    public JsonNode get(String path, Map<String, String> parameters) throws IOException {
         return send(current(), "GET", path + (parameters.isEmpty() ? "" : "?" + query(parameters)), "")
                 .json();
     }
@@ -216,31 +216,31 @@ public final class JsonServer implements AutoCloseable {
 
     /// Returns a field of an object as a string, or an empty string if the field is missing or
     /// null.
-    public static String text(JsonElement object, String name) {
-        return field(object, name) instanceof JsonPrimitive value ? value.getAsString() : "";
+    public static String text(JsonNode object, String name) {
+        return field(object, name).asText("");
     }
 
     /// Returns a field of an object, or `JsonNull` if the field is missing.
-    public static JsonElement field(JsonElement object, String name) {
-        return object instanceof JsonObject fields && fields.has(name) ? fields.get(name) : JsonNull.INSTANCE;
+    public static JsonNode field(JsonNode object, String name) {
+        return object instanceof ObjectNode fields && fields.has(name) ? fields.get(name) : NullNode.instance;
     }
 
     /// Parses a text, and returns `JsonNull` if it is no JSON.
-    public static JsonElement json(String text) {
+    public static JsonNode json(String text) {
         try {
-            return JsonParser.parseString(text);
-        } catch (JsonParseException _) {
-            return JsonNull.INSTANCE;
+            return JsonDialect.LENIENT.parse(text);
+        } catch (InvalidJsonException _) {
+            return NullNode.instance;
         }
     }
 
     /// Returns the elements of a JSON array. The list is empty for any other value.
-    public static List<JsonElement> elements(JsonElement array) {
-        return array instanceof JsonArray items ? items.asList() : List.of();
+    public static List<JsonNode> elements(JsonNode array) {
+        return array instanceof ArrayNode items ? items.valueStream().toList() : List.of();
     }
 
     /// Returns a field of an object, or `absent` if it is not a small natural number.
-    public static int number(JsonElement object, String name, int absent) {
+    public static int number(JsonNode object, String name, int absent) {
         String text = text(object, name);
         return text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : absent;
     }
@@ -249,19 +249,19 @@ public final class JsonServer implements AutoCloseable {
     ///
     /// @param what the kind of element in the plural, for the error message
     /// @throws IOException if the value is not an array of objects
-    public static List<JsonElement> list(JsonElement array, String what) throws IOException {
-        if (array instanceof JsonArray items && items.asList().stream().allMatch(JsonElement::isJsonObject)) {
-            return items.asList();
+    public static List<JsonNode> list(JsonNode array, String what) throws IOException {
+        if (array instanceof ArrayNode items && items.valueStream().allMatch(JsonNode::isObject)) {
+            return items.valueStream().toList();
         }
         throw new IOException("the source has no list of " + what + " where this system has one");
     }
 
     /// Returns the fields of a JSON object as strings. The map is empty if the value is not an
     /// object.
-    public static SortedMap<String, String> texts(JsonElement object) {
+    public static SortedMap<String, String> texts(JsonNode object) {
         SortedMap<String, String> texts = new TreeMap<>();
-        if (object instanceof JsonObject fields) {
-            fields.keySet().forEach(name -> texts.put(name, text(fields, name)));
+        if (object instanceof ObjectNode fields) {
+            JsonTrees.names(fields).forEach(name -> texts.put(name, text(fields, name)));
         }
         return texts;
     }

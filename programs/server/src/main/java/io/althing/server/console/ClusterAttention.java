@@ -1,14 +1,15 @@
 package io.althing.server.console;
 
-import com.google.gson.Gson;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.cli.diagnostics.ClusterDiagnosis;
 import io.althing.cli.diagnostics.Finding;
 import io.althing.cli.diagnostics.MemberReport;
 import io.althing.cli.diagnostics.MetricsSample;
 import io.althing.cli.diagnostics.chinese.ChineseFindings;
 import io.althing.client.admin.MemberStatus;
+import io.althing.format.json.JsonRecords;
+import io.althing.format.json.JsonTrees;
 import io.althing.node.transport.MemberInfoRequest.Topic;
 import io.althing.server.telemetry.MetricsAccess;
 import java.time.Duration;
@@ -22,7 +23,6 @@ import java.util.function.UnaryOperator;
 /// metrics that this member collects from all members. The methods block, so call them on virtual
 /// threads.
 final class ClusterAttention {
-    private static final Gson GSON = new Gson();
     private static final Duration FRESH = Duration.ofSeconds(2);
 
     private final ClusterOverview overview;
@@ -46,47 +46,48 @@ final class ClusterAttention {
 
     private String diagnose(UnaryOperator<String> visiblePart) {
         Map<Long, String> pages = overview.fromAll(Topic.METRICS);
-        List<JsonObject> members = overview.picture().getAsJsonArray("members").asList().stream()
-                .map(JsonElement::getAsJsonObject)
+        List<ObjectNode> members = JsonTrees.asArray(overview.picture().get("members"))
+                .valueStream()
+                .map(JsonTrees::asObject)
                 .toList();
         List<MemberReport> reports = members.stream()
                 .map(each ->
                         report(each, MetricsSample.read(visiblePart.apply(pages.getOrDefault(id(each, "id"), "")))))
                 .toList();
         int voters = (int) members.stream()
-                .filter(each -> !each.get("isLearner").getAsBoolean())
+                .filter(each -> !each.get("isLearner").asBoolean())
                 .count();
         List<Finding> findings =
                 new ClusterDiagnosis(reports, Optional.of(overview.isAuthOn()), voters, clock.instant()).findings();
-        return GSON.toJson(Map.of(
+        return JsonRecords.write(Map.of(
                 "findings",
                 findings.stream().map(ClusterAttention::inBothLanguages).toList()));
     }
 
-    private static JsonObject inBothLanguages(Finding finding) {
-        JsonObject json = GSON.toJsonTree(finding).getAsJsonObject();
+    private static ObjectNode inBothLanguages(Finding finding) {
+        ObjectNode json = JsonRecords.tree(finding);
         // The console only counts the checks that have passed.
         boolean isShown = finding.grade() != Finding.Grade.OK;
-        json.addProperty("chineseText", isShown ? ChineseFindings.translate(finding.text()) : "");
-        json.addProperty("chineseAdvice", isShown ? ChineseFindings.translate(finding.advice()) : "");
+        json.put("chineseText", isShown ? ChineseFindings.translate(finding.text()) : "");
+        json.put("chineseAdvice", isShown ? ChineseFindings.translate(finding.advice()) : "");
         return json;
     }
 
-    private static MemberReport report(JsonObject member, MetricsSample metrics) {
-        String given = member.get("name").getAsString();
-        String name = given.isEmpty() ? member.get("id").getAsString() : given;
-        String endpoint = member.getAsJsonArray("clientUrls").asList().stream()
-                .map(JsonElement::getAsString)
+    private static MemberReport report(ObjectNode member, MetricsSample metrics) {
+        String given = member.get("name").asText();
+        String name = given.isEmpty() ? member.get("id").asText() : given;
+        String endpoint = JsonTrees.asArray(member.get("clientUrls"))
+                .valueStream()
+                .map(JsonNode::asText)
                 .findFirst()
                 .orElse("-");
-        JsonObject status = member.getAsJsonObject("status");
-        if (status == null) {
+        if (!(member.get("status") instanceof ObjectNode status)) {
             return MemberReport.unreachable(
-                    name, endpoint, member.has("error") ? member.get("error").getAsString() : "no response");
+                    name, endpoint, member.has("error") ? member.get("error").asText() : "no response");
         }
 
-        double tookMillis = member.get("answerMicros").getAsLong() / 1e3;
-        double askedMillis = member.get("answeredMillis").getAsLong() - tookMillis / 2;
+        double tookMillis = member.get("answerMicros").asLong() / 1e3;
+        double askedMillis = member.get("answeredMillis").asLong() - tookMillis / 2;
         return new MemberReport(
                 name,
                 endpoint,
@@ -94,32 +95,32 @@ final class ClusterAttention {
                 "",
                 metrics,
                 true,
-                status.get("nowMillis").getAsLong() - askedMillis,
+                status.get("nowMillis").asLong() - askedMillis,
                 tookMillis + 2);
     }
 
-    private static MemberStatus status(JsonObject status, MetricsSample metrics) {
+    private static MemberStatus status(ObjectNode status, MetricsSample metrics) {
         return new MemberStatus(
                 0,
                 id(status, "id"),
                 metrics.label("etcd_server_version", "server_version"),
-                status.get("isLearner").getAsBoolean(),
+                status.get("isLearner").asBoolean(),
                 id(status, "leader"),
-                status.get("revision").getAsLong(),
-                status.get("term").getAsLong(),
-                status.get("commitIndex").getAsLong(),
-                status.get("appliedIndex").getAsLong(),
-                status.get("fileBytes").getAsLong(),
+                status.get("revision").asLong(),
+                status.get("term").asLong(),
+                status.get("commitIndex").asLong(),
+                status.get("appliedIndex").asLong(),
+                status.get("fileBytes").asLong(),
                 (long) metrics.sum("etcd_mvcc_db_total_size_in_use_in_bytes"),
                 (long) Math.max(0, metrics.sum("etcd_server_quota_backend_bytes")),
-                status.getAsJsonArray("alarms").asList().stream()
-                        .map(each ->
-                                "alarm:" + each.getAsJsonObject().get("kind").getAsString())
+                JsonTrees.asArray(status.get("alarms"))
+                        .valueStream()
+                        .map(each -> "alarm:" + each.get("kind").asText())
                         .toList());
     }
 
     /// Parses the hexadecimal member id in a JSON field. Returns 0 if the field is an empty string.
-    private static long id(JsonObject object, String field) {
-        return Long.parseUnsignedLong("0" + object.get(field).getAsString(), 16);
+    private static long id(ObjectNode object, String field) {
+        return Long.parseUnsignedLong("0" + object.get(field).asText(), 16);
     }
 }

@@ -1,11 +1,12 @@
 package io.althing.server.console;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import com.google.gson.Gson;
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
+import io.althing.format.json.InvalidJsonException;
+import io.althing.format.json.JsonRecords;
+import io.althing.format.json.JsonTrees;
 import io.althing.node.Member;
 import io.althing.node.environment.Peer;
 import io.althing.node.transport.MemberInfoRequest;
@@ -54,7 +55,7 @@ public final class ClusterOverview implements AutoCloseable {
     private final InstantSource clock;
     private final Map<Long, LastContact> lastContacts = new ConcurrentHashMap<>();
 
-    private final SharedResult<JsonObject> picture = new SharedResult<>(FRESH, this::collect);
+    private final SharedResult<ObjectNode> picture = new SharedResult<>(FRESH, this::collect);
 
     /// The client for requests to other members. The first request creates it.
     @GuardedBy("this")
@@ -84,11 +85,11 @@ public final class ClusterOverview implements AutoCloseable {
             InstantSource clock) {
         MemberOverview memberOverview = new MemberOverview(member, network);
         Function<MemberInfoRequest.Topic, String> own = topic -> switch (topic) {
-            case STATUS -> memberOverview.status().toString();
+            case STATUS -> JsonTrees.write(memberOverview.status());
             case METRICS -> metrics.get();
             case ACTIVITY -> activity.get();
-            case TRAFFIC -> new Gson().toJson(traffic.report());
-            case CLIENTS -> new Gson().toJson(traffic.clients());
+            case TRAFFIC -> JsonRecords.write(traffic.report());
+            case CLIENTS -> JsonRecords.write(traffic.clients());
         };
         network.memberInfoSource(own);
         return new ClusterOverview(member, memberOverview, own, network, clock);
@@ -111,13 +112,13 @@ public final class ClusterOverview implements AutoCloseable {
     /// Returns the status of all members as JSON. The field `now` is always the time of this call,
     /// even if the rest is cached, because `ctl doctor` uses it to compare the members' clocks.
     String current() {
-        JsonObject copy = picture().deepCopy();
-        copy.addProperty("now", clock.millis());
-        return copy.toString();
+        ObjectNode copy = picture().deepCopy();
+        copy.put("now", clock.millis());
+        return JsonTrees.write(copy);
     }
 
     /// Returns the status of all members. The object is shared, so the caller must not modify it.
-    JsonObject picture() {
+    ObjectNode picture() {
         return picture.get();
     }
 
@@ -171,76 +172,68 @@ public final class ClusterOverview implements AutoCloseable {
         throw new IOException("no member has the id " + Long.toHexString(memberId));
     }
 
-    private JsonObject collect() {
+    private ObjectNode collect() {
         List<Member.MemberView> views = member.members();
-        Map<Long, JsonObject> collected = new ConcurrentHashMap<>();
+        Map<Long, ObjectNode> collected = new ConcurrentHashMap<>();
         forEachAtOnce(views, view -> collected.put(view.id(), collect(view)));
-        JsonArray members = new JsonArray();
+        ArrayNode members = JsonTrees.array();
         for (Member.MemberView view : views) {
-            JsonObject each = collected.get(view.id());
+            ObjectNode each = collected.get(view.id());
             members.add(each == null ? memberInfo(view) : each);
         }
         lastContacts.keySet().removeIf(id -> views.stream().noneMatch(view -> view.id() == id));
-        JsonObject out = new JsonObject();
-        out.addProperty("cluster", Long.toHexString(clusterId));
-        out.addProperty("self", Long.toHexString(member.status().memberId()));
-        out.add("members", members);
-        return out;
+        return JsonTrees.object()
+                .put("cluster", Long.toHexString(clusterId))
+                .put("self", Long.toHexString(member.status().memberId()))
+                .set("members", members);
     }
 
-    private JsonObject collect(Member.MemberView view) {
-        JsonObject out = memberInfo(view);
+    private ObjectNode collect(Member.MemberView view) {
+        ObjectNode out = memberInfo(view);
         LastContact lastContact = lastContacts.getOrDefault(view.id(), LastContact.NONE);
         long beganNanos = System.nanoTime();
         try {
-            out.add("status", status(view));
-            out.addProperty("answerMicros", (System.nanoTime() - beganNanos) / 1_000);
+            out.set("status", status(view));
+            out.put("answerMicros", (System.nanoTime() - beganNanos) / 1_000);
             lastContact = new LastContact(clock.millis(), 0);
         } catch (IOException e) {
             // Remove the name of the system call, with which Netty begins the message.
             String reason = String.valueOf(e.getMessage()).replaceFirst("^\\w+\\(\\.\\.\\) failed.*?: ", "");
-            out.addProperty(
-                    "error", reason.length() > REASON_CHARS_MAX ? reason.substring(0, REASON_CHARS_MAX) : reason);
+            out.put("error", reason.length() > REASON_CHARS_MAX ? reason.substring(0, REASON_CHARS_MAX) : reason);
             lastContact = new LastContact(
                     lastContact.answeredMillis,
                     lastContact.silentMillis == 0 ? clock.millis() : lastContact.silentMillis);
         }
         lastContacts.put(view.id(), lastContact);
-        out.addProperty("answeredMillis", lastContact.answeredMillis);
-        out.addProperty("silentMillis", lastContact.silentMillis);
+        out.put("answeredMillis", lastContact.answeredMillis);
+        out.put("silentMillis", lastContact.silentMillis);
         return out;
     }
 
-    private static JsonObject memberInfo(Member.MemberView view) {
-        JsonObject out = new JsonObject();
-        out.addProperty("id", Long.toHexString(view.id()));
-        out.addProperty("name", view.name());
-        out.addProperty("isLearner", view.isLearner());
-        out.add("peerUrls", texts(view.peerUrls()));
-        out.add("clientUrls", texts(view.clientUrls()));
+    private static ObjectNode memberInfo(Member.MemberView view) {
+        ObjectNode out = JsonTrees.object()
+                .put("id", Long.toHexString(view.id()))
+                .put("name", view.name())
+                .put("isLearner", view.isLearner());
+        out.set("peerUrls", JsonTrees.array(view.peerUrls()));
+        out.set("clientUrls", JsonTrees.array(view.clientUrls()));
         return out;
     }
 
-    private static JsonArray texts(List<String> all) {
-        JsonArray array = new JsonArray();
-        all.forEach(array::add);
-        return array;
-    }
-
-    private JsonObject status(Member.MemberView view) throws IOException {
+    private ObjectNode status(Member.MemberView view) throws IOException {
         if (view.id() == member.status().memberId()) {
             return memberOverview.status();
         }
         try {
-            JsonElement response = JsonText.ofLimited(
+            JsonNode response = JsonText.ofLimited(
                             ask(view.peerUrls(), MemberInfoRequest.Topic.STATUS, OVERVIEW_TIMEOUT))
                     .tree();
-            if (response.isJsonObject()) {
-                return response.getAsJsonObject();
+            if (response.isObject()) {
+                return JsonTrees.asObject(response);
             }
             // A member sends an empty response until its start is complete.
-            throw new IOException(response.isJsonNull() ? "it is still starting" : "its status is not a JSON object");
-        } catch (JsonParseException e) {
+            throw new IOException(response.isNull() ? "it is still starting" : "its status is not a JSON object");
+        } catch (InvalidJsonException e) {
             throw new IOException("its status is not valid JSON", e);
         }
     }

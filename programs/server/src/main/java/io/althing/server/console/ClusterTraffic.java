@@ -1,6 +1,6 @@
 package io.althing.server.console;
 
-import com.google.gson.Gson;
+import io.althing.format.json.JsonRecords;
 import io.althing.node.Member.MemberView;
 import io.althing.node.transport.MemberInfoRequest.Topic;
 import io.althing.platform.ProtocolModule;
@@ -31,7 +31,6 @@ final class ClusterTraffic {
     /// The request rate is the average over this many seconds.
     private static final int RATE_SECONDS = 5;
 
-    private final Gson gson = new Gson();
     private final ClusterOverview overview;
     private final InstantSource clock;
     private final SharedResult<String> protocols = new SharedResult<>(FRESH, this::collectProtocols);
@@ -80,13 +79,13 @@ final class ClusterTraffic {
 
     private String collectClients() {
         Map<Long, String> answers = overview.fromAll(Topic.CLIENTS);
-        return gson.toJson(Map.of(
+        return JsonRecords.write(Map.of(
                 "members",
                 overview.members().stream()
                         .filter(each -> answers.containsKey(each.id()))
                         .map(each -> new ClientsOfMember(
                                 ClusterOverview.nameOf(each),
-                                List.of(gson.fromJson(
+                                List.of(JsonRecords.<TrafficReport.Client[]>parse(
                                         JsonText.ofLimited(answers.getOrDefault(each.id(), "[]")),
                                         TrafficReport.Client[].class))))
                         .toList()));
@@ -96,8 +95,8 @@ final class ClusterTraffic {
         Map<Long, String> answers = overview.fromAll(Topic.TRAFFIC);
         List<MemberView> members = overview.members();
         long nowNanos = System.nanoTime();
-        answers.forEach((id, json) ->
-                reports.put(id, new Received(gson.fromJson(JsonText.ofLimited(json), TrafficReport.class), nowNanos)));
+        answers.forEach((id, json) -> reports.put(
+                id, new Received(JsonRecords.parse(JsonText.ofLimited(json), TrafficReport.class), nowNanos)));
         reports.keySet().retainAll(members.stream().map(MemberView::id).toList());
 
         List<Share> shares = new ArrayList<>();
@@ -115,7 +114,7 @@ final class ClusterTraffic {
         var names = new TreeSet<String>();
         ProtocolModules.installed().stream().map(ProtocolModule::name).forEach(names::add);
         shares.forEach(each -> names.add(each.use.name()));
-        return gson.toJson(new Protocols(
+        return JsonRecords.write(new Protocols(
                 clock.millis(),
                 names.stream()
                         .map(name -> sum(

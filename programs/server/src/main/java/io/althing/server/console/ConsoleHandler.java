@@ -1,6 +1,7 @@
 package io.althing.server.console;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.format.json.JsonTrees;
 import io.althing.lab.Lab;
 import io.althing.node.transport.MemberInfoRequest;
 import io.althing.platform.endpoint.ClientConnection;
@@ -251,11 +252,7 @@ public final class ConsoleHandler {
 
             @Override
             void refuse(int httpStatus, String json) {
-                String why = JsonText.ofLimited(json)
-                        .tree()
-                        .getAsJsonObject()
-                        .get("message")
-                        .getAsString();
+                String why = JsonText.ofLimited(json).tree().get("message").asText();
                 answer.complete(Optional.of(new Lab.Denial(httpStatus, why)));
             }
         });
@@ -330,10 +327,9 @@ public final class ConsoleHandler {
         /// @param allowed the value of the `Allow` header if the request has used the wrong method;
         ///     otherwise empty
         void refuse(HttpResponseStatus status, String why, String allowed) {
-            JsonObject error = new JsonObject();
-            error.addProperty("code", status.code());
-            error.addProperty("message", why);
-            FullHttpResponse response = response(status, JSON, error.toString().getBytes(StandardCharsets.UTF_8));
+            ObjectNode error = JsonTrees.object().put("code", status.code()).put("message", why);
+            FullHttpResponse response =
+                    response(status, JSON, JsonTrees.write(error).getBytes(StandardCharsets.UTF_8));
             if (!allowed.isEmpty()) {
                 response.headers().set(HttpHeaderNames.ALLOW, allowed);
             }

@@ -1,7 +1,8 @@
 package io.althing.server.console;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.format.json.JsonTrees;
 import io.althing.node.Member;
 import io.althing.node.metrics.ArchiveMetrics;
 import io.althing.node.metrics.ElectionMetrics;
@@ -26,89 +27,87 @@ public final class MemberOverview {
         this.network = network;
     }
 
-    public JsonObject status() {
+    public ObjectNode status() {
         Member.MemberStatus status = member.status();
         NodeMetrics nodeMetrics = member.metrics();
-        JsonObject out = new JsonObject();
-        out.addProperty("id", Long.toHexString(status.memberId()));
-        out.addProperty("name", status.name());
-        out.addProperty("role", status.role().name().toLowerCase(Locale.ROOT));
-        out.addProperty("isLearner", status.isLearner());
-        out.addProperty("leader", status.leaderId() == 0 ? "" : Long.toHexString(status.leaderId()));
-        out.addProperty("term", status.term());
-        out.addProperty("lastIndex", status.lastIndex());
-        out.addProperty("commitIndex", status.commitIndex());
-        out.addProperty("appliedIndex", status.appliedIndex());
-        out.addProperty("revision", status.revision());
-        out.addProperty("stateHash", Long.toHexString(status.stateHash()));
-        out.addProperty("electionTimeoutMillis", status.electionTimeoutMillis());
-        out.addProperty("pendingWrites", member.pendingWrites());
-        out.addProperty("upSeconds", (System.nanoTime() - startedNanos) / 1_000_000_000L);
-        out.addProperty("nowMillis", System.currentTimeMillis());
+        ObjectNode out = JsonTrees.object()
+                .put("id", Long.toHexString(status.memberId()))
+                .put("name", status.name())
+                .put("role", status.role().name().toLowerCase(Locale.ROOT))
+                .put("isLearner", status.isLearner())
+                .put("leader", status.leaderId() == 0 ? "" : Long.toHexString(status.leaderId()))
+                .put("term", status.term())
+                .put("lastIndex", status.lastIndex())
+                .put("commitIndex", status.commitIndex())
+                .put("appliedIndex", status.appliedIndex())
+                .put("revision", status.revision())
+                .put("stateHash", Long.toHexString(status.stateHash()))
+                .put("electionTimeoutMillis", status.electionTimeoutMillis())
+                .put("pendingWrites", member.pendingWrites())
+                .put("upSeconds", (System.nanoTime() - startedNanos) / 1_000_000_000L)
+                .put("nowMillis", System.currentTimeMillis());
         store(out, member.store());
         campaigns(out, nodeMetrics.elections);
-        out.add("links", links(nodeMetrics));
+        out.set("links", links(nodeMetrics));
         if (nodeMetrics.backup.isOn) {
-            out.add("backup", backup(nodeMetrics.backup));
+            out.set("backup", backup(nodeMetrics.backup));
         }
         return out;
     }
 
-    private static JsonObject backup(ArchiveMetrics backup) {
-        JsonObject out = new JsonObject();
-        out.addProperty("restorableMillis", backup.lastSuccessMillis);
-        out.addProperty("fullMillis", backup.lastFullBackupMillis);
-        out.addProperty("archivedIndex", backup.archivedIndex);
-        out.addProperty("failures", backup.failures.sum());
-        out.addProperty("isEncrypted", backup.isEncrypted);
-        return out;
+    private static ObjectNode backup(ArchiveMetrics backup) {
+        return JsonTrees.object()
+                .put("restorableMillis", backup.lastSuccessMillis)
+                .put("fullMillis", backup.lastFullBackupMillis)
+                .put("archivedIndex", backup.archivedIndex)
+                .put("failures", backup.failures.sum())
+                .put("isEncrypted", backup.isEncrypted);
     }
 
-    private static void store(JsonObject out, StoreView store) {
+    private static void store(ObjectNode out, StoreView store) {
         StoreSize size = store.size();
-        out.addProperty("keys", size.keys());
-        out.addProperty("liveBytes", size.liveBytes());
-        out.addProperty("fileBytes", size.fileBytes());
-        out.addProperty("compactedRevision", store.compactedRevision());
-        JsonArray alarms = new JsonArray();
+        out.put("keys", size.keys());
+        out.put("liveBytes", size.liveBytes());
+        out.put("fileBytes", size.fileBytes());
+        out.put("compactedRevision", store.compactedRevision());
+        ArrayNode alarms = JsonTrees.array();
         store.alarms().forEach(memberAlarm -> {
-            JsonObject each = new JsonObject();
-            each.addProperty("member", Long.toHexString(memberAlarm.memberId()));
-            each.addProperty("kind", AlthingMetrics.alarmName(memberAlarm.kind()));
-            alarms.add(each);
+            alarms.addObject()
+                    .put("member", Long.toHexString(memberAlarm.memberId()))
+                    .put("kind", AlthingMetrics.alarmName(memberAlarm.kind()));
         });
-        out.add("alarms", alarms);
+        out.set("alarms", alarms);
     }
 
-    private static void campaigns(JsonObject out, ElectionMetrics electionMetrics) {
-        out.addProperty("preVotes", electionMetrics.preVotes.sum());
-        out.addProperty("votes", electionMetrics.votes.sum());
-        out.addProperty("won", electionMetrics.won.sum());
+    private static void campaigns(ObjectNode out, ElectionMetrics electionMetrics) {
+        out.put("preVotes", electionMetrics.preVotes.sum());
+        out.put("votes", electionMetrics.votes.sum());
+        out.put("won", electionMetrics.won.sum());
     }
 
     /// Returns the state of the connection to each peer. Only a leader reports round-trip times and
     /// lags, because only a leader sends heartbeats.
-    private JsonArray links(NodeMetrics nodeMetrics) {
+    private ArrayNode links(NodeMetrics nodeMetrics) {
         Map<?, Histogram> roundTrips = nodeMetrics.roundTrips();
         Map<?, Long> lags = nodeMetrics.lags();
-        JsonArray links = new JsonArray();
+        ArrayNode links = JsonTrees.array();
         for (NettyPeerNetwork.ConnectionState link : network.connectionStates()) {
             if (!link.type().equals("control")) {
                 continue;
             }
-            JsonObject each = new JsonObject();
-            each.addProperty("to", Long.toHexString(link.peer().value()));
-            each.addProperty("isConnected", link.isConnected());
-            each.addProperty("queued", link.queuedMessages());
+            ObjectNode each = JsonTrees.object()
+                    .put("to", Long.toHexString(link.peer().value()))
+                    .put("isConnected", link.isConnected())
+                    .put("queued", link.queuedMessages());
             Histogram times = roundTrips.get(link.peer());
             if (times != null) {
                 Histogram.Values values = times.values();
-                each.addProperty("roundTrips", values.count());
-                each.addProperty("roundTripSeconds", values.sum());
+                each.put("roundTrips", values.count());
+                each.put("roundTripSeconds", values.sum());
             }
             Long lag = lags.get(link.peer());
             if (lag != null) {
-                each.addProperty("lag", lag);
+                each.put("lag", lag);
             }
             links.add(each);
         }

@@ -1,7 +1,7 @@
 package io.althing.server.ctl;
 
-import com.google.gson.JsonPrimitive;
 import io.althing.cli.command.CommandFailure;
+import io.althing.format.json.JsonTrees;
 import io.althing.server.config.ProtocolFlags;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -102,7 +102,7 @@ record ProductionPlan(List<String> hosts, List<String> protocols, String backupT
     String settingsText(String host) {
         var text = new StringBuilder("# The settings of " + name(host) + ". Each key is a flag of `althing serve`.\n");
         // Quote the value as a JSON string, which is also a valid YAML string.
-        flags(host).forEach((flag, value) -> text.append(flag + ": " + new JsonPrimitive(value) + "\n"));
+        flags(host).forEach((flag, value) -> text.append(flag + ": " + JsonTrees.write(value) + "\n"));
         return text.toString();
     }
 

@@ -1,8 +1,9 @@
 package io.althing.server.telemetry;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.althing.format.json.JsonTrees;
 import io.althing.node.Member.MemberStatus;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -15,48 +16,47 @@ public final class DebugVars {
     private DebugVars() {}
 
     public static String of(MemberStatus status) {
-        JsonObject vars = new JsonObject();
-        JsonArray program = new JsonArray();
+        ObjectNode vars = JsonTrees.object();
+        ArrayNode program = JsonTrees.array();
         // Omit the arguments, because every client that can reach the port can read this page.
         program.add("althing");
-        vars.add("cmdline", program);
+        vars.set("cmdline", program);
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-            vars.addProperty("file_descriptor_limit", system.getMaxFileDescriptorCount());
+            vars.put("file_descriptor_limit", system.getMaxFileDescriptorCount());
         }
-        vars.add("memstats", memory());
-        vars.add("raft.status", raft(status));
-        return vars + "\n";
+        vars.set("memstats", memory());
+        vars.set("raft.status", raft(status));
+        return JsonTrees.write(vars) + "\n";
     }
 
-    private static JsonObject memory() {
+    private static ObjectNode memory() {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
         MemoryUsage heap = memory.getHeapMemoryUsage();
-        JsonObject out = new JsonObject();
-        out.addProperty("Alloc", heap.getUsed());
-        out.addProperty(
-                "Sys", heap.getCommitted() + memory.getNonHeapMemoryUsage().getCommitted());
-        out.addProperty("HeapAlloc", heap.getUsed());
-        out.addProperty("HeapInuse", heap.getUsed());
-        out.addProperty("HeapIdle", heap.getCommitted() - heap.getUsed());
-        out.addProperty("HeapSys", heap.getCommitted());
+        ObjectNode out = JsonTrees.object()
+                .put("Alloc", heap.getUsed())
+                .put("Sys", heap.getCommitted() + memory.getNonHeapMemoryUsage().getCommitted())
+                .put("HeapAlloc", heap.getUsed())
+                .put("HeapInuse", heap.getUsed())
+                .put("HeapIdle", heap.getCommitted() - heap.getUsed())
+                .put("HeapSys", heap.getCommitted());
         long collections = 0;
         long millis = 0;
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             collections += Math.max(0, collector.getCollectionCount());
             millis += Math.max(0, collector.getCollectionTime());
         }
-        out.addProperty("NumGC", collections);
-        out.addProperty("PauseTotalNs", millis * 1_000_000);
+        out.put("NumGC", collections);
+        out.put("PauseTotalNs", millis * 1_000_000);
         return out;
     }
 
-    private static JsonObject raft(MemberStatus status) {
-        JsonObject out = new JsonObject();
-        out.addProperty("id", Long.toHexString(status.memberId()));
-        out.addProperty("term", status.term());
-        out.addProperty("commit", status.commitIndex());
-        out.addProperty("lead", Long.toHexString(status.leaderId()));
-        out.addProperty(
+    private static ObjectNode raft(MemberStatus status) {
+        ObjectNode out = JsonTrees.object()
+                .put("id", Long.toHexString(status.memberId()))
+                .put("term", status.term())
+                .put("commit", status.commitIndex())
+                .put("lead", Long.toHexString(status.leaderId()));
+        out.put(
                 "raftState",
                 switch (status.role()) {
                     case FOLLOWER -> "StateFollower";
@@ -64,7 +64,7 @@ public final class DebugVars {
                     case CANDIDATE -> "StateCandidate";
                     case LEADER -> "StateLeader";
                 });
-        out.addProperty("applied", status.appliedIndex());
+        out.put("applied", status.appliedIndex());
         return out;
     }
 }

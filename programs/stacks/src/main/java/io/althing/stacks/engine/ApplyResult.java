@@ -1,6 +1,6 @@
 package io.althing.stacks.engine;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 
@@ -10,7 +10,7 @@ import java.util.Map;
 /// @param problems the reasons why the apply failed, without sensitive values; empty after a
 ///     success
 /// @param outputs the outputs of the root module, in the form that [StoredOutputs] decodes
-public record ApplyResult(String summary, List<String> problems, Map<String, JsonObject> outputs) {
+public record ApplyResult(String summary, List<String> problems, Map<String, ObjectNode> outputs) {
     public boolean succeeded() {
         return problems.isEmpty();
     }

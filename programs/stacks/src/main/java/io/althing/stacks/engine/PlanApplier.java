@@ -1,6 +1,6 @@
 package io.althing.stacks.engine;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.graph.GraphWalk;
 import io.althing.stacks.plan.Plan;
@@ -31,7 +31,7 @@ final class PlanApplier implements GraphWalk.Visitor<String> {
     private final List<ApplyListener> listeners;
     private final ApplyGraph graph;
     private final ObjectApplier applier;
-    private final SortedMap<String, JsonObject> outputs;
+    private final SortedMap<String, ObjectNode> outputs;
     private final Problems problems = new Problems();
     private final Map<Step, Status> statuses = new ConcurrentHashMap<>();
 

@@ -2,7 +2,7 @@ package io.althing.stacks.engine;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.StackException;
 import io.althing.stacks.config.ConfigGraph;
@@ -245,7 +245,7 @@ final class Planner implements GraphWalk.Visitor<String> {
     }
 
     private List<OutputChange> outputs() {
-        SortedMap<String, JsonObject> stored = basis.state().outputs();
+        SortedMap<String, ObjectNode> stored = basis.state().outputs();
         SortedSet<String> names = new TreeSet<>(stored.keySet());
         Set<String> declared = context.configuration().root().outputs().keySet();
         names.addAll(declared);

@@ -1,10 +1,10 @@
 package io.althing.stacks.plan;
 
-import com.google.gson.GsonBuilder;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Value;
 import io.althing.format.hcl.value.ValueException;
+import io.althing.format.json.JsonTrees;
 import io.althing.stacks.StackException;
 import java.util.HashMap;
 import java.util.List;
@@ -30,20 +30,18 @@ public record SavedPlan(
     private static final int FORMAT = 1;
 
     public String toJson() {
-        var gson = new GsonBuilder().disableHtmlEscaping().setPrettyPrinting().create();
-        JsonObject json = new JsonObject();
-        json.addProperty("althing_plan", FORMAT);
-        json.addProperty("destroy", options.destroys());
-        json.add("targets", gson.toJsonTree(options.targets()));
-        json.add("replace", gson.toJsonTree(options.replacements()));
-        json.addProperty("assume_not_created", options.assumesNotCreated());
-        json.addProperty("state", state);
-        json.addProperty("configuration", configuration);
-        json.addProperty("digest", digest);
-        json.add("variables", gson.toJsonTree(new TreeMap<>(variables)));
-        json.add("variable_files", gson.toJsonTree(variableFiles));
-        json.add("text", gson.toJsonTree(text.lines().toList()));
-        return gson.toJson(json) + "\n";
+
+        ObjectNode json = JsonTrees.object().put("althing_plan", FORMAT).put("destroy", options.destroys());
+        json.set("targets", JsonTrees.of(options.targets()));
+        json.set("replace", JsonTrees.of(options.replacements()));
+        json.put("assume_not_created", options.assumesNotCreated());
+        json.put("state", state);
+        json.put("configuration", configuration);
+        json.put("digest", digest);
+        json.set("variables", JsonTrees.of(new TreeMap<>(variables)));
+        json.set("variable_files", JsonTrees.of(variableFiles));
+        json.set("text", JsonTrees.of(text.lines().toList()));
+        return JsonTrees.write(json, true) + "\n";
     }
 
     /// Parses the text of a plan file.

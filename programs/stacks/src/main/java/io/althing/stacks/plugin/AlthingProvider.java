@@ -1,7 +1,6 @@
 package io.althing.stacks.plugin;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import com.google.gson.JsonObject;
 import io.althing.client.Althing;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.NotFoundException;
@@ -10,6 +9,7 @@ import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.format.hcl.value.ValueException;
+import io.althing.format.json.JsonTrees;
 import io.althing.stacks.provider.BlockSchema;
 import io.althing.stacks.provider.BlockSchema.Field;
 import io.althing.stacks.provider.BlockSchema.Flag;
@@ -222,8 +222,8 @@ public final class AlthingProvider implements Provider {
             throw new ProviderException(
                     "the id of an " + type + " is " + String.join("/", names).toUpperCase(Locale.ROOT));
         }
-        var identity = new JsonObject();
-        IntStream.range(0, parts.length).forEach(i -> identity.addProperty(names.get(i), parts[i]));
+        var identity = JsonTrees.object();
+        IntStream.range(0, parts.length).forEach(i -> identity.put(names.get(i), parts[i]));
         return new Stored(
                 existing(type, HclJson.decode(identity, SCHEMA.resource(type).type())));
     }

@@ -2,6 +2,7 @@ package io.althing.stacks.provider;
 
 import com.google.protobuf.ByteString;
 import io.althing.format.hcl.value.HclJson;
+import io.althing.format.json.JsonTrees;
 import io.althing.stacks.provider.BlockSchema.Field;
 import io.althing.stacks.provider.BlockSchema.Flag;
 import io.althing.stacks.provider.BlockSchema.Nested;
@@ -114,8 +115,7 @@ public final class WireSchemas {
                     .setSensitive(field.is(Flag.SENSITIVE));
             Nested nested = field.nested();
             if (nested == null) {
-                wire.setType(
-                        ByteString.copyFromUtf8(HclJson.encodeType(field.type()).toString()));
+                wire.setType(ByteString.copyFromUtf8(JsonTrees.write(HclJson.encodeType(field.type()))));
             } else {
                 wire.setNestedType(Schema.Object.newBuilder()
                         .setNesting(Schema.Object.NestingMode.valueOf(

@@ -10,6 +10,7 @@ import io.althing.format.hcl.value.Refinement;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.format.hcl.value.ValueException;
+import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ public final class WireValues {
 
     private static void write(MessagePacker out, Value value, Type type) throws IOException {
         if (type.isDynamic() && !value.type().isDynamic()) {
-            byte[] json = HclJson.encodeType(value.type()).toString().getBytes(UTF_8);
+            byte[] json = JsonTrees.write(HclJson.encodeType(value.type())).getBytes(UTF_8);
             write(out.packArrayHeader(2).packBinaryHeader(json.length).writePayload(json), value, value.type());
         } else if (!value.isKnown()) {
             out.packExtensionTypeHeader((byte) 0, 1).writePayload(new byte[1]);

@@ -3,8 +3,8 @@ package io.althing.stacks.resource;
 import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import com.google.gson.JsonArray;
 import io.althing.format.hcl.value.Value;
+import io.althing.format.json.JsonTrees;
 import io.althing.stacks.config.ResourceConfig;
 import io.althing.stacks.provider.BlockSchema;
 import io.althing.stacks.provider.Provider;
@@ -106,7 +106,7 @@ public final class ProviderPool implements AutoCloseable {
     /// @param evaluation evaluates the provider's configuration
     public ResourceDriver driver(ProviderAddress address, ResourceAddress resource, Evaluation evaluation) {
         BlockSchema own = schema(address).provider();
-        Value config = SensitiveMarks.mark(evaluation.provider(address, own), new JsonArray(), own);
+        Value config = SensitiveMarks.mark(evaluation.provider(address, own), JsonTrees.array(), own);
         return new ResourceDriver(
                 configure(new Configured(address.normalized(), config), address),
                 config,

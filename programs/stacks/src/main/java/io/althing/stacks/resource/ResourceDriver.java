@@ -1,9 +1,9 @@
 package io.althing.stacks.resource;
 
-import com.google.gson.JsonArray;
 import com.google.protobuf.ByteString;
 import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Value;
+import io.althing.format.json.JsonTrees;
 import io.althing.stacks.config.ResourceConfig;
 import io.althing.stacks.provider.BlockSchema;
 import io.althing.stacks.provider.Provider;
@@ -62,8 +62,8 @@ public final class ResourceDriver {
         if (object.schemaVersion() > schema.version()) {
             throw new ProviderException("a newer version of the provider has written this object; use that version");
         }
-        Value value = call(() -> provider.upgradeState(
-                type, object.schemaVersion(), object.attributes().toString()));
+        Value value =
+                call(() -> provider.upgradeState(type, object.schemaVersion(), JsonTrees.write(object.attributes())));
         return new Stored(
                 SensitiveMarks.mark(value, object.sensitivePaths(), schema), ByteString.copyFrom(object.privateData()));
     }
@@ -193,7 +193,7 @@ public final class ResourceDriver {
     }
 
     private String scrub(String message, Value... values) {
-        Stream<Value> marked = Stream.of(values).map(value -> SensitiveMarks.mark(value, new JsonArray(), schema));
+        Stream<Value> marked = Stream.of(values).map(value -> SensitiveMarks.mark(value, JsonTrees.array(), schema));
         return SensitiveMarks.scrub(
                 message, Stream.concat(marked, Stream.of(providerConfig)).toList());
     }

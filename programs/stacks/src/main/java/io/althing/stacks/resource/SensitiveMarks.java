@@ -1,11 +1,12 @@
 package io.althing.stacks.resource;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
+import io.althing.format.json.JsonTrees;
 import io.althing.stacks.provider.BlockSchema;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,13 +23,13 @@ final class SensitiveMarks {
 
     /// Returns the paths of the sensitive parts of a value, in the format of `sensitive_attributes`
     /// in a state file.
-    static JsonArray of(Value value) {
-        JsonArray paths = new JsonArray();
-        collect(value, new JsonArray(), paths);
+    static ArrayNode of(Value value) {
+        ArrayNode paths = JsonTrees.array();
+        collect(value, JsonTrees.array(), paths);
         return paths;
     }
 
-    private static void collect(Value value, JsonArray path, JsonArray paths) {
+    private static void collect(Value value, ArrayNode path, ArrayNode paths) {
         if (value.isSensitive()) {
             paths.add(path);
         }
@@ -45,11 +46,10 @@ final class SensitiveMarks {
         }
     }
 
-    private static JsonArray then(JsonArray path, boolean isAttribute, Value key) {
-        JsonObject step = new JsonObject();
-        step.addProperty("type", isAttribute ? "get_attr" : "index");
-        step.add("value", HclJson.encode(key, isAttribute ? Type.STRING : Type.DYNAMIC));
-        JsonArray longer = new JsonArray();
+    private static ArrayNode then(ArrayNode path, boolean isAttribute, Value key) {
+        ObjectNode step = JsonTrees.object().put("type", isAttribute ? "get_attr" : "index");
+        step.set("value", HclJson.encode(key, isAttribute ? Type.STRING : Type.DYNAMIC));
+        ArrayNode longer = JsonTrees.array();
         longer.addAll(path);
         longer.add(step);
         return longer;
@@ -57,13 +57,13 @@ final class SensitiveMarks {
 
     /// Marks as sensitive the parts at the given paths, and the attributes that the schema declares
     /// sensitive.
-    static Value mark(Value value, JsonArray paths, BlockSchema schema) {
+    static Value mark(Value value, ArrayNode paths, BlockSchema schema) {
         Value marked = value;
-        for (JsonElement path : paths) {
+        for (JsonNode path : paths) {
             List<Value> steps = new ArrayList<>();
-            for (JsonElement step : path.getAsJsonArray()) {
-                JsonElement key = step.getAsJsonObject().get("value");
-                steps.add(HclJson.decode(key, key.isJsonObject() ? Type.DYNAMIC : Type.STRING));
+            for (JsonNode step : JsonTrees.asArray(path)) {
+                JsonNode key = JsonTrees.asObject(step).get("value");
+                steps.add(HclJson.decode(key, key.isObject() ? Type.DYNAMIC : Type.STRING));
             }
             // Set elements cannot be addressed, so a path into a set marks the whole set.
             for (int length = 1; length < steps.size(); length++) {

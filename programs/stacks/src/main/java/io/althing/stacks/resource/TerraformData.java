@@ -1,10 +1,11 @@
 package io.althing.stacks.resource;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Refinement;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
+import io.althing.format.json.JsonTrees;
 import io.althing.stacks.provider.BlockSchema;
 import io.althing.stacks.provider.Provider;
 import io.althing.stacks.provider.ProviderSchema;
@@ -57,10 +58,10 @@ final class TerraformData implements Provider {
 
     @Override
     public Value upgradeState(String type, long version, String json) {
-        JsonObject stored = HclJson.parse(json).getAsJsonObject();
+        ObjectNode stored = JsonTrees.asObject(HclJson.parse(json));
         // Drop null attributes, because newer versions of Terraform store attributes that this schema does not
         // have.
-        stored.asMap().entrySet().removeIf(each -> each.getValue().isJsonNull());
+        stored.properties().removeIf(each -> each.getValue().isNull());
         return HclJson.decode(stored, RESOURCE.type());
     }
 

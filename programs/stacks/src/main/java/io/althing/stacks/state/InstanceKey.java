@@ -1,6 +1,6 @@
 package io.althing.stacks.state;
 
-import com.google.gson.JsonPrimitive;
+import io.althing.format.json.JsonTrees;
 import java.util.Comparator;
 
 /// Identifies one instance of a resource or module that has `count` or `for_each`. `toString`
@@ -35,7 +35,7 @@ public sealed interface InstanceKey {
     record Name(String name) implements InstanceKey {
         @Override
         public String toString() {
-            return "[" + new JsonPrimitive(name.replace("${", "$${").replace("%{", "%%{")) + "]";
+            return "[" + JsonTrees.write(name.replace("${", "$${").replace("%{", "%%{")) + "]";
         }
     }
 }

@@ -1,7 +1,8 @@
 package io.althing.stacks.state;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.format.json.JsonDialect;
+import io.althing.format.json.JsonTrees;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
@@ -38,30 +39,28 @@ public record JournalEntry(
     }
 
     public byte[] toBytes() {
-        JsonObject json = new JsonObject();
-        json.addProperty("serial", serial);
-        json.addProperty("kind", kind.name());
-        json.addProperty("address", address.resource().toString());
-        json.addProperty("deposed", address.deposed());
+        ObjectNode json = JsonTrees.object()
+                .put("serial", serial)
+                .put("kind", kind.name())
+                .put("address", address.resource().toString())
+                .put("deposed", address.deposed());
         if (object != null) {
-            json.addProperty("provider", object.provider().toString());
-            json.add("object", object.json());
+            json.put("provider", object.provider().toString());
+            json.set("object", object.json());
         }
-        return json.toString().getBytes(StandardCharsets.UTF_8);
+        return JsonTrees.write(json).getBytes(StandardCharsets.UTF_8);
     }
 
     public static JournalEntry parse(byte[] bytes) {
-        JsonObject json = JsonParser.parseString(new String(bytes, StandardCharsets.UTF_8))
-                .getAsJsonObject();
+        ObjectNode json = JsonTrees.asObject(JsonDialect.LENIENT.parse(new String(bytes, StandardCharsets.UTF_8)));
         return new JournalEntry(
-                json.get("serial").getAsLong(),
-                Kind.valueOf(json.get("kind").getAsString()),
+                JsonTrees.asLong(json.get("serial")),
+                Kind.valueOf(JsonTrees.asText(json.get("kind"))),
                 new ObjectAddress(
-                        ResourceAddress.parse(json.get("address").getAsString()),
-                        json.get("deposed").getAsString()),
-                json.get("object") instanceof JsonObject object
-                        ? new StateObject(
-                                ProviderAddress.parse(json.get("provider").getAsString()), object)
+                        ResourceAddress.parse(JsonTrees.asText(json.get("address"))),
+                        JsonTrees.asText(json.get("deposed"))),
+                json.get("object") instanceof ObjectNode object
+                        ? new StateObject(ProviderAddress.parse(JsonTrees.asText(json.get("provider"))), object)
                         : null);
     }
 

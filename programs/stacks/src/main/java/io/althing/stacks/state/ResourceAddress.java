@@ -1,7 +1,8 @@
 package io.althing.stacks.state;
 
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import io.althing.format.json.InvalidJsonException;
+import io.althing.format.json.JsonDialect;
+import io.althing.format.json.JsonTrees;
 import io.althing.stacks.StackException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -68,11 +69,10 @@ public record ResourceAddress(ModulePath module, boolean isData, String type, St
 
     private static String unquote(String quoted, String text) {
         try {
-            return JsonParser.parseString(quoted)
-                    .getAsString()
+            return JsonTrees.asText(JsonDialect.LENIENT.parse(quoted))
                     .replace("$${", "${")
                     .replace("%%{", "%{");
-        } catch (JsonParseException e) {
+        } catch (InvalidJsonException e) {
             throw invalid(text);
         }
     }

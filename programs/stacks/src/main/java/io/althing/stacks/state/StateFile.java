@@ -1,17 +1,14 @@
 package io.althing.stacks.state;
 
-import com.google.gson.GsonBuilder;
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.format.json.JsonDialect;
+import io.althing.format.json.JsonTrees;
 import io.althing.stacks.StackException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -24,7 +21,7 @@ import java.util.UUID;
 public record StateFile(
         String lineage,
         long serial,
-        SortedMap<String, JsonObject> outputs,
+        SortedMap<String, ObjectNode> outputs,
         SortedMap<ObjectAddress, StateObject> objects) {
     private static final int FORMAT = 4;
 
@@ -47,111 +44,104 @@ public record StateFile(
     ///     losing data
     public static StateFile parse(byte[] bytes) {
         try {
-            JsonObject root = JsonParser.parseString(new String(bytes, StandardCharsets.UTF_8))
-                    .getAsJsonObject();
+            ObjectNode root = JsonTrees.asObject(JsonDialect.LENIENT.parse(new String(bytes, StandardCharsets.UTF_8)));
             if (root.has("encrypted_data")) {
                 throw new StackException("OpenTofu has encrypted this state, so only OpenTofu can read it");
             }
-            if (!new JsonPrimitive(FORMAT).equals(root.get("version"))) {
-                throw new StackException("the state has format " + root.get("version") + ", and only format 4 is"
-                        + " supported; run `tofu apply -refresh-only` to convert an older one");
+            if (!JsonTrees.of(FORMAT).equals(root.get("version"))) {
+                throw new StackException(
+                        "the state has format " + JsonTrees.write(root.get("version")) + ", and only format 4 is"
+                                + " supported; run `tofu apply -refresh-only` to convert an older one");
             }
-            SortedMap<String, JsonObject> outputs = new TreeMap<>();
-            if (root.get("outputs") instanceof JsonObject all) {
-                all.asMap().forEach((name, output) -> outputs.put(name, output.getAsJsonObject()));
+            SortedMap<String, ObjectNode> outputs = new TreeMap<>();
+            if (root.get("outputs") instanceof ObjectNode all) {
+                all.forEachEntry((name, output) -> outputs.put(name, JsonTrees.asObject(output)));
             }
             SortedMap<ObjectAddress, StateObject> objects = new TreeMap<>();
-            if (root.get("resources") instanceof JsonArray all) {
-                all.forEach(resource -> read(resource.getAsJsonObject(), objects));
+            if (root.get("resources") instanceof ArrayNode all) {
+                all.forEach(resource -> read(JsonTrees.asObject(resource), objects));
             }
             return new StateFile(
-                    field(root, "lineage").getAsString(), field(root, "serial").getAsLong(), outputs, objects);
-        } catch (JsonParseException | IllegalStateException | UnsupportedOperationException | NumberFormatException e) {
+                    JsonTrees.asText(field(root, "lineage")),
+                    JsonTrees.asLong(field(root, "serial")),
+                    outputs,
+                    objects);
+        } catch (IllegalStateException | NumberFormatException e) {
             // Do not include the parser's message, because it can quote secrets from the state.
             throw new StackException("the state is damaged; restore an earlier version of it");
         }
     }
 
-    private static JsonElement field(JsonObject object, String name) {
+    private static JsonNode field(ObjectNode object, String name) {
         if (!object.has(name)) {
             throw new StackException("the state lacks a field '" + name + "'; restore an earlier version of it");
         }
         return object.get(name);
     }
 
-    private static void read(JsonObject resource, Map<ObjectAddress, StateObject> objects) {
-        ResourceAddress address = ResourceAddress.parse(
-                (resource.has("module") ? resource.get("module").getAsString() + "." : "")
-                        + (field(resource, "mode").getAsString().equals("data") ? "data." : "")
-                        + field(resource, "type").getAsString() + "."
-                        + field(resource, "name").getAsString());
-        for (JsonElement each : field(resource, "instances").getAsJsonArray()) {
-            JsonObject instance = each.getAsJsonObject();
-            ProviderAddress provider =
-                    ProviderAddress.parse(field(instance.has("provider") ? instance : resource, "provider")
-                            .getAsString());
+    private static void read(ObjectNode resource, Map<ObjectAddress, StateObject> objects) {
+        ResourceAddress address =
+                ResourceAddress.parse((resource.has("module") ? JsonTrees.asText(resource.get("module")) + "." : "")
+                        + (JsonTrees.asText(field(resource, "mode")).equals("data") ? "data." : "")
+                        + JsonTrees.asText(field(resource, "type")) + "."
+                        + JsonTrees.asText(field(resource, "name")));
+        for (JsonNode each : JsonTrees.asArray(field(resource, "instances"))) {
+            ObjectNode instance = JsonTrees.asObject(each);
+            ProviderAddress provider = ProviderAddress.parse(
+                    JsonTrees.asText(field(instance.has("provider") ? instance : resource, "provider")));
             field(instance, "attributes");
             InstanceKey key = InstanceKey.NONE;
-            if (instance.remove("index_key") instanceof JsonPrimitive given) {
-                key = given.isNumber()
-                        ? new InstanceKey.Index(given.getAsInt())
-                        : new InstanceKey.Name(given.getAsString());
+            if (instance.remove("index_key") instanceof JsonNode given && JsonTrees.isScalar(given)) {
+                key = given.isNumber() ? new InstanceKey.Index(given.asInt()) : new InstanceKey.Name(given.asText());
             }
-            String deposed = instance.remove("deposed") instanceof JsonPrimitive given ? given.getAsString() : "";
+            String deposed = instance.remove("deposed") instanceof JsonNode given && JsonTrees.isScalar(given)
+                    ? given.asText()
+                    : "";
             objects.put(new ObjectAddress(address.withKey(key), deposed), new StateObject(provider, instance));
         }
     }
 
     public byte[] toBytes() {
-        JsonObject root = new JsonObject();
-        root.addProperty("version", FORMAT);
-        root.addProperty("terraform_version", WRITER_VERSION);
-        root.addProperty("serial", serial);
-        root.addProperty("lineage", lineage);
-        JsonObject allOutputs = new JsonObject();
-        outputs.forEach(allOutputs::add);
-        root.add("outputs", allOutputs);
-        Map<ResourceAddress, JsonObject> resources = new LinkedHashMap<>();
-        objects.forEach((address, object) -> resources
-                .computeIfAbsent(address.resource().withKey(InstanceKey.NONE), each -> resource(each, object))
-                .getAsJsonArray("instances")
+        ObjectNode root = JsonTrees.object()
+                .put("version", FORMAT)
+                .put("terraform_version", WRITER_VERSION)
+                .put("serial", serial)
+                .put("lineage", lineage);
+        root.set("outputs", JsonTrees.object(outputs));
+        Map<ResourceAddress, ObjectNode> resources = new LinkedHashMap<>();
+        objects.forEach((address, object) -> JsonTrees.asArray(resources
+                        .computeIfAbsent(address.resource().withKey(InstanceKey.NONE), each -> resource(each, object))
+                        .get("instances"))
                 .add(instance(address, object)));
-        JsonArray all = new JsonArray();
-        List.copyOf(resources.values()).forEach(all::add);
-        root.add("resources", all);
-        String text = new GsonBuilder()
-                .serializeNulls()
-                .disableHtmlEscaping()
-                .setPrettyPrinting()
-                .create()
-                .toJson(root);
+        root.putArray("resources").addAll(resources.values());
+        String text = JsonTrees.write(root, true);
         return (text + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
-    private static JsonObject resource(ResourceAddress address, StateObject first) {
-        JsonObject resource = new JsonObject();
+    private static ObjectNode resource(ResourceAddress address, StateObject first) {
+        ObjectNode resource = JsonTrees.object();
         if (!address.module().isRoot()) {
-            resource.addProperty("module", address.module().toString());
+            resource.put("module", address.module().toString());
         }
-        resource.addProperty("mode", address.isData() ? "data" : "managed");
-        resource.addProperty("type", address.type());
-        resource.addProperty("name", address.name());
-        resource.addProperty("provider", first.provider().toString());
-        resource.add("instances", new JsonArray());
+        resource.put("mode", address.isData() ? "data" : "managed");
+        resource.put("type", address.type());
+        resource.put("name", address.name());
+        resource.put("provider", first.provider().toString());
+        resource.set("instances", JsonTrees.array());
         return resource;
     }
 
-    private static JsonObject instance(ObjectAddress address, StateObject object) {
-        JsonObject instance = new JsonObject();
+    private static ObjectNode instance(ObjectAddress address, StateObject object) {
+        ObjectNode instance = JsonTrees.object();
         switch (address.resource().key()) {
             case InstanceKey.None _ -> {}
-            case InstanceKey.Index(int index) -> instance.addProperty("index_key", index);
-            case InstanceKey.Name(String name) -> instance.addProperty("index_key", name);
+            case InstanceKey.Index(int index) -> instance.put("index_key", index);
+            case InstanceKey.Name(String name) -> instance.put("index_key", name);
         }
         if (address.isDeposed()) {
-            instance.addProperty("deposed", address.deposed());
+            instance.put("deposed", address.deposed());
         }
-        object.json().asMap().forEach(instance::add);
+        object.json().forEachEntry(instance::set);
         return instance;
     }
 

@@ -1,7 +1,7 @@
 package io.althing.stacks.state;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -92,13 +92,13 @@ public final class WorkingState {
     }
 
     /// Returns the state that [#save] would write.
-    public synchronized StateFile next(SortedMap<String, JsonObject> outputs) {
+    public synchronized StateFile next(SortedMap<String, ObjectNode> outputs) {
         return new StateFile(written.lineage(), written.serial() + 1, outputs, objects);
     }
 
     /// Writes the state if it has changed, and empties the journal. The journal is kept if it has
     /// creations with an unknown outcome.
-    public synchronized void save(SortedMap<String, JsonObject> outputs) {
+    public synchronized void save(SortedMap<String, ObjectNode> outputs) {
         if (hasJournal || !objects.equals(written.objects()) || !outputs.equals(written.outputs())) {
             StateFile next = next(outputs);
             writer.write(next.toBytes(), unknownCreations.isEmpty());

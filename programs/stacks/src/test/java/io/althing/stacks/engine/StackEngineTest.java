@@ -286,7 +286,7 @@ class StackEngineTest {
             backend.fault = () -> {};
             JournaledState found = JournaledState.of(backend.read());
             Set<String> known = found.state().objects().values().stream()
-                    .map(each -> each.attributes().getAsJsonObject().get("id").getAsString())
+                    .map(each -> each.attributes().get("id").asText())
                     .collect(Collectors.toSet());
             Map<String, String> blocks = Map.of("a2", "a", "b-a2", "b", "e", "e", "g", "f");
             cloud.boxes

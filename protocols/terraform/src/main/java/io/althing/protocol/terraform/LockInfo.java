@@ -1,7 +1,8 @@
 package io.althing.protocol.terraform;
 
-import com.google.gson.JsonObject;
-import com.google.gson.stream.JsonToken;
+import com.fasterxml.jackson.core.JsonToken;
+import io.althing.format.json.JsonDialect;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.expansion.JsonText;
 import java.io.IOException;
 import java.time.Instant;
@@ -17,18 +18,17 @@ record LockInfo(String id, String operation, String who) {
     static LockInfo parse(String body) {
         Map<String, String> fields = new HashMap<>();
         if (!body.isBlank()) {
-            try (var json = JsonText.ofLimited(body).tokens()) {
-                json.beginObject();
-                while (json.hasNext()) {
-                    String key = json.nextName();
-                    if (json.peek() == JsonToken.STRING) {
-                        fields.put(key, json.nextString());
-                    } else {
-                        json.skipValue();
-                    }
+            try (var json = JsonDialect.LENIENT.tokens(JsonText.ofLimited(body))) {
+                if (json.nextToken() != JsonToken.START_OBJECT) {
+                    throw new IOException("an object is expected");
                 }
-                json.endObject();
-            } catch (IOException | IllegalStateException e) {
+                while (json.nextValue() != JsonToken.END_OBJECT) {
+                    if (json.hasToken(JsonToken.VALUE_STRING)) {
+                        fields.put(json.currentName(), json.getText());
+                    }
+                    json.skipChildren();
+                }
+            } catch (IOException e) {
                 throw new IllegalArgumentException("the body must describe a lock in JSON, with its ID", e);
             }
         }
@@ -44,14 +44,14 @@ record LockInfo(String id, String operation, String who) {
     }
 
     String toJson(String stack, long sinceMillis, String remark) {
-        var json = new JsonObject();
-        json.addProperty("ID", id);
-        json.addProperty("Operation", operation);
-        json.addProperty("Info", remark);
-        json.addProperty("Who", who);
-        json.addProperty("Version", "");
-        json.addProperty("Created", Instant.ofEpochMilli(sinceMillis).toString());
-        json.addProperty("Path", stack);
-        return json + "\n";
+        var json = JsonTrees.object()
+                .put("ID", id)
+                .put("Operation", operation)
+                .put("Info", remark)
+                .put("Who", who)
+                .put("Version", "")
+                .put("Created", Instant.ofEpochMilli(sinceMillis).toString())
+                .put("Path", stack);
+        return JsonTrees.write(json) + "\n";
     }
 }

@@ -6,7 +6,7 @@ import static io.althing.fuzz.ports.Wire.sized;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.gson.Gson;
-import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.althing.protocol.rocketmq.remoting.RemotingCodec;
 import io.althing.protocol.rocketmq.remoting.RemotingFrame;
 import io.althing.protocol.rocketmq.remoting.RemotingJson;
@@ -147,9 +147,9 @@ record BinaryRequests(FuzzedMember member, Values values) {
     /// @param example such as `classic SEND FIELDS BODY`, with the fields in JSON
     Request ofClassicRocketMq(String example, boolean isDamaged, boolean logsIn) throws GeneralSecurityException {
         String[] words = (example + " ").split(" ", 4);
-        JsonObject given = RemotingJson.read(bytes(words[2]));
+        var given = RemotingJson.read(bytes(JsonParser.parseString(words[2]).toString()));
         var fields = new TreeMap<String, String>();
-        given.keySet().forEach(name -> fields.put(name, RemotingJson.text(given, name)));
+        given.fieldNames().forEachRemaining(name -> fields.put(name, RemotingJson.text(given, name)));
         byte[] body = bytes(words[3].strip());
         if (isDamaged && body.length > 0 && (fields.isEmpty() || values.oneIn(3))) {
             body = values.changeText(words[3].strip());

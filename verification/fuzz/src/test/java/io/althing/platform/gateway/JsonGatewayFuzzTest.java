@@ -1,8 +1,8 @@
 package io.althing.platform.gateway;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import com.google.gson.JsonParseException;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.althing.format.json.InvalidJsonException;
 import io.althing.fuzz.Corpus;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
@@ -49,7 +49,7 @@ class JsonGatewayFuzzTest {
         JsonRoute route = ROUTES.get(Math.floorMod(body.hashCode(), ROUTES.size()));
         try {
             JsonGateway.requests(route, body);
-        } catch (JsonParseException | InvalidProtocolBufferException | RequestException _) {
+        } catch (InvalidJsonException | InvalidProtocolBufferException | RequestException _) {
             // The response is 400 with a reason.
         }
     }

@@ -1,9 +1,9 @@
 package io.althing.feature.config.service;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.NumericNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.platform.program.ProgramException;
 import io.althing.platform.program.Steps;
 import io.althing.store.data.Limit;
@@ -86,25 +86,20 @@ public final class Documents {
     /// Checks the size and depth of a JSON tree, and returns the same tree.
     ///
     /// @throws ProgramException if the tree is too large or too deeply nested
-    JsonElement measured(JsonElement root) {
+    JsonNode measured(JsonNode root) {
         measure(root, 0, 0);
         return root;
     }
 
-    private void measure(JsonElement element, long pathLength, int depth) {
-        count(
-                pathLength
-                        + (element instanceof JsonPrimitive value
-                                ? value.getAsString().length()
-                                : 0),
-                depth);
-        if (element instanceof JsonObject object) {
-            object.asMap().forEach((name, each) -> measure(each, pathLength + name.length() + 1, depth + 1));
-        } else if (element instanceof JsonArray array) {
+    private void measure(JsonNode element, long pathLength, int depth) {
+        count(pathLength + (element.isNull() ? 0 : element.asText().length()), depth);
+        if (element instanceof ObjectNode object) {
+            object.forEachEntry((name, each) -> measure(each, pathLength + name.length() + 1, depth + 1));
+        } else if (element instanceof ArrayNode array) {
             array.forEach(each -> measure(each, pathLength + 4, depth + 1));
-        } else if (element instanceof JsonPrimitive number && number.isNumber()) {
-            checkLength(number.getAsString().length());
-            checkLength(Math.abs((long) number.getAsBigDecimal().scale()));
+        } else if (element instanceof NumericNode number) {
+            checkLength(number.asText().length());
+            checkLength(Math.abs((long) number.decimalValue().scale()));
         }
     }
 

@@ -1,8 +1,10 @@
 package io.althing.feature.config.service;
 
-import com.google.gson.Strictness;
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonLocation;
 import io.althing.feature.config.state.PropertiesText;
 import io.althing.feature.config.state.model.NamespaceFile;
+import io.althing.format.json.JsonDialect;
 import io.althing.platform.expansion.JsonText;
 import io.althing.platform.program.ProgramException;
 import java.io.IOException;
@@ -22,8 +24,6 @@ final class SyntaxCheck {
     /// Matches the marks around a secret. They are removed before the check, because programs
     /// receive the file without them.
     private static final Pattern SECRET_MARK = Pattern.compile("\\{/?althing-encrypt}");
-
-    private static final Pattern JSON_POSITION = Pattern.compile("line (\\d+) column (\\d+)");
 
     private static final int XML_DEPTH_MAX = 100;
     private static final int XML_ATTRIBUTES_MAX = 200;
@@ -105,17 +105,17 @@ final class SyntaxCheck {
     }
 
     private static String inJson(String text) {
-        try (var reader = JsonText.ofLimited(text).tokens()) {
-            reader.setStrictness(Strictness.STRICT);
-            reader.skipValue();
-            // This throws if any text follows the value.
-            var _ = reader.peek();
-            return "";
+        try (var in = JsonDialect.STRICT.tokens(JsonText.ofLimited(text))) {
+            boolean isOneValue = in.nextToken() != null && in.skipChildren().nextToken() == null;
+            return isOneValue ? "" : invalidJson(in.currentLocation());
         } catch (IOException e) {
-            // Keep only the position. The rest of the message is advice for programmers.
-            var position = JSON_POSITION.matcher(String.valueOf(e.getMessage()));
-            return "it is not valid JSON"
-                    + (position.find() ? " in line " + position.group(1) + ", column " + position.group(2) : "");
+            return e instanceof JacksonException known && known.getLocation() != null
+                    ? invalidJson(known.getLocation())
+                    : "it is not valid JSON";
         }
+    }
+
+    private static String invalidJson(JsonLocation at) {
+        return "it is not valid JSON in line " + at.getLineNr() + ", column " + at.getColumnNr();
     }
 }

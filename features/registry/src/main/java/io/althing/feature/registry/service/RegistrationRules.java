@@ -1,13 +1,13 @@
 package io.althing.feature.registry.service;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.format.json.InvalidJsonException;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.expansion.JsonText;
@@ -41,24 +41,21 @@ public final class RegistrationRules {
 
     /// Parses the instance's [#CONSUL_LABEL]. Returns an empty object if the label is missing or is
     /// not a JSON object.
-    public static JsonObject consulFields(Instance instance) {
+    public static ObjectNode consulFields(Instance instance) {
         String text = instance.labels().get(CONSUL_LABEL);
         try {
-            return text != null && JsonText.ofLimited(text).tree() instanceof JsonObject fields
+            return text != null && JsonText.ofLimited(text).tree() instanceof ObjectNode fields
                     ? fields
-                    : new JsonObject();
-        } catch (JsonParseException _) {
-            return new JsonObject();
+                    : JsonTrees.object();
+        } catch (InvalidJsonException _) {
+            return JsonTrees.object();
         }
     }
 
     /// Returns the service for which the instance is a proxy, or the empty string if it is not a
     /// proxy.
     public static String destination(Instance instance) {
-        return consulFields(instance).get("Proxy") instanceof JsonObject proxy
-                        && proxy.get("DestinationServiceName") instanceof JsonPrimitive name
-                ? name.getAsString()
-                : "";
+        return consulFields(instance).at("/Proxy/DestinationServiceName").asText("");
     }
 
     /// Returns the keys that the caller must be allowed to write because the instance is a proxy

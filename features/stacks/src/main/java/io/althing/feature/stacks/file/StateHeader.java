@@ -1,7 +1,9 @@
 package io.althing.feature.stacks.file;
 
-import com.google.gson.stream.JsonToken;
-import com.google.gson.stream.JsonWriter;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonToken;
+import io.althing.format.json.JsonTrees;
+import io.althing.platform.encoding.Fingerprints;
 import io.althing.store.data.Bytes;
 import java.io.BufferedWriter;
 import java.io.FilterInputStream;
@@ -11,7 +13,6 @@ import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /// The facts that the cluster extracts from a Terraform state. They are also available if OpenTofu
 /// has encrypted the state, because it leaves the lineage and the serial readable.
@@ -25,19 +26,19 @@ public record StateHeader(String lineage, long serial, int resources, long sizeB
     ///     message contains no part of the state
     public static StateHeader of(InputStream state) {
         var measured = new Measured(state);
-        var json = new StateScanner(measured);
         String[] found = {"", ""};
         int[] resources = {0};
         try {
+            var json = new StateScanner(measured);
             json.fields(key -> {
                 switch (key) {
-                    case "lineage" -> found[0] = json.peek() == JsonToken.STRING ? json.nextString() : skip(json);
+                    case "lineage" -> found[0] = json.peek() == JsonToken.VALUE_STRING ? json.scalar() : skip(json);
                     case "serial" -> found[1] = json.scalar();
                     case "resources" -> json.elements(() -> resources[0] += countInstances(json));
                     default -> json.skipValue();
                 }
             });
-            if (json.peek() != JsonToken.END_DOCUMENT) {
+            if (json.hasMore()) {
                 throw new IOException("there is more data after the state's JSON object");
             }
         } catch (IOException e) {
@@ -77,54 +78,48 @@ public record StateHeader(String lineage, long serial, int resources, long sizeB
     public static void copy(InputStream state, long serial, OutputStream target) throws IOException {
         var json = new StateScanner(state);
         var text = new BufferedWriter(new OutputStreamWriter(target, StandardCharsets.UTF_8));
-        var out = new JsonWriter(text);
-        out.setIndent("  ");
-        out.beginObject();
+        var out = JsonTrees.generator(text, true);
+        out.writeStartObject();
         json.fields(key -> {
             if (key.equals("encrypted_data")) {
                 throw new IllegalArgumentException("OpenTofu has encrypted this state with its serial, so the cluster"
                         + " cannot restore it: use `ctl state pull --version`, `policy --allow-push` and `push`");
             }
-            out.name(key);
+            out.writeFieldName(key);
             if (key.equals("serial")) {
                 json.skipValue();
-                out.value(serial);
+                out.writeNumber(serial);
             } else {
                 copyValue(json, out);
             }
         });
-        out.endObject();
-        text.write('\n');
-        text.flush();
+        out.writeEndObject();
+        out.writeRaw('\n');
+        out.flush();
     }
 
-    private static void copyValue(StateScanner json, JsonWriter out) throws IOException {
+    private static void copyValue(StateScanner json, JsonGenerator out) throws IOException {
         switch (json.peek()) {
-            case BEGIN_OBJECT -> {
-                out.beginObject();
-                json.fields(key -> copyValue(json, out.name(key)));
-                out.endObject();
+            case START_OBJECT -> {
+                out.writeStartObject();
+                json.fields(key -> {
+                    out.writeFieldName(key);
+                    copyValue(json, out);
+                });
+                out.writeEndObject();
             }
-            case BEGIN_ARRAY -> {
-                out.beginArray();
+            case START_ARRAY -> {
+                out.writeStartArray();
                 json.elements(() -> copyValue(json, out));
-                out.endArray();
+                out.writeEndArray();
             }
-            case STRING -> out.value(json.nextString());
-            default -> out.jsonValue(json.scalar());
-        }
-    }
-
-    static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
+            case VALUE_STRING -> out.writeString(json.scalar());
+            default -> out.writeRawValue(json.scalar());
         }
     }
 
     private static final class Measured extends FilterInputStream {
-        final MessageDigest hash = sha256();
+        final MessageDigest hash = Fingerprints.sha256();
         long bytes;
 
         Measured(InputStream source) {

@@ -1,7 +1,8 @@
 package io.althing.feature.stacks.file;
 
-import com.google.gson.JsonPrimitive;
-import com.google.gson.stream.JsonToken;
+import com.fasterxml.jackson.core.JsonToken;
+import io.althing.format.json.JsonTrees;
+import io.althing.platform.encoding.Fingerprints;
 import io.althing.store.data.Limit;
 import java.io.IOException;
 import java.io.InputStream;
@@ -73,7 +74,7 @@ final class StateOutline {
     /// marked as sensitive, and the copies must be hidden too.
     private final Set<Long> secrets = new HashSet<>();
 
-    private final MessageDigest sha256 = StateHeader.sha256();
+    private final MessageDigest sha256 = Fingerprints.sha256();
     private final StateScanner json;
     private final Set<Integer> wanted;
     private boolean hasAllMarks;
@@ -204,9 +205,9 @@ final class StateOutline {
         JsonToken token = json.peek();
         int[] index = {0};
         switch (token) {
-            case BEGIN_OBJECT -> json.fields(key -> readValue(item, attribute, cut(path + "." + cut(key))));
-            case BEGIN_ARRAY -> json.elements(() -> readValue(item, attribute, cut(path + "[" + index[0]++ + "]")));
-            case NULL -> json.skipValue();
+            case START_OBJECT -> json.fields(key -> readValue(item, attribute, cut(path + "." + cut(key))));
+            case START_ARRAY -> json.elements(() -> readValue(item, attribute, cut(path + "[" + index[0]++ + "]")));
+            case VALUE_NULL -> json.skipValue();
             default -> {
                 String text = json.scalar();
                 long hash = ByteBuffer.wrap(sha256.digest(text.getBytes(StandardCharsets.UTF_8)))
@@ -248,7 +249,7 @@ final class StateOutline {
     }
 
     private static String shown(JsonToken token, String text) {
-        return token == JsonToken.STRING ? new JsonPrimitive(cut(text)).toString() : cut(text);
+        return token == JsonToken.VALUE_STRING ? JsonTrees.write(cut(text)) : cut(text);
     }
 
     private static String cut(String text) {

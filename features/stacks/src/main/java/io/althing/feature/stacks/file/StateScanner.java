@@ -1,18 +1,17 @@
 package io.althing.feature.stacks.file;
 
-import com.google.gson.Strictness;
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import io.althing.format.json.JsonDialect;
 import io.althing.platform.expansion.JsonText;
 import io.althing.store.data.Limit;
-import java.io.FilterReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.Reader;
 
 /// A streaming JSON reader for Terraform states. It can skip values of any length, but loads a key
 /// or value only if it is within a size limit.
-final class StateScanner extends JsonReader {
+final class StateScanner {
     @Limit(
             of = "one value in a state that is compared or restored",
             per = Limit.Per.REQUEST,
@@ -28,7 +27,10 @@ final class StateScanner extends JsonReader {
             unit = Limit.Unit.CHARACTERS)
     private static final int KEY_CHARS_MAX = 16 << 10;
 
-    private final CountedReader source;
+    /// The parser also loads the keys of objects that are skipped, which may be eight times as long.
+    private static final JsonDialect DIALECT = JsonDialect.limited(8 * KEY_CHARS_MAX, VALUE_CHARS_MAX);
+
+    private final JsonParser in;
 
     /// A callback that reads the value of one key of an object.
     interface Field {
@@ -40,89 +42,71 @@ final class StateScanner extends JsonReader {
         void read() throws IOException;
     }
 
-    StateScanner(InputStream state) {
-        this(new CountedReader(JsonText.ofLimited(state)));
+    StateScanner(InputStream state) throws IOException {
+        in = DIALECT.tokens(JsonText.ofLimited(state));
+        if (in.nextToken() == null) {
+            throw new IOException("the state is empty");
+        }
     }
 
-    private StateScanner(CountedReader source) {
-        super(source);
-        this.source = source;
-        setStrictness(Strictness.STRICT);
+    /// Returns the first token of the next value.
+    JsonToken peek() {
+        return in.currentToken();
+    }
+
+    void skipValue() throws IOException {
+        in.skipChildren();
+    }
+
+    /// Returns whether anything follows the outermost value, which must have been read.
+    boolean hasMore() throws IOException {
+        return in.nextToken() != null;
     }
 
     /// Calls `field` for each key of the next value if that value is an object. Skips any other
     /// value.
     void fields(Field field) throws IOException {
-        if (peek() != JsonToken.BEGIN_OBJECT) {
+        if (peek() != JsonToken.START_OBJECT) {
             skipValue();
             return;
         }
-        beginObject();
-        while (hasNext()) {
-            field.read(nextName());
+        try {
+            while (in.nextValue() != JsonToken.END_OBJECT) {
+                if (in.currentName().length() > KEY_CHARS_MAX) {
+                    throw tooLong();
+                }
+                field.read(in.currentName());
+            }
+        } catch (StreamConstraintsException e) {
+            if (in.getParsingContext().getNestingDepth()
+                    > in.streamReadConstraints().getMaxNestingDepth()) {
+                throw e;
+            }
+            throw tooLong();
         }
-        endObject();
     }
 
     /// Calls `element` for each element of the next value if that value is an array. Skips any
     /// other value.
     void elements(Element element) throws IOException {
-        if (peek() != JsonToken.BEGIN_ARRAY) {
+        if (peek() != JsonToken.START_ARRAY) {
             skipValue();
             return;
         }
-        beginArray();
-        while (hasNext()) {
+        while (in.nextToken() != JsonToken.END_ARRAY) {
             element.read();
         }
-        endArray();
     }
 
     /// Returns a string, a number or a boolean as text; skips any other value and returns "null".
     String scalar() throws IOException {
-        return switch (peek()) {
-            case STRING, NUMBER -> nextString();
-            case BOOLEAN -> String.valueOf(nextBoolean());
-            default -> {
-                skipValue();
-                yield "null";
-            }
-        };
+        skipValue();
+        return peek().isScalarValue() ? in.getText() : "null";
     }
 
-    @Override
-    public String nextName() throws IOException {
-        source.remaining = KEY_CHARS_MAX;
-        String name = super.nextName();
-        source.remaining = Long.MAX_VALUE;
-        return name;
-    }
-
-    @Override
-    public String nextString() throws IOException {
-        source.remaining = VALUE_CHARS_MAX;
-        String text = super.nextString();
-        source.remaining = Long.MAX_VALUE;
-        return text;
-    }
-
-    private static final class CountedReader extends FilterReader {
-        long remaining = Long.MAX_VALUE;
-
-        CountedReader(Reader source) {
-            super(source);
-        }
-
-        @Override
-        public int read(char[] target, int offset, int length) throws IOException {
-            if (remaining < 0) {
-                throw new IllegalArgumentException("the state has a value of more than 8 MiB or a key of more than"
-                        + " 16 KiB, which a member does not load: get its versions with"
-                        + " `althing ctl state pull NAME --version N`");
-            }
-            int count = super.read(target, offset, length);
-            remaining -= Math.max(0, count);
-            return count;
-        }
+    private static IllegalArgumentException tooLong() {
+        return new IllegalArgumentException("the state has a value of more than 8 MiB or a key of more than"
+                + " 16 KiB, which a member does not load: get its versions with"
+                + " `althing ctl state pull NAME --version N`");
     }
 }

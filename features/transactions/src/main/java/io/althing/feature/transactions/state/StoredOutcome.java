@@ -4,10 +4,9 @@ import io.althing.feature.transactions.state.model.RetryPolicy;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
+import io.althing.platform.encoding.Fingerprints;
 import io.althing.platform.encoding.ValueCodec;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /// What stays of a finished transaction from the deletion of its details until its retention ends.
 ///
@@ -41,15 +40,11 @@ record StoredOutcome(
                 fingerprint);
     }
 
-    /// Returns a hash of all fields of a request.
+    /// Returns a hash of all fields of a request. It is stored, so unlike [Fingerprints#of] it must
+    /// leave the lowest bit unchanged.
     static long fingerprintOf(TransactionOperation.Begin begin) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256")
-                    .digest(BEGIN.encode(begin).bytes().array());
-            return ByteBuffer.wrap(hash).getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
-        }
+        byte[] hash = Fingerprints.sha256().digest(BEGIN.encode(begin).bytes().array());
+        return ByteBuffer.wrap(hash).getLong();
     }
 
     /// Returns this as a finished transaction without branches.

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Value;
+import io.althing.format.json.JsonTrees;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
@@ -67,8 +68,7 @@ final class EncodingFunctions {
 
     /// Encodes a value as JSON. Like Go's encoder, it escapes `<`, `>` and `&`.
     static String json(Value value) {
-        return HclJson.encode(value)
-                .toString()
+        return JsonTrees.write(HclJson.encode(value))
                 .replace("<", "\\u003c")
                 .replace(">", "\\u003e")
                 .replace("&", "\\u0026");

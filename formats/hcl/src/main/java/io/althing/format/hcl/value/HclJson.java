@@ -1,17 +1,15 @@
 package io.althing.format.hcl.value;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
-import com.google.gson.Strictness;
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
-import java.io.IOException;
-import java.io.StringReader;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.NumericNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.althing.format.json.InvalidJsonException;
+import io.althing.format.json.JsonDialect;
+import io.althing.format.json.JsonTrees;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -23,74 +21,72 @@ public final class HclJson {
     private HclJson() {}
 
     /// Parses strict JSON.
-    public static JsonElement parse(String text) {
-        try (var reader = new JsonReader(new StringReader(text))) {
-            reader.setStrictness(Strictness.STRICT);
-            JsonElement json = JsonParser.parseReader(reader);
-            if (text.isBlank() || reader.peek() != JsonToken.END_DOCUMENT) {
-                throw new IOException();
+    public static JsonNode parse(String text) {
+        try {
+            if (!text.isBlank()) {
+                return JsonDialect.STRICT.parse(text);
             }
-            return json;
-        } catch (IOException | JsonParseException e) {
-            throw new ValueException("the text is not valid JSON");
+        } catch (InvalidJsonException _) {
+            // The reason could quote a sensitive value.
         }
+        throw new ValueException("the text is not valid JSON");
     }
 
     /// Encodes a value according to its own type. The value must be wholly known.
-    public static JsonElement encode(Value value) {
+    public static JsonNode encode(Value value) {
         return encode(value, value.type());
     }
 
     /// Encodes a value according to the type that a schema declares. The value must be wholly
     /// known. Where the declared type is [Type#DYNAMIC], the result is an object with the fields
     /// `value` and `type`.
-    public static JsonElement encode(Value value, Type type) {
+    public static JsonNode encode(Value value, Type type) {
         if (!value.isKnown()) {
             throw new ValueException("a value that is known only after apply cannot be written as JSON");
         }
         if (type.isDynamic() && !value.type().isDynamic()) {
-            var wrapper = new JsonObject();
-            wrapper.add("value", encode(value));
-            wrapper.add("type", encodeType(value.type()));
+            var wrapper = JsonTrees.object();
+            wrapper.set("value", encode(value));
+            wrapper.set("type", encodeType(value.type()));
             return wrapper;
         }
         if (value.isNull()) {
-            return JsonNull.INSTANCE;
+            return NullNode.instance;
         }
         if (type.isMapping()) {
-            var object = new JsonObject();
-            value.entries().forEach((name, entry) -> object.add(name, encode(entry, partType(type, name))));
+            var object = JsonTrees.object();
+            value.entries().forEach((name, entry) -> object.set(name, encode(entry, partType(type, name))));
             return object;
         }
         if (type.isSequence()) {
-            var array = new JsonArray();
+            var array = JsonTrees.array();
             value.elements().forEach(element -> array.add(encode(element, partType(type, array.size()))));
             return array;
         }
         return type.equals(Type.STRING)
-                ? new JsonPrimitive(value.asString())
+                ? JsonTrees.of(value.asString())
                 : type.equals(Type.BOOL)
-                        ? new JsonPrimitive(value.asBool())
-                        : JsonParser.parseString(value.asNumber().toPlainString());
+                        ? JsonTrees.of(value.asBool())
+                        : JsonTrees.number(value.asNumber().toPlainString());
     }
 
     /// Decodes JSON that [#encode(Value, Type)] wrote. A missing attribute becomes null.
-    public static Value decode(JsonElement json, Type type) {
-        if (json.isJsonNull()) {
+    public static Value decode(JsonNode json, Type type) {
+        if (json.isNull()) {
             return Value.nullOf(type);
         }
-        if (type.isDynamic() && json instanceof JsonObject wrapper && wrapper.has("type") && wrapper.has("value")) {
+        if (type.isDynamic() && json instanceof ObjectNode wrapper && wrapper.has("type") && wrapper.has("value")) {
             return decode(wrapper.get("value"), decodeType(wrapper.get("type")));
         }
-        if (type.isMapping() && json instanceof JsonObject object) {
+        if (type.isMapping() && json instanceof ObjectNode object) {
             Map<String, Value> entries = new HashMap<>();
-            object.asMap().forEach((name, entry) -> entries.put(name, decode(entry, partType(type, name))));
+            object.forEachEntry((name, entry) -> entries.put(name, decode(entry, partType(type, name))));
             if (type instanceof Type.ObjectOf declared) {
                 declared.attributes().forEach((name, part) -> entries.putIfAbsent(name, Value.nullOf(part)));
             }
             return Value.nullOf(type).withEntries(entries);
         }
-        if (type.isSequence() && json instanceof JsonArray array) {
+        if (type.isSequence() && json instanceof ArrayNode array) {
             return Value.nullOf(type)
                     .withElements(IntStream.range(0, array.size())
                             .mapToObj(i -> decode(array.get(i), partType(type, i)))
@@ -100,18 +96,18 @@ public final class HclJson {
     }
 
     /// Decodes JSON without a type: arrays become tuples, and objects stay objects.
-    public static Value infer(JsonElement json) {
+    public static Value infer(JsonNode json) {
         return switch (json) {
-            case JsonArray array ->
-                Value.tuple(array.asList().stream().map(HclJson::infer).toList());
-            case JsonObject object -> {
+            case ArrayNode array ->
+                Value.tuple(array.valueStream().map(HclJson::infer).toList());
+            case ObjectNode object -> {
                 Map<String, Value> entries = new HashMap<>();
-                object.asMap().forEach((name, entry) -> entries.put(name, infer(entry)));
+                object.forEachEntry((name, entry) -> entries.put(name, infer(entry)));
                 yield Value.object(entries);
             }
-            case JsonPrimitive bool when bool.isBoolean() -> Value.of(bool.getAsBoolean());
-            case JsonPrimitive number when number.isNumber() -> Value.of(Decimals.parse(number.getAsString()));
-            case JsonPrimitive text -> Value.of(text.getAsString());
+            case BooleanNode bool -> Value.of(bool.asBoolean());
+            case NumericNode number -> Value.of(Decimals.parse(number.asText()));
+            case TextNode text -> Value.of(text.asText());
             default -> Value.NULL;
         };
     }
@@ -136,39 +132,36 @@ public final class HclJson {
     }
 
     /// Encodes a type, for example as `["list","string"]`.
-    public static JsonElement encodeType(Type type) {
+    public static JsonNode encodeType(Type type) {
         return switch (type) {
-            case Type.Primitive primitive -> new JsonPrimitive(primitive.name().toLowerCase(Locale.ROOT));
+            case Type.Primitive primitive -> JsonTrees.of(primitive.name().toLowerCase(Locale.ROOT));
             case Type.ListOf list -> pair("list", encodeType(list.element()));
             case Type.SetOf set -> pair("set", encodeType(set.element()));
             case Type.MapOf map -> pair("map", encodeType(map.element()));
             case Type.TupleOf tuple -> {
-                var elements = new JsonArray();
+                var elements = JsonTrees.array();
                 tuple.elements().forEach(element -> elements.add(encodeType(element)));
                 yield pair("tuple", elements);
             }
             case Type.ObjectOf object -> {
-                var attributes = new JsonObject();
-                object.attributes().forEach((name, part) -> attributes.add(name, encodeType(part)));
+                var attributes = JsonTrees.object();
+                object.attributes().forEach((name, part) -> attributes.set(name, encodeType(part)));
                 yield pair("object", attributes);
             }
         };
     }
 
-    private static JsonArray pair(String kind, JsonElement argument) {
-        var pair = new JsonArray();
-        pair.add(kind);
-        pair.add(argument);
-        return pair;
+    private static ArrayNode pair(String kind, JsonNode argument) {
+        return JsonTrees.array().add(kind).add(argument);
     }
 
     /// Decodes a type that [#encodeType] wrote.
-    public static Type decodeType(JsonElement json) {
+    public static Type decodeType(JsonNode json) {
         try {
-            if (json.isJsonPrimitive()) {
+            if (JsonTrees.isScalar(json)) {
                 // Use the constants of Type, not Primitive.valueOf. If the enum were initialised before its
                 // interface, the constants of Type would stay null.
-                return switch (json.getAsString()) {
+                return switch (JsonTrees.asText(json)) {
                     case "string" -> Type.STRING;
                     case "number" -> Type.NUMBER;
                     case "bool" -> Type.BOOL;
@@ -176,29 +169,30 @@ public final class HclJson {
                     default -> throw new IllegalArgumentException("no primitive type");
                 };
             }
-            JsonElement argument = json.getAsJsonArray().get(1);
-            return switch (json.getAsJsonArray().get(0).getAsString()) {
+            JsonNode argument = JsonTrees.asArray(json).required(1);
+            return switch (JsonTrees.asText(JsonTrees.asArray(json).required(0))) {
                 case "list" -> new Type.ListOf(decodeType(argument));
                 case "set" -> new Type.SetOf(decodeType(argument));
                 case "map" -> new Type.MapOf(decodeType(argument));
                 case "tuple" ->
-                    new Type.TupleOf(argument.getAsJsonArray().asList().stream()
+                    new Type.TupleOf(JsonTrees.asArray(argument)
+                            .valueStream()
                             .map(HclJson::decodeType)
                             .toList());
                 case "object" -> {
                     Map<String, Type> attributes = new HashMap<>();
-                    argument.getAsJsonObject().asMap().forEach((name, part) -> attributes.put(name, decodeType(part)));
+                    JsonTrees.asObject(argument).forEachEntry((name, part) -> attributes.put(name, decodeType(part)));
                     yield new Type.ObjectOf(attributes);
                 }
                 default -> throw new IllegalArgumentException();
             };
-        } catch (IllegalArgumentException | IllegalStateException | IndexOutOfBoundsException e) {
-            throw new ValueException(json + " is not a type");
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw new ValueException(JsonTrees.write(json) + " is not a type");
         }
     }
 
     /// Returns a string in double quotes, with JSON's escapes.
     public static String quote(String text) {
-        return new JsonPrimitive(text).toString().replace("\\u0008", "\\b");
+        return JsonTrees.write(text).replace("\\u0008", "\\b");
     }
 }

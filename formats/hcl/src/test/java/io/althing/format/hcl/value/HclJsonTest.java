@@ -2,8 +2,10 @@ package io.althing.format.hcl.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.net.URL;
 import java.net.URLClassLoader;
 import org.junit.jupiter.api.Test;
@@ -13,14 +15,19 @@ class HclJsonTest {
     /// repeats that order of initialisation.
     @Test
     void decodingATypeFirstLeavesTheConstantsOfTypeIntact() throws Exception {
-        URL[] path = {locationOf(HclJson.class), locationOf(JsonElement.class)};
+        URL[] path = {
+            locationOf(HclJson.class),
+            locationOf(JsonNode.class),
+            locationOf(JsonParser.class),
+            locationOf(JsonValue.class)
+        };
         try (var loader = new URLClassLoader(path, ClassLoader.getPlatformClassLoader())) {
-            Object json = loader.loadClass(JsonPrimitive.class.getName())
+            Object json = loader.loadClass(TextNode.class.getName())
                     .getConstructor(String.class)
                     .newInstance("string");
 
             Object decoded = loader.loadClass(HclJson.class.getName())
-                    .getMethod("decodeType", loader.loadClass(JsonElement.class.getName()))
+                    .getMethod("decodeType", loader.loadClass(JsonNode.class.getName()))
                     .invoke(null, json);
 
             assertThat(loader.loadClass(Type.class.getName()).getField("STRING").get(null))

@@ -3,14 +3,13 @@ package io.althing.cli.migrate.apollo;
 import static io.althing.cli.migrate.database.ConfigPrefix.DEFAULT;
 import static io.althing.cli.migrate.database.SourceDatabase.quoted;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
 import io.althing.cli.migrate.apollo.ApolloNamespace.Branch;
 import io.althing.cli.migrate.apollo.ApolloTables.Found;
 import io.althing.cli.migrate.apollo.ApolloTables.Stored;
 import io.althing.cli.migrate.database.ConfigPrefix.Name;
 import io.althing.cli.migrate.database.MySqlConnection.Row;
 import io.althing.cli.migrate.engine.MigrationSource;
+import io.althing.format.json.JsonTrees;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 /// write the rows that Apollo's admin service would write. Its config services then find the
 /// change by the row in `ReleaseMessage`, as they do for every release.
 final class ApolloChange {
-    private static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMddHHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final String USER = quoted(MigrationSource.OWN_NAME);
@@ -204,11 +202,11 @@ final class ApolloChange {
         }
         statements.add("INSERT INTO `Release` SET " + fields(cluster) + ", ReleaseKey = '" + newKey()
                 + "', Name = 'copied from Althing', Comment = '', Configurations = "
-                + quoted(JSON.toJson(new TreeMap<>(items))) + CREATED);
+                + quoted(JsonTrees.write(new TreeMap<>(items))) + CREATED);
         statements.add("SET @release = LAST_INSERT_ID()");
         statements.add("INSERT INTO ReleaseHistory SET " + fields(name.cluster()) + ", BranchName = " + quoted(cluster)
                 + ", ReleaseId = @release, PreviousReleaseId = " + (before == null ? 0 : before.release())
-                + ", Operation = " + operation + ", OperationContext = " + quoted(JSON.toJson(context)) + CREATED);
+                + ", Operation = " + operation + ", OperationContext = " + quoted(JsonTrees.write(context)) + CREATED);
     }
 
     private void writeBranch() {
@@ -258,7 +256,7 @@ final class ApolloChange {
         concernsClients = true;
         delete("GrayReleaseRule", in(name.cluster()) + " AND BranchName = " + quoted(branch));
         statements.add("INSERT INTO GrayReleaseRule SET " + fields(name.cluster()) + ", BranchName = " + quoted(branch)
-                + ", Rules = " + quoted(JSON.toJson(rules)) + ", ReleaseId = " + release + ", BranchStatus = "
+                + ", Rules = " + quoted(JsonTrees.write(rules)) + ", ReleaseId = " + release + ", BranchStatus = "
                 + (isActive ? 1 : 0) + CREATED);
     }
 }

@@ -4,10 +4,8 @@ import static io.althing.cli.migrate.JsonServer.encoded;
 import static io.althing.cli.migrate.JsonServer.list;
 import static io.althing.cli.migrate.JsonServer.text;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.migrate.Inventory;
@@ -15,6 +13,8 @@ import io.althing.cli.migrate.JsonServer;
 import io.althing.cli.migrate.MigrateCommand;
 import io.althing.cli.migrate.TargetPort;
 import io.althing.client.Althing;
+import io.althing.format.json.InvalidJsonException;
+import io.althing.format.json.JsonDialect;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -90,7 +90,7 @@ public final class ApolloMigration extends MigrateCommand {
                     readNamespaces(source, app, data, inventory);
                 }
             }
-        } catch (JsonParseException e) {
+        } catch (InvalidJsonException e) {
             throw new IOException("a release of the source is no JSON", e);
         }
         data.addTo(inventory, althing);
@@ -111,7 +111,7 @@ public final class ApolloMigration extends MigrateCommand {
 
     private void readAccessKeys(JsonServer source, String app, ApolloData data, Inventory inventory)
             throws IOException {
-        for (JsonElement key : accessKeys(source, "/apps/" + encoded(app))) {
+        for (JsonNode key : accessKeys(source, "/apps/" + encoded(app))) {
             if (text(key, "enabled").equals("true")) {
                 data.addAccessKey(environment, app, text(key, "id"), text(key, "secret"));
             } else {
@@ -123,27 +123,27 @@ public final class ApolloMigration extends MigrateCommand {
     private void readNamespaces(JsonServer source, String app, ApolloData data, Inventory inventory)
             throws IOException {
         String path = "/apps/" + encoded(app);
-        for (JsonElement each : list(source.get(path + "/appnamespaces", Map.of()), "namespaces")) {
+        for (JsonNode each : list(source.get(path + "/appnamespaces", Map.of()), "namespaces")) {
             if (text(each, "public").equals("true") || text(each, "isPublic").equals("true")) {
                 data.addPublic(environment, app, text(each, "name"));
             }
         }
-        for (JsonElement listed : list(source.get(path + "/clusters", Map.of()), "clusters")) {
+        for (JsonNode listed : list(source.get(path + "/clusters", Map.of()), "clusters")) {
             String cluster = text(listed, "name");
             String namespaces = path + "/clusters/" + encoded(cluster) + "/namespaces";
-            for (JsonElement each : list(source.get(namespaces, Map.of()), "namespaces")) {
+            for (JsonNode each : list(source.get(namespaces, Map.of()), "namespaces")) {
                 String name = text(each, "namespaceName");
                 String shown = String.join("/", app, cluster, name);
-                JsonElement release = source.get(namespaces + "/" + encoded(name) + "/releases/latest", Map.of());
-                if (release.isJsonNull()) {
+                JsonNode release = source.get(namespaces + "/" + encoded(name) + "/releases/latest", Map.of());
+                if (release.isNull()) {
                     inventory.omit("namespaces without a release", shown, "clients read nothing from them");
-                } else if (JsonParser.parseString(text(release, "configurations")) instanceof JsonObject items) {
+                } else if (JsonDialect.LENIENT.parse(text(release, "configurations")) instanceof ObjectNode items) {
                     data.addNamespace(environment, app, cluster, name, JsonServer.texts(items));
                 } else {
                     throw new IOException("the release of " + shown + " has no items");
                 }
                 if (!source.get(namespaces + "/" + encoded(name) + "/branches", Map.of())
-                        .isJsonNull()) {
+                        .isNull()) {
                     inventory.omit("gray releases", shown, "merge or abandon them before the move");
                 }
             }
@@ -152,7 +152,7 @@ public final class ApolloMigration extends MigrateCommand {
 
     /// Returns the access keys of an application. The list is empty for Apollo before 1.6, which
     /// has no access keys.
-    private static List<JsonElement> accessKeys(JsonServer source, String app) throws IOException {
+    private static List<JsonNode> accessKeys(JsonServer source, String app) throws IOException {
         try {
             return list(source.get(app + "/accesskeys", Map.of()), "access keys");
         } catch (JsonServer.Refused e) {

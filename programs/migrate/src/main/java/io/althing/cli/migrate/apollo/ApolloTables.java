@@ -7,12 +7,12 @@ import static io.althing.cli.migrate.JsonServer.text;
 import static io.althing.cli.migrate.database.ConfigPrefix.DEFAULT;
 import static io.althing.cli.migrate.database.SourceDatabase.quoted;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.cli.migrate.database.ConfigPrefix.Name;
 import io.althing.cli.migrate.database.MySqlConnection.Row;
 import io.althing.cli.migrate.database.SourceDatabase;
+import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -201,18 +201,18 @@ record ApolloTables(SourceDatabase database) {
             if (!(releases.get(namespace.number(5)) instanceof List<Row> found)) {
                 return null;
             }
-            if (!(json(found.getFirst().text(1)) instanceof JsonObject fields)) {
+            if (!(json(found.getFirst().text(1)) instanceof ObjectNode fields)) {
                 throw new IOException("Apollo's release " + namespace.number(5) + " has no items: release "
                         + namespace.text(2) + " of " + namespace.text(1) + " again");
             }
             Map<String, String> items = HashMap.newHashMap(fields.size());
-            fields.keySet().forEach(key -> items.put(key, text(fields, key)));
+            JsonTrees.names(fields).forEach(key -> items.put(key, text(fields, key)));
             return items;
         }
 
         /// A rule for another application selects no client, unless the namespace is public.
         private ApolloNamespace.Branch branch(Name name, Row child, boolean isPublic) throws IOException {
-            List<JsonElement> rules = elements(json(child.text(6))).stream()
+            List<JsonNode> rules = elements(json(child.text(6))).stream()
                     .filter(rule -> isPublic || text(rule, "clientAppId").equalsIgnoreCase(name.application()))
                     .toList();
             return ApolloNamespace.Branch.of(
@@ -220,11 +220,11 @@ record ApolloTables(SourceDatabase database) {
         }
     }
 
-    private static List<String> texts(List<JsonElement> rules, String list) {
+    private static List<String> texts(List<JsonNode> rules, String list) {
         return rules.stream()
                 .flatMap(rule -> elements(field(rule, list)).stream())
-                .filter(JsonPrimitive.class::isInstance)
-                .map(JsonElement::getAsString)
+                .filter(JsonTrees::isScalar)
+                .map(JsonTrees::asText)
                 .toList();
     }
 }

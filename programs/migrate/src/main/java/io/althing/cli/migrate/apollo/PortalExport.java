@@ -3,11 +3,11 @@ package io.althing.cli.migrate.apollo;
 import static io.althing.cli.migrate.JsonServer.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.cli.migrate.JsonServer;
 import io.althing.cli.terminal.EscapedText;
+import io.althing.format.json.InvalidJsonException;
+import io.althing.format.json.JsonDialect;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -30,7 +30,7 @@ final class PortalExport {
     private PortalExport() {}
 
     static void read(Path file, ApolloData data) throws IOException {
-        List<JsonElement> declarations = new ArrayList<>();
+        List<JsonNode> declarations = new ArrayList<>();
         String path = "";
         try (var zip = new ZipFile(file.toFile())) {
             for (ZipEntry entry : Collections.list(zip.entries())) {
@@ -41,7 +41,7 @@ final class PortalExport {
                     addNamespace(zip, entry, path.split("/", -1), data);
                 }
             }
-        } catch (IOException | JsonParseException e) {
+        } catch (IOException | InvalidJsonException e) {
             throw new IOException(
                     file + " is no valid export of Apollo: " + (path.isEmpty() ? "" : EscapedText.cell(path) + ": ")
                             + e.getMessage(),
@@ -50,7 +50,7 @@ final class PortalExport {
         if (data.environments().isEmpty()) {
             throw new IOException(file + " is no valid export of Apollo: it has no namespace");
         }
-        for (JsonElement each : declarations) {
+        for (JsonNode each : declarations) {
             for (String environment : text(each, "isPublic").equals("true") ? data.environments() : List.<String>of()) {
                 data.addPublic(environment, text(each, "appId"), text(each, "name"));
             }
@@ -62,10 +62,10 @@ final class PortalExport {
         if (path.length < 3 || path.length > 4 || names.length != 3 || !names[0].equals(path[path.length - 3])) {
             throw new IOException("it is not at APP/ENVIRONMENT/APP+CLUSTER+NAMESPACE");
         }
-        JsonElement content = json(zip, entry);
+        JsonNode content = json(zip, entry);
         Map<String, String> items = new TreeMap<>();
         // The file of a namespace without items is empty. Comments and blank lines are items without a key.
-        for (JsonElement item : content.isJsonNull() ? List.<JsonElement>of() : JsonServer.list(content, "items")) {
+        for (JsonNode item : content.isNull() ? List.<JsonNode>of() : JsonServer.list(content, "items")) {
             if (!text(item, "key").isEmpty()) {
                 items.put(text(item, "key"), text(item, "value"));
             }
@@ -75,7 +75,7 @@ final class PortalExport {
     }
 
     /// Reads an entry as JSON. It verifies the entry's checksum itself, because `ZipFile` does not.
-    private static JsonElement json(ZipFile zip, ZipEntry entry) throws IOException {
+    private static JsonNode json(ZipFile zip, ZipEntry entry) throws IOException {
         byte[] bytes;
         try (InputStream in = zip.getInputStream(entry)) {
             bytes = in.readNBytes(ENTRY_BYTES_MAX);
@@ -85,7 +85,7 @@ final class PortalExport {
         if (sum.getValue() != entry.getCrc()) {
             throw new IOException("it is damaged, or has more than " + ENTRY_BYTES_MAX + " bytes");
         }
-        return JsonParser.parseString(
+        return JsonDialect.LENIENT.parse(
                 UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
     }
 }

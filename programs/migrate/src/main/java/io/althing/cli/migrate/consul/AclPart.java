@@ -4,13 +4,14 @@ import static io.althing.cli.migrate.JsonServer.text;
 import static io.althing.cli.migrate.consul.ConsulData.objects;
 import static io.althing.cli.migrate.consul.ConsulData.pick;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.engine.Part;
 import io.althing.cli.migrate.engine.Part.Match;
+import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,14 +41,14 @@ record AclPart(String noun, ConsulHttp target) {
     /// tokens for a while, and a copied token must not expire before the final comparison.
     private static final Duration LIFE_MIN = Duration.ofSeconds(30);
 
-    static List<Part<JsonObject>> of(ConsulData data, ConsulHttp target, Inventory inventory) {
-        List<JsonObject> policies = data.policies().stream()
+    static List<Part<ObjectNode>> of(ConsulData data, ConsulHttp target, Inventory inventory) {
+        List<ObjectNode> policies = data.policies().stream()
                 .filter(policy -> !text(policy, "ID").startsWith(BUILT_IN))
                 .toList();
         Set<String> ids = Stream.concat(policies.stream(), data.roles().stream())
                 .map(each -> text(each, "ID"))
                 .collect(Collectors.toSet());
-        Function<List<JsonObject>, List<JsonObject>> moved = all -> all.stream()
+        Function<List<ObjectNode>, List<ObjectNode>> moved = all -> all.stream()
                 .filter(each -> moves(each, inventory))
                 // Drop links to deleted policies and roles, which a snapshot still contains.
                 .map(each -> essence(each, id -> ids.contains(id) || id.startsWith(BUILT_IN)))
@@ -62,7 +63,7 @@ record AclPart(String noun, ConsulHttp target) {
     /// since an earlier run.
     static void reportOtherTokens(ConsulData data, ConsulHttp target, Inventory inventory) throws IOException {
         Set<String> inSource = data.tokens().stream().map(AclPart::name).collect(Collectors.toSet());
-        for (JsonObject token : target.list("acl/tokens")) {
+        for (ObjectNode token : target.list("acl/tokens")) {
             if (!inSource.contains(name(token))) {
                 inventory.mention(
                         "the absence of tokens that only the cluster has",
@@ -72,7 +73,7 @@ record AclPart(String noun, ConsulHttp target) {
         }
     }
 
-    private static boolean moves(JsonObject item, Inventory inventory) {
+    private static boolean moves(ObjectNode item, Inventory inventory) {
         if (!objects(item.get("TemplatedPolicies")).isEmpty()) {
             inventory.omit("templated policies of tokens and roles", name(item), "link them to identities or policies");
         }
@@ -99,56 +100,56 @@ record AclPart(String noun, ConsulHttp target) {
                 .isEmpty();
     }
 
-    private static Optional<Instant> expiry(JsonObject item) {
+    private static Optional<Instant> expiry(ObjectNode item) {
         return Optional.of(text(item, "ExpirationTime"))
                 .filter(time -> !time.isEmpty() && !time.startsWith("0001-"))
                 .map(time -> OffsetDateTime.parse(time).toInstant().truncatedTo(ChronoUnit.MILLIS));
     }
 
     /// Reduces an item to the fields that must be equal in the source and the cluster.
-    private static JsonObject essence(JsonObject item, Predicate<String> isLinked) {
-        JsonObject essence = pick(item, "ID", "AccessorID", "SecretID", "Name", "Description", "Datacenters", "Local");
+    private static ObjectNode essence(ObjectNode item, Predicate<String> isLinked) {
+        ObjectNode essence = pick(item, "ID", "AccessorID", "SecretID", "Name", "Description", "Datacenters", "Local");
         if (item.has("ID")) {
-            essence.add("Rules", item.get("Rules"));
+            essence.set("Rules", item.get("Rules"));
         }
-        expiry(item).ifPresent(end -> essence.addProperty("ExpirationTime", end.toString()));
+        expiry(item).ifPresent(end -> essence.put("ExpirationTime", end.toString()));
         for (String field : LINKS) {
-            essence.add(
+            essence.set(
                     field,
                     list(objects(item.get(field)).stream().filter(link -> isLinked.test(text(link, "ID"))), "ID"));
         }
-        essence.add(
+        essence.set(
                 "ServiceIdentities",
                 list(objects(item.get("ServiceIdentities")).stream(), "ServiceName", "Datacenters"));
-        essence.add("NodeIdentities", list(objects(item.get("NodeIdentities")).stream(), "NodeName", "Datacenter"));
-        return pick(essence, essence.keySet().toArray(String[]::new));
+        essence.set("NodeIdentities", list(objects(item.get("NodeIdentities")).stream(), "NodeName", "Datacenter"));
+        return pick(essence, JsonTrees.names(essence).toArray(String[]::new));
     }
 
-    private static JsonArray list(Stream<JsonObject> objects, String... fields) {
-        var list = new JsonArray();
+    private static ArrayNode list(Stream<ObjectNode> objects, String... fields) {
+        var list = JsonTrees.array();
         objects.map(each -> pick(each, fields))
                 .distinct()
-                .sorted(Comparator.comparing(JsonObject::toString))
+                .sorted(Comparator.comparing(JsonTrees::write))
                 .forEach(list::add);
         return list;
     }
 
-    private static String name(JsonObject item) {
+    private static String name(ObjectNode item) {
         return item.has("AccessorID") ? text(item, "AccessorID") : text(item, "Name");
     }
 
-    private Part<JsonObject> part(String kind, List<JsonObject> items) {
+    private Part<ObjectNode> part(String kind, List<ObjectNode> items) {
         return Part.single(kind, items, AclPart::name, this::compare, this::write);
     }
 
-    private String path(JsonObject item) {
+    private String path(ObjectNode item) {
         return "acl/" + noun + "/" + text(item, item.has("AccessorID") ? "AccessorID" : "ID");
     }
 
-    private Match compare(JsonObject item) throws IOException {
-        JsonObject found = find(item);
+    private Match compare(ObjectNode item) throws IOException {
+        ObjectNode found = find(item);
         if (found == null) {
-            return Match.of(namesake(item).isJsonObject(), false);
+            return Match.of(namesake(item).isObject(), false);
         }
         // Every cluster has the anonymous token. If it has no policies or roles there, it is no conflict.
         boolean isUnused = name(item).equals(ANONYMOUS) && LINKS.stream().noneMatch(found::has);
@@ -158,32 +159,32 @@ record AclPart(String noun, ConsulHttp target) {
     /// Reads an item from the cluster. A token is read by logging in with its secret, because the
     /// cluster shows a secret only to its holder. The comparison therefore also proves that the
     /// token works.
-    private @Nullable JsonObject find(JsonObject item) throws IOException {
-        if (!(target.get(path(item)) instanceof JsonObject found)) {
+    private @Nullable ObjectNode find(ObjectNode item) throws IOException {
+        if (!(target.get(path(item)) instanceof ObjectNode found)) {
             return null;
         }
         return essence(
                 item.has("SecretID")
                                 && !name(item).equals(ANONYMOUS)
-                                && target.tokenWith(text(item, "SecretID")) instanceof JsonObject own
+                                && target.tokenWith(text(item, "SecretID")) instanceof ObjectNode own
                                 && name(own).equals(name(item))
                         ? own
                         : found,
                 _ -> true);
     }
 
-    private JsonElement namesake(JsonObject item) throws IOException {
+    private JsonNode namesake(ObjectNode item) throws IOException {
         return item.has("Name")
                 ? target.get("acl/" + noun + "/name/" + ConsulHttp.encoded(name(item)))
-                : JsonNull.INSTANCE;
+                : NullNode.instance;
     }
 
-    private void write(JsonObject item) throws IOException {
-        if (namesake(item) instanceof JsonObject other && !path(other).equals(path(item))) {
+    private void write(ObjectNode item) throws IOException {
+        if (namesake(item) instanceof ObjectNode other && !path(other).equals(path(item))) {
             target.send("DELETE", path(other), "");
         }
         String[] fixed = {"SecretID", "Local", "ExpirationTime"};
-        JsonObject found = find(item);
+        ObjectNode found = find(item);
         boolean isUpdate = found != null && pick(found, fixed).equals(pick(item, fixed));
         if (found != null && !isUpdate) {
             target.send("DELETE", path(item), "");

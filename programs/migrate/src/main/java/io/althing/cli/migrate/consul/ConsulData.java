@@ -2,11 +2,10 @@ package io.althing.cli.migrate.consul;
 
 import static io.althing.cli.migrate.JsonServer.text;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.format.json.JsonTrees;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -18,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 /// @param registrations the catalog entries, each with `Node` and `Address`, and optionally a
 ///     `Service` or a `Check`
 record ConsulData(
-        List<JsonObject> keys,
-        List<JsonObject> sessions,
-        List<JsonObject> queries,
-        List<JsonObject> policies,
-        List<JsonObject> roles,
-        List<JsonObject> tokens,
-        List<JsonObject> registrations) {
+        List<ObjectNode> keys,
+        List<ObjectNode> sessions,
+        List<ObjectNode> queries,
+        List<ObjectNode> policies,
+        List<ObjectNode> roles,
+        List<ObjectNode> tokens,
+        List<ObjectNode> registrations) {
     ConsulData() {
         this(
                 new ArrayList<>(),
@@ -39,7 +38,7 @@ record ConsulData(
     /// Returns a test for whether a key survives the end of the session that holds it. The test is
     /// false if the session is unknown: it has ended since the key was read, and may have deleted
     /// the key.
-    Predicate<JsonObject> outlivesItsSession() {
+    Predicate<ObjectNode> outlivesItsSession() {
         Set<String> releasing = sessions.stream()
                 .filter(session -> !text(session, "Behavior").equals("delete"))
                 .map(session -> text(session, "ID"))
@@ -49,26 +48,25 @@ record ConsulData(
 
     /// Returns the elements of a JSON array or the values of a JSON object. The list is empty for
     /// any other value.
-    static List<JsonObject> objects(@Nullable JsonElement all) {
-        Collection<JsonElement> elements = all instanceof JsonArray list
-                ? list.asList()
-                : all instanceof JsonObject map ? map.asMap().values() : List.of();
-        return elements.stream().map(JsonElement::getAsJsonObject).toList();
+    static List<ObjectNode> objects(@Nullable JsonNode all) {
+        return all == null
+                ? List.of()
+                : all.valueStream().map(JsonTrees::asObject).toList();
     }
 
     /// Returns a copy with only the named fields. Fields with empty values are dropped, because
     /// versions of Consul write those in different ways.
-    static JsonObject pick(JsonObject object, String... names) {
-        var picked = new JsonObject();
+    static ObjectNode pick(ObjectNode object, String... names) {
+        var picked = JsonTrees.object();
         for (String name : names) {
-            JsonElement value = object.get(name);
+            JsonNode value = object.get(name);
             // Keep empty values inside metadata, where they are the user's data.
-            if (value instanceof JsonObject inner && !name.endsWith("Meta")) {
-                value = pick(inner, inner.keySet().toArray(String[]::new));
+            if (value instanceof ObjectNode inner && !name.endsWith("Meta")) {
+                value = pick(inner, JsonTrees.names(inner).toArray(String[]::new));
             }
             if (value != null
-                    && !Set.of("null", "\"\"", "false", "0", "[]", "{}").contains(value.toString())) {
-                picked.add(name, value);
+                    && !Set.of("null", "\"\"", "false", "0", "[]", "{}").contains(JsonTrees.write(value))) {
+                picked.set(name, value);
             }
         }
         return picked;

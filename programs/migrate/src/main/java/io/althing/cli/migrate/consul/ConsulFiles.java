@@ -1,14 +1,11 @@
 package io.althing.cli.migrate.consul;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.Strictness;
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.JsonServer;
+import io.althing.format.json.JsonDialect;
+import io.althing.format.json.JsonTrees;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,10 +52,8 @@ final class ConsulFiles {
             ifExport.run();
             return data;
         } catch (IOException
-                | JsonParseException
                 | IllegalStateException
                 | IllegalArgumentException
-                | UnsupportedOperationException
                 | DateTimeException
                 | BufferUnderflowException e) {
             String reason = Objects.toString(e.getMessage(), "it ends too early")
@@ -72,21 +67,20 @@ final class ConsulFiles {
 
     private static ConsulData export(InputStream in, Inventory inventory) throws IOException {
         var data = new ConsulData();
-        var reader = new JsonReader(new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()));
-        reader.setStrictness(Strictness.STRICT);
-        if (!(JsonParser.parseReader(reader) instanceof JsonArray all) || reader.peek() != JsonToken.END_DOCUMENT) {
+        var reader = new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder());
+        if (!(JsonDialect.STRICT.parse(reader) instanceof ArrayNode all)) {
             throw new IOException("it is not one list");
         }
-        for (JsonObject entry : ConsulData.objects(all)) {
+        for (ObjectNode entry : ConsulData.objects(all)) {
             if (JsonServer.text(entry, "key").isEmpty()
                     || !entry.has("value")
                     || !JsonServer.text(entry, "flags").matches("\\d{1,20}")) {
                 throw new IOException("an entry lacks key, flags or value");
             }
-            var key = new JsonObject();
-            key.add("Key", entry.get("key"));
-            key.add("Flags", entry.get("flags"));
-            key.addProperty(
+            var key = JsonTrees.object();
+            key.set("Key", entry.get("key"));
+            key.set("Flags", entry.get("flags"));
+            key.put(
                     "Value",
                     Base64.getEncoder().encodeToString(Base64.getDecoder().decode(JsonServer.text(entry, "value"))));
             data.keys().add(key);
@@ -126,7 +120,7 @@ final class ConsulFiles {
         values.next();
         while (bytes.hasRemaining()) {
             int type = bytes.get() & 0x7F;
-            if (values.next() instanceof JsonObject record) {
+            if (values.next() instanceof ObjectNode record) {
                 add(type, record, data, inventory);
             }
         }
@@ -138,7 +132,7 @@ final class ConsulFiles {
     /// @param type the number of the record's message type in Consul's log. The types that are
     ///     ignored include indexes, deleted keys, coordinates, server settings and certificates of
     ///     the service mesh.
-    private static void add(int type, JsonObject record, ConsulData data, Inventory inventory) {
+    private static void add(int type, ObjectNode record, ConsulData data, Inventory inventory) {
         switch (type) {
             case 0 -> data.registrations().add(record);
             case 2 -> data.keys().add(record);

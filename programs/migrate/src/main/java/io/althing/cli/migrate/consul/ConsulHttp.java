@@ -2,18 +2,19 @@ package io.althing.cli.migrate.consul;
 
 import static io.althing.cli.migrate.JsonServer.text;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.stream.JsonReader;
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.althing.cli.migrate.JsonServer;
 import io.althing.cli.migrate.JsonServer.Reply;
 import io.althing.cli.migrate.engine.Items;
 import io.althing.cli.migrate.engine.MigrationSource;
 import io.althing.cli.migrate.engine.Waits;
+import io.althing.format.json.JsonDialect;
+import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.http.HttpHeaders;
@@ -44,7 +45,7 @@ final class ConsulHttp implements AutoCloseable {
     /// The outcome of a transaction.
     ///
     /// @param errors the messages of the failed operations, by their positions
-    record Outcome(List<JsonObject> results, Map<Integer, String> errors) {}
+    record Outcome(List<ObjectNode> results, Map<Integer, String> errors) {}
 
     ConsulHttp(JsonServer http, String token) {
         this.http = http;
@@ -88,7 +89,7 @@ final class ConsulHttp implements AutoCloseable {
     boolean isOtherThanAlthing() throws IOException {
         Reply reply = exchange("agent/self");
         return reply.status() == 200
-                && JsonServer.field(reply.json(), "Config") instanceof JsonObject config
+                && JsonServer.field(reply.json(), "Config") instanceof ObjectNode config
                 && !text(config, "Revision").equals("althing");
     }
 
@@ -98,35 +99,36 @@ final class ConsulHttp implements AutoCloseable {
     }
 
     /// Returns a resource, or JSON's null if it or its feature does not exist.
-    JsonElement get(String path) throws IOException {
+    JsonNode get(String path) throws IOException {
         return found(exchange(path));
     }
 
     /// Returns the token that has a secret, or JSON's null.
-    JsonElement tokenWith(String secret) throws IOException {
+    JsonNode tokenWith(String secret) throws IOException {
         return found(exchange("GET", "acl/token/self", new byte[0], Map.of("X-Consul-Token", secret)));
     }
 
-    private static JsonElement found(Reply reply) throws IOException {
+    private static JsonNode found(Reply reply) throws IOException {
         return reply.status() == 404
                         || reply.status() == DISABLED
                         || reply.status() == 403
                                 && reply.body().contains("ACL not found")
                                 && reply.request().matches(".*/acl/(token|policy|role)/.*")
-                ? JsonNull.INSTANCE
+                ? NullNode.instance
                 : reply.json();
     }
 
-    List<JsonObject> list(String path) throws IOException {
+    List<ObjectNode> list(String path) throws IOException {
         return ConsulData.objects(get(path));
     }
 
-    JsonElement send(String method, String path, Object json) throws IOException {
-        return exchange(method, path, json.toString().getBytes(StandardCharsets.UTF_8), Map.of())
+    JsonNode send(String method, String path, Object json) throws IOException {
+        String body = json instanceof String text ? text : JsonTrees.write(json);
+        return exchange(method, path, body.getBytes(StandardCharsets.UTF_8), Map.of())
                 .json();
     }
 
-    JsonElement put(String path, ByteString value) throws IOException {
+    JsonNode put(String path, ByteString value) throws IOException {
         return exchange("PUT", path, value.toByteArray(), Map.of()).json();
     }
 
@@ -148,11 +150,12 @@ final class ConsulHttp implements AutoCloseable {
     /// Lists keys, and passes each element on while the response arrives.
     ///
     /// @param form `keys` for the names, or `recurse` for the entries
-    void eachKey(String prefix, String form, Consumer<JsonElement> elements) throws IOException {
+    void eachKey(String prefix, String form, Consumer<JsonNode> elements) throws IOException {
         // Old versions hide keys from a weak token without saying so. This call fails for such a token.
         get("acl/policies");
         var response = http.withFailover(() -> http.stream("/v1/kv/" + encoded(prefix) + "?consistent&" + form));
-        try (var reader = new JsonReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
+        try (var body = new InputStreamReader(response.body(), StandardCharsets.UTF_8);
+                var reader = JsonDialect.STRICT.tokens(body)) {
             requireUnfiltered(response.headers());
             if (response.statusCode() == 404) {
                 return;
@@ -160,41 +163,41 @@ final class ConsulHttp implements AutoCloseable {
             if (response.statusCode() != 200) {
                 throw new IOException("Consul responds with " + response.statusCode() + " to a list of its keys");
             }
-            reader.beginArray();
-            while (reader.hasNext()) {
-                elements.accept(JsonParser.parseReader(reader));
+            if (reader.nextToken() != JsonToken.START_ARRAY) {
+                throw new IOException("Consul does not respond with a list of its keys");
             }
-        } catch (JsonParseException | IllegalStateException e) {
+            while (reader.nextToken() != JsonToken.END_ARRAY) {
+                elements.accept(JsonDialect.value(reader));
+            }
+        } catch (JacksonException | IllegalStateException e) {
             throw new IOException("a response of Consul is cut off", e);
         }
     }
 
-    static JsonObject operation(String verb, String key) {
-        var operation = new JsonObject();
-        operation.addProperty("Verb", verb);
-        operation.addProperty("Key", key);
-        return operation;
+    static ObjectNode operation(String verb, String key) {
+        return JsonTrees.object().put("Verb", verb).put("Key", key);
     }
 
-    Outcome transact(List<JsonObject> operations) throws IOException {
-        String all =
-                operations.stream().map(each -> "{\"KV\":" + each + "}").collect(Collectors.joining(",", "[", "]"));
+    Outcome transact(List<ObjectNode> operations) throws IOException {
+        String all = operations.stream()
+                .map(each -> "{\"KV\":" + JsonTrees.write(each) + "}")
+                .collect(Collectors.joining(",", "[", "]"));
         Reply reply = exchange("PUT", "txn?consistent", all.getBytes(StandardCharsets.UTF_8), Map.of());
-        JsonElement response =
+        JsonNode response =
                 (reply.status() == 409 ? new Reply(reply.request(), 200, reply.body(), reply.headers()) : reply).json();
         Map<Integer, String> errors = new TreeMap<>();
         ConsulData.objects(JsonServer.field(response, "Errors"))
-                .forEach(error -> errors.put(error.get("OpIndex").getAsInt(), text(error, "What")));
-        List<JsonObject> results = ConsulData.objects(JsonServer.field(response, "Results")).stream()
-                .map(each -> each.getAsJsonObject("KV"))
+                .forEach(error -> errors.put((int) JsonTrees.asLong(error.get("OpIndex")), text(error, "What")));
+        List<ObjectNode> results = ConsulData.objects(JsonServer.field(response, "Results")).stream()
+                .map(each -> JsonTrees.asObject(each.get("KV")))
                 .toList();
-        results.forEach(entry -> index.accumulateAndGet(entry.get("ModifyIndex").getAsLong(), Math::max));
+        results.forEach(entry -> index.accumulateAndGet(JsonTrees.asLong(entry.get("ModifyIndex")), Math::max));
         return new Outcome(results, errors);
     }
 
     /// Reads the keys that exist, 64 with each request.
-    Map<String, JsonObject> entries(List<String> keys) throws IOException {
-        Map<String, JsonObject> found = new HashMap<>();
+    Map<String, ObjectNode> entries(List<String> keys) throws IOException {
+        Map<String, ObjectNode> found = new HashMap<>();
         Waits.each(Items.split(keys, OPERATIONS_MAX), REQUESTS_MAX, this::existing)
                 .forEach(entries -> entries.forEach(entry -> found.put(text(entry, "Key"), entry)));
         return found;
@@ -202,7 +205,7 @@ final class ConsulHttp implements AutoCloseable {
 
     /// A transaction fails if a key is missing, and names all missing keys. It is then repeated
     /// without them.
-    private List<JsonObject> existing(List<String> keys) throws IOException {
+    private List<ObjectNode> existing(List<String> keys) throws IOException {
         List<String> rest = new ArrayList<>(keys);
         while (!rest.isEmpty()) {
             Outcome outcome =
@@ -222,11 +225,11 @@ final class ConsulHttp implements AutoCloseable {
 
     /// Returns the registrations of a node: one for the node itself, and one for each of its
     /// services and checks. The list is empty if the node does not exist.
-    List<JsonObject> registrationsOf(String node) throws IOException {
-        List<JsonObject> all = new ArrayList<>();
-        if (get("catalog/node/" + encoded(node)) instanceof JsonObject found) {
-            JsonObject bare = found.getAsJsonObject("Node");
-            bare.add("NodeMeta", bare.get("Meta"));
+    List<ObjectNode> registrationsOf(String node) throws IOException {
+        List<ObjectNode> all = new ArrayList<>();
+        if (get("catalog/node/" + encoded(node)) instanceof ObjectNode found) {
+            ObjectNode bare = JsonTrees.asObject(found.get("Node"));
+            bare.set("NodeMeta", bare.get("Meta"));
             all.add(bare);
             ConsulData.objects(found.get("Services")).forEach(each -> all.add(with(bare, "Service", each)));
             list("health/node/" + encoded(node)).forEach(each -> all.add(with(bare, "Check", each)));
@@ -234,9 +237,9 @@ final class ConsulHttp implements AutoCloseable {
         return all;
     }
 
-    private static JsonObject with(JsonObject node, String name, JsonObject value) {
-        JsonObject registration = node.deepCopy();
-        registration.add(name, value);
+    private static ObjectNode with(ObjectNode node, String name, ObjectNode value) {
+        ObjectNode registration = node.deepCopy();
+        registration.set(name, value);
         return registration;
     }
 

@@ -2,8 +2,7 @@ package io.althing.cli.migrate.consul;
 
 import static io.althing.cli.migrate.JsonServer.text;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.PermanenceOption;
 import io.althing.cli.migrate.Inventory;
@@ -11,6 +10,7 @@ import io.althing.cli.migrate.JsonServer;
 import io.althing.cli.migrate.MigrateCommand;
 import io.althing.cli.migrate.TargetPort;
 import io.althing.client.Althing;
+import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -73,10 +73,10 @@ public final class ConsulMigration extends MigrateCommand {
             }
             inventory.mention("keys", "`ctl migrate follow consul` copies the keys of a running Consul");
             data.queries().addAll(source.list("query"));
-            for (JsonObject node : source.list("catalog/nodes")) {
+            for (ObjectNode node : source.list("catalog/nodes")) {
                 data.registrations().addAll(source.registrationsOf(text(node, "Node")));
             }
-        } catch (JsonParseException | IllegalStateException e) {
+        } catch (IllegalStateException e) {
             throw new IOException(uri + " does not respond as Consul does: check --from", e);
         }
         add(data, inventory);
@@ -85,14 +85,14 @@ public final class ConsulMigration extends MigrateCommand {
     /// Reads the policies, roles and tokens. It runs even with `--without-acls`, in order to fail
     /// for a token with too few permissions, from which Consul would silently hide keys.
     private static void readAcls(ConsulHttp source, ConsulData data, Inventory inventory) throws IOException {
-        for (JsonObject policy : source.list("acl/policies")) {
-            if (source.get("acl/policy/" + text(policy, "ID")) instanceof JsonObject whole) {
+        for (ObjectNode policy : source.list("acl/policies")) {
+            if (source.get("acl/policy/" + text(policy, "ID")) instanceof ObjectNode whole) {
                 data.policies().add(whole);
             }
         }
         data.roles().addAll(source.list("acl/roles"));
-        for (JsonObject token : source.list("acl/tokens")) {
-            if (source.get("acl/token/" + text(token, "AccessorID")) instanceof JsonObject whole) {
+        for (ObjectNode token : source.list("acl/tokens")) {
+            if (source.get("acl/token/" + text(token, "AccessorID")) instanceof ObjectNode whole) {
                 data.tokens().add(whole);
             }
         }
@@ -103,7 +103,7 @@ public final class ConsulMigration extends MigrateCommand {
         source.list("acl/auth-methods").forEach(method -> omitAuthMethod(method, inventory));
     }
 
-    static void omitAuthMethod(JsonObject method, Inventory inventory) {
+    static void omitAuthMethod(ObjectNode method, Inventory inventory) {
         inventory.omit("auth methods and binding rules", text(method, "Name"), "give their clients tokens");
     }
 
@@ -135,16 +135,16 @@ public final class ConsulMigration extends MigrateCommand {
         inventory.mention("intentions, configuration entries and certificates", "there is no service mesh");
     }
 
-    private static List<JsonObject> keys(ConsulData data, Inventory inventory) {
-        for (JsonObject session : data.sessions()) {
+    private static List<ObjectNode> keys(ConsulData data, Inventory inventory) {
+        for (ObjectNode session : data.sessions()) {
             inventory.mention(
                     "sessions and their locks",
                     text(session, "Name") + " on " + text(session, "Node"),
                     "clients acquire them again");
         }
-        Predicate<JsonObject> outlivesItsSession = data.outlivesItsSession();
-        List<JsonObject> moved = new ArrayList<>();
-        for (JsonObject key : data.keys()) {
+        Predicate<ObjectNode> outlivesItsSession = data.outlivesItsSession();
+        List<ObjectNode> moved = new ArrayList<>();
+        for (ObjectNode key : data.keys()) {
             if (text(key, "Key").startsWith("/")) {
                 inventory.omit("keys that begin with a slash", text(key, "Key"), "rename them first");
             } else if (!outlivesItsSession.test(key)) {
@@ -157,9 +157,9 @@ public final class ConsulMigration extends MigrateCommand {
         return moved;
     }
 
-    private static List<JsonObject> queries(ConsulData data, Inventory inventory) {
-        List<JsonObject> moved = new ArrayList<>();
-        for (JsonObject query : data.queries()) {
+    private static List<ObjectNode> queries(ConsulData data, Inventory inventory) {
+        List<ObjectNode> moved = new ArrayList<>();
+        for (ObjectNode query : data.queries()) {
             if (!ConsulParts.isNamed(query) || !text(query, "Session").isEmpty()) {
                 inventory.omit(
                         "queries with a session or without a name", text(query, "ID"), "clients create them again");
@@ -176,22 +176,22 @@ public final class ConsulMigration extends MigrateCommand {
 
     /// Returns the registrations of external nodes, which have no agent. Agents' registrations are
     /// not copied, because no agent would check or remove them in the cluster.
-    private static List<JsonObject> external(ConsulData data, Inventory inventory) {
+    private static List<ObjectNode> external(ConsulData data, Inventory inventory) {
         Set<String> ofAgents = data.registrations().stream()
-                .filter(each -> each.get("Check") instanceof JsonObject check
+                .filter(each -> each.get("Check") instanceof ObjectNode check
                         && text(check, "CheckID").equals("serfHealth"))
                 .map(each -> text(each, "Node"))
                 .collect(Collectors.toSet());
-        List<JsonObject> moved = new ArrayList<>();
-        for (JsonObject each : data.registrations()) {
+        List<ObjectNode> moved = new ArrayList<>();
+        for (ObjectNode each : data.registrations()) {
             String node = text(each, "Node");
-            JsonObject service = each.get("Service") instanceof JsonObject given ? given : new JsonObject();
+            ObjectNode service = each.get("Service") instanceof ObjectNode given ? given : JsonTrees.object();
             if (!ofAgents.contains(node)
                     && text(each, "PeerName").isEmpty()
                     && text(service, "Kind").isEmpty()) {
                 moved.add(ConsulParts.registration(each));
-                if (each.get("Check") instanceof JsonObject check
-                        && check.get("Definition") instanceof JsonObject definition
+                if (each.get("Check") instanceof ObjectNode check
+                        && check.get("Definition") instanceof ObjectNode definition
                         && !ConsulData.pick(definition, "HTTP", "TCP").isEmpty()) {
                     inventory.omit(
                             "definitions of external checks",

@@ -3,10 +3,11 @@ package io.althing.cli.migrate.consul;
 import static io.althing.cli.migrate.JsonServer.text;
 import static io.althing.cli.migrate.consul.ConsulData.pick;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.cli.migrate.engine.Part;
 import io.althing.cli.migrate.engine.Part.Match;
 import io.althing.cli.migrate.engine.Waits;
+import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -17,20 +18,20 @@ import java.util.Optional;
 final class ConsulParts {
     private ConsulParts() {}
 
-    static JsonObject key(JsonObject key) {
+    static ObjectNode key(ObjectNode key) {
         return pick(key, "Key", "Flags", "Value");
     }
 
-    static Part<JsonObject> keys(List<JsonObject> keys, ConsulHttp target) {
+    static Part<ObjectNode> keys(List<ObjectNode> keys, ConsulHttp target) {
         return Part.of(
                         "keys",
                         keys,
-                        (JsonObject key) -> text(key, "Key"),
+                        (ObjectNode key) -> text(key, "Key"),
                         batch -> Waits.each(batch, ConsulHttp.REQUESTS_MAX, key -> compare(key, target)),
                         batch -> {
-                            List<JsonObject> sets =
-                                    batch.stream().map(JsonObject::deepCopy).toList();
-                            sets.forEach(set -> set.addProperty("Verb", "set"));
+                            List<ObjectNode> sets =
+                                    batch.stream().map(ObjectNode::deepCopy).toList();
+                            sets.forEach(set -> set.put("Verb", "set"));
                             if (target.transact(sets).errors() instanceof Map<Integer, String> errors
                                     && !errors.isEmpty()) {
                                 throw new IOException("the cluster has refused keys: " + errors.values());
@@ -43,28 +44,29 @@ final class ConsulParts {
     }
 
     /// Compares strings, because Gson may compare numbers as doubles, which lose bits of the flags.
-    private static Match compare(JsonObject key, ConsulHttp target) throws IOException {
-        List<JsonObject> found = target.list("kv/" + ConsulHttp.encoded(text(key, "Key")));
-        return Match.of(found.stream().findFirst(), each -> key(each).toString().equals(key.toString()));
+    private static Match compare(ObjectNode key, ConsulHttp target) throws IOException {
+        List<ObjectNode> found = target.list("kv/" + ConsulHttp.encoded(text(key, "Key")));
+        return Match.of(
+                found.stream().findFirst(), each -> JsonTrees.write(key(each)).equals(JsonTrees.write(key)));
     }
 
-    static JsonObject query(JsonObject query) {
+    static ObjectNode query(ObjectNode query) {
         return pick(query, "Name", "Template", "Service", "DNS");
     }
 
     /// Returns whether a query can be identified by its name. A template counts even with an empty
     /// name, which Consul allows for one template.
-    static boolean isNamed(JsonObject query) {
+    static boolean isNamed(ObjectNode query) {
         return query(query).has("Name") || query(query).has("Template");
     }
 
-    private static Optional<JsonObject> namesake(JsonObject query, ConsulHttp target) throws IOException {
+    private static Optional<ObjectNode> namesake(ObjectNode query, ConsulHttp target) throws IOException {
         return target.list("query").stream()
                 .filter(each -> isNamed(each) && text(each, "Name").equalsIgnoreCase(text(query, "Name")))
                 .findFirst();
     }
 
-    static Part<JsonObject> queries(List<JsonObject> queries, ConsulHttp target) {
+    static Part<ObjectNode> queries(List<ObjectNode> queries, ConsulHttp target) {
         return Part.single(
                 "prepared queries",
                 queries,
@@ -78,10 +80,10 @@ final class ConsulParts {
                 });
     }
 
-    static JsonObject registration(JsonObject registration) {
-        JsonObject essence = pick(registration, "Node", "Address", "TaggedAddresses", "NodeMeta");
-        if (registration.get("Service") instanceof JsonObject service) {
-            essence.add(
+    static ObjectNode registration(ObjectNode registration) {
+        ObjectNode essence = pick(registration, "Node", "Address", "TaggedAddresses", "NodeMeta");
+        if (registration.get("Service") instanceof ObjectNode service) {
+            essence.set(
                     "Service",
                     pick(
                             service,
@@ -94,22 +96,22 @@ final class ConsulParts {
                             "Weights",
                             "TaggedAddresses",
                             "EnableTagOverride"));
-        } else if (registration.get("Check") instanceof JsonObject check) {
-            essence.add("Check", pick(check, "CheckID", "Name", "Status", "Notes", "ServiceID"));
+        } else if (registration.get("Check") instanceof ObjectNode check) {
+            essence.set("Check", pick(check, "CheckID", "Name", "Status", "Notes", "ServiceID"));
         }
         return essence;
     }
 
-    private static String nameOf(JsonObject item) {
+    private static String nameOf(ObjectNode item) {
         return text(item, "Node")
-                + (item.get("Service") instanceof JsonObject service ? " service " + text(service, "ID") : "")
-                + (item.get("Check") instanceof JsonObject check ? " check " + text(check, "CheckID") : "");
+                + (item.get("Service") instanceof ObjectNode service ? " service " + text(service, "ID") : "")
+                + (item.get("Check") instanceof ObjectNode check ? " check " + text(check, "CheckID") : "");
     }
 
     /// Returns the part for the external nodes, which have no agent.
     ///
     /// @param items each has a node and at most one service or check. Services come before checks
-    static Part<JsonObject> registrations(List<JsonObject> items, ConsulHttp target) {
+    static Part<ObjectNode> registrations(List<ObjectNode> items, ConsulHttp target) {
         return Part.single(
                 "external nodes, services, checks",
                 items,

@@ -2,7 +2,7 @@ package io.althing.cli.migrate.consul;
 
 import static io.althing.cli.migrate.JsonServer.text;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.althing.api.v1.MigrationItem;
 import io.althing.cli.migrate.JsonServer;
@@ -12,6 +12,7 @@ import io.althing.cli.migrate.engine.Items;
 import io.althing.cli.migrate.engine.MigrationSource;
 import io.althing.cli.migrate.engine.NameFeed;
 import io.althing.cli.migrate.live.SourceSystem;
+import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -55,8 +56,8 @@ final class ConsulSource implements MigrationSource {
     public Scan scan() throws IOException {
         List<ByteString> names = new ArrayList<>();
         servers.eachKey(prefix, "keys", key -> {
-            if (isCopied(key.getAsString())) {
-                names.add(ByteString.copyFromUtf8(key.getAsString()));
+            if (isCopied(JsonTrees.asText(key))) {
+                names.add(ByteString.copyFromUtf8(JsonTrees.asText(key)));
             }
         });
         Iterator<List<ByteString>> batches = Items.split(names, BATCH_KEYS).iterator();
@@ -77,7 +78,7 @@ final class ConsulSource implements MigrationSource {
                 .filter(item -> !item.getAbsent())
                 .forEach(item -> expect(item.getName().toStringUtf8()));
         List<ByteString> names = Items.names(items);
-        Map<String, JsonObject> before =
+        Map<String, ObjectNode> before =
                 servers.entries(names.stream().map(ByteString::toStringUtf8).toList());
         if (feed != null) {
             feed.compareWithLastList(before.values());
@@ -119,7 +120,7 @@ final class ConsulSource implements MigrationSource {
         writes.fill();
     }
 
-    private List<MigrationItem> items(Collection<JsonObject> entries) throws IOException {
+    private List<MigrationItem> items(Collection<ObjectNode> entries) throws IOException {
         String own = entries.stream().anyMatch(entry -> !text(entry, "Session").isEmpty()) ? writes.session() : "";
         return entries.stream()
                 .map(entry -> {
@@ -129,7 +130,7 @@ final class ConsulSource implements MigrationSource {
                             .setName(ByteString.copyFromUtf8(text(entry, "Key")))
                             .setValue(ByteString.copyFrom(Base64.getDecoder().decode(text(entry, "Value"))))
                             .setFlags(Long.parseUnsignedLong(text(entry, "Flags")))
-                            .setLockIndex(entry.get("LockIndex").getAsLong())
+                            .setLockIndex(JsonTrees.asLong(entry.get("LockIndex")))
                             .setHold(
                                     session.isEmpty()
                                             ? MigrationItem.Hold.FREE
@@ -188,7 +189,7 @@ final class ConsulSource implements MigrationSource {
 
     @Override
     public void check(Findings findings) throws IOException {
-        for (JsonObject member : servers.list("agent/members")) {
+        for (ObjectNode member : servers.list("agent/members")) {
             findings.add(
                     Level.NOTE,
                     "agents with the version "
@@ -204,9 +205,9 @@ final class ConsulSource implements MigrationSource {
                 "service-defaults", "proxy-defaults", "service-router", "service-splitter", "service-resolver")) {
             report(findings, "config/" + kind, "Name", "the cluster has no service mesh, and no configuration entries");
         }
-        for (JsonObject token : servers.list("acl/tokens")) {
+        for (ObjectNode token : servers.list("acl/tokens")) {
             if (text(token, "Legacy").equals("true")
-                    || String.valueOf(token.get("Policies")).contains("global-management")) {
+                    || JsonTrees.write(token.get("Policies")).contains("global-management")) {
                 findings.add(
                         Level.WARNING,
                         "management and legacy tokens can write to Consul after the switch: stop such clients",

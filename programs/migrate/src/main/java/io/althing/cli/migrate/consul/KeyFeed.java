@@ -2,10 +2,11 @@ package io.althing.cli.migrate.consul;
 
 import static io.althing.cli.migrate.JsonServer.text;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.althing.cli.migrate.JsonServer;
 import io.althing.cli.migrate.engine.NameFeed;
+import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -38,9 +39,10 @@ final class KeyFeed implements NameFeed {
     }
 
     /// Notes which keys of a write have changed, so that the write need not list all keys.
-    void compareWithLastList(Collection<JsonObject> entries) {
+    void compareWithLastList(Collection<ObjectNode> entries) {
         changedBeforeWrite = entries.stream()
-                .filter(entry -> entry.get("ModifyIndex").getAsLong() != indexes.getOrDefault(text(entry, "Key"), 0L))
+                .filter(entry ->
+                        JsonTrees.asLong(entry.get("ModifyIndex")) != indexes.getOrDefault(text(entry, "Key"), 0L))
                 .map(entry -> ByteString.copyFromUtf8(text(entry, "Key")))
                 .collect(Collectors.toSet());
     }
@@ -55,9 +57,7 @@ final class KeyFeed implements NameFeed {
         consul.eachKey(
                 prefix,
                 "recurse",
-                entry -> now.put(
-                        text(entry, "Key"),
-                        JsonServer.field(entry, "ModifyIndex").getAsLong()));
+                entry -> now.put(text(entry, "Key"), JsonTrees.asLong(JsonServer.field(entry, "ModifyIndex"))));
         now.forEach((key, modified) -> {
             if (!modified.equals(indexes.remove(key))) {
                 changed.accept(key);

@@ -2,13 +2,13 @@ package io.althing.cli.migrate.consul;
 
 import static io.althing.cli.migrate.JsonServer.text;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.althing.cli.migrate.JsonServer;
 import io.althing.cli.migrate.engine.Waits;
+import io.althing.format.json.JsonDialect;
+import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,25 +30,25 @@ record KeyPolicies(ConsulHttp servers) {
     /// Returns an empty plan if Consul allows what no rule denies, or if it is not certain what a
     /// policy allows.
     ByteString plan(String prefix) throws IOException {
-        JsonElement config = JsonServer.field(servers.get("agent/self"), "DebugConfig");
+        JsonNode config = JsonServer.field(servers.get("agent/self"), "DebugConfig");
         String byDefault = JsonServer.text(config, "ACLDefaultPolicy")
                 + JsonServer.text(JsonServer.field(config, "ACLResolverSettings"), "ACLDefaultPolicy");
-        var plan = new JsonArray();
-        for (JsonObject listed : byDefault.equals("deny") ? servers.list("acl/policies") : List.<JsonObject>of()) {
+        var plan = JsonTrees.array();
+        for (ObjectNode listed : byDefault.equals("deny") ? servers.list("acl/policies") : List.<ObjectNode>of()) {
             if (!text(listed, "ID").equals(MANAGEMENT)
-                    && servers.get("acl/policy/" + text(listed, "ID")) instanceof JsonObject whole) {
+                    && servers.get("acl/policy/" + text(listed, "ID")) instanceof ObjectNode whole) {
                 String closed = readOnly(text(whole, "Rules"), prefix);
                 if (closed == null) {
                     return ByteString.EMPTY;
                 }
                 if (!closed.equals(text(whole, "Rules"))) {
-                    JsonObject change = ConsulData.pick(whole, "ID", "Rules");
-                    change.addProperty("ReadOnlyRules", closed);
+                    ObjectNode change = ConsulData.pick(whole, "ID", "Rules");
+                    change.put("ReadOnlyRules", closed);
                     plan.add(change);
                 }
             }
         }
-        return plan.isEmpty() ? ByteString.EMPTY : ByteString.copyFromUtf8(plan.toString());
+        return plan.isEmpty() ? ByteString.EMPTY : ByteString.copyFromUtf8(JsonTrees.write(plan));
     }
 
     /// Returns rules that allow the same, except writing the keys with the prefix. Returns null for
@@ -86,9 +86,9 @@ record KeyPolicies(ConsulHttp servers) {
     List<String> edited(ByteString plan) throws IOException {
         Set<String> existing = existingIds();
         List<String> names = new ArrayList<>();
-        for (JsonObject change : changes(plan)) {
+        for (ObjectNode change : changes(plan)) {
             if (existing.contains(text(change, "ID"))
-                    && servers.get("acl/policy/" + text(change, "ID") + "?consistent") instanceof JsonObject policy
+                    && servers.get("acl/policy/" + text(change, "ID") + "?consistent") instanceof ObjectNode policy
                     && !text(policy, "Rules").equals(text(change, "Rules"))) {
                 names.add(text(policy, "Name"));
             }
@@ -105,9 +105,9 @@ record KeyPolicies(ConsulHttp servers) {
     /// Returns null if the policy has been deleted, and `mayBeDeleted` is set. Old versions report
     /// that like a missing permission, so the list of policies decides. It is read only after a
     /// failure, because clients wait while a rollback opens the source.
-    private @Nullable JsonObject policy(String id, boolean mayBeDeleted) throws IOException {
+    private @Nullable ObjectNode policy(String id, boolean mayBeDeleted) throws IOException {
         try {
-            if (servers.get("acl/policy/" + id + "?consistent") instanceof JsonObject policy) {
+            if (servers.get("acl/policy/" + id + "?consistent") instanceof ObjectNode policy) {
                 return policy;
             }
             throw new IOException("the ACL policy " + id + " cannot be read");
@@ -126,13 +126,13 @@ record KeyPolicies(ConsulHttp servers) {
     void apply(ByteString plan, boolean isUndo, boolean skipsOthers) throws IOException {
         Waits.each(changes(plan), ConsulHttp.REQUESTS_MAX, change -> {
             String path = "acl/policy/" + text(change, "ID");
-            if (!(policy(text(change, "ID"), skipsOthers) instanceof JsonObject policy)) {
+            if (!(policy(text(change, "ID"), skipsOthers) instanceof ObjectNode policy)) {
                 return false;
             }
             boolean isExpected = text(policy, "Rules").equals(text(change, isUndo ? "ReadOnlyRules" : "Rules"));
             if (isExpected) {
-                JsonObject next = ConsulData.pick(policy, "ID", "Name", "Description", "Datacenters");
-                next.addProperty("Rules", text(change, isUndo ? "Rules" : "ReadOnlyRules"));
+                ObjectNode next = ConsulData.pick(policy, "ID", "Name", "Description", "Datacenters");
+                next.put("Rules", text(change, isUndo ? "Rules" : "ReadOnlyRules"));
                 servers.send("PUT", path, next);
             } else if (!skipsOthers) {
                 throw new IOException("the ACL policy " + text(policy, "Name") + " has just changed: try again");
@@ -141,7 +141,7 @@ record KeyPolicies(ConsulHttp servers) {
         });
     }
 
-    private static List<JsonObject> changes(ByteString plan) {
-        return ConsulData.objects(JsonParser.parseString(plan.toStringUtf8()));
+    private static List<ObjectNode> changes(ByteString plan) {
+        return ConsulData.objects(JsonDialect.LENIENT.parse(plan.toStringUtf8()));
     }
 }

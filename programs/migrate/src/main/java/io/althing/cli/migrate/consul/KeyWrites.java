@@ -3,13 +3,14 @@ package io.althing.cli.migrate.consul;
 import static io.althing.cli.migrate.JsonServer.text;
 import static io.althing.cli.migrate.consul.ConsulHttp.operation;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.althing.api.v1.MigrationItem;
 import io.althing.cli.migrate.engine.Items;
 import io.althing.cli.migrate.engine.MigrationSource;
 import io.althing.cli.migrate.engine.Waits;
+import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -59,25 +60,25 @@ final class KeyWrites {
     }
 
     /// Returns whether the operations for an item may leave its `LockIndex` behind.
-    private static boolean needsMoreSteps(MigrationItem item, @Nullable JsonObject old, List<JsonObject> operations) {
+    private static boolean needsMoreSteps(MigrationItem item, @Nullable ObjectNode old, List<ObjectNode> operations) {
         boolean beginsAnew = text(operations.getFirst(), "Verb").equals("delete");
         long gap = item.getLockIndex() - (beginsAnew ? 0 : number(old, "LockIndex"));
         return canRaiseLockIndex(item) && gap > LOCK_STEPS_MAX && gap <= LOCK_GAP_MAX;
     }
 
-    private static long number(@Nullable JsonObject entry, String field) {
-        return entry == null ? 0 : entry.get(field).getAsLong();
+    private static long number(@Nullable ObjectNode entry, String field) {
+        return entry == null ? 0 : JsonTrees.asLong(entry.get(field));
     }
 
-    private static JsonObject at(String verb, String key, long index) {
-        JsonObject operation = operation(verb, key);
-        operation.addProperty("Index", index);
+    private static ObjectNode at(String verb, String key, long index) {
+        ObjectNode operation = operation(verb, key);
+        operation.put("Index", index);
         return operation;
     }
 
     String mark() throws IOException {
         servers.forgetIndex();
-        JsonObject stored = servers.entries(List.of(markKey)).get(markKey);
+        ObjectNode stored = servers.entries(List.of(markKey)).get(markKey);
         markIndex = number(stored, "ModifyIndex");
         marks = stored == null
                 ? ""
@@ -86,9 +87,9 @@ final class KeyWrites {
     }
 
     void replaceMark(String expected, String next) throws IOException {
-        JsonObject write = at("cas", markKey, markIndex);
-        write.addProperty("Value", Base64.getEncoder().encodeToString(next.getBytes(StandardCharsets.UTF_8)));
-        List<JsonObject> results =
+        ObjectNode write = at("cas", markKey, markIndex);
+        write.put("Value", Base64.getEncoder().encodeToString(next.getBytes(StandardCharsets.UTF_8)));
+        List<ObjectNode> results =
                 expected.equals(marks) ? servers.transact(List.of(write)).results() : List.of();
         if (results.isEmpty()) {
             throw new IOException(NO_MARK);
@@ -102,7 +103,7 @@ final class KeyWrites {
         long gap = number - servers.index();
         if (gap > 0 && gap <= MigrationSource.GAP_MAX) {
             // The deletion of a missing key uses up an index like any write, but changes nothing in Consul's store.
-            Callable<JsonElement> deletion = () -> servers.send("DELETE", "kv/" + markKey + "/missing", "");
+            Callable<JsonNode> deletion = () -> servers.send("DELETE", "kv/" + markKey + "/missing", "");
             Waits.all(
                     Collections.nCopies((int) Math.min(gap, MigrationSource.ADVANCE_MAX) - 1, deletion),
                     4 * ConsulHttp.REQUESTS_MAX);
@@ -113,15 +114,15 @@ final class KeyWrites {
 
     /// Writes in a transaction, because only the response to a transaction has the index.
     void fill() throws IOException {
-        JsonObject set = operation("set", markKey + "/filler");
+        ObjectNode set = operation("set", markKey + "/filler");
         // Consul skips a write that changes nothing, and would return the key's old index.
-        set.addProperty("Flags", ++fills);
+        set.put("Flags", ++fills);
         servers.transact(List.of(set));
     }
 
     /// Returns false if an operation has failed, for example because of a lock delay.
-    private boolean commit(List<JsonObject> operations) throws IOException {
-        List<JsonObject> all = new ArrayList<>(List.of(at("check-index", markKey, markIndex)));
+    private boolean commit(List<ObjectNode> operations) throws IOException {
+        List<ObjectNode> all = new ArrayList<>(List.of(at("check-index", markKey, markIndex)));
         all.addAll(operations);
         Map<Integer, String> errors = servers.transact(all).errors();
         if (errors.containsKey(0)) {
@@ -152,7 +153,7 @@ final class KeyWrites {
     }
 
     /// Writes the keys that are still as in `before`, and returns the names to write again.
-    List<ByteString> write(List<MigrationItem> items, Map<String, JsonObject> before, long numberMax)
+    List<ByteString> write(List<MigrationItem> items, Map<String, ObjectNode> before, long numberMax)
             throws IOException {
         boolean hasLocks =
                 items.stream().anyMatch(item -> item.getHold() == MigrationItem.Hold.OWNED || item.getLockIndex() > 0)
@@ -161,14 +162,14 @@ final class KeyWrites {
         String session = hasLocks ? createdSession() : "";
         // Each write returns whether it has ended the work for its items.
         Map<List<MigrationItem>, Callable<Boolean>> writes = new LinkedHashMap<>();
-        Map<MigrationItem, JsonObject> plain = new LinkedHashMap<>();
+        Map<MigrationItem, ObjectNode> plain = new LinkedHashMap<>();
         for (MigrationItem item : items) {
-            JsonObject old = before.get(item.getName().toStringUtf8());
-            List<JsonObject> operations = operations(item, old, session);
+            ObjectNode old = before.get(item.getName().toStringUtf8());
+            List<ObjectNode> operations = operations(item, old, session);
             if (operations.isEmpty()) {
                 continue;
             }
-            List<JsonObject> conditional = ifUnchanged(operations, old);
+            List<ObjectNode> conditional = ifUnchanged(operations, old);
             if (item.getSerializedSize() > TRANSACTION_BYTES_MAX) {
                 writes.put(List.of(item), () -> writeLarge(item, old, session));
             } else if (conditional.size() == 1 && item.getHold() != MigrationItem.Hold.OWNED) {
@@ -180,7 +181,7 @@ final class KeyWrites {
         }
         for (List<MigrationItem> part :
                 Items.split(List.copyOf(plain.keySet()), ConsulHttp.OPERATIONS_MAX - 1, TRANSACTION_BYTES_MAX)) {
-            List<JsonObject> operations = part.stream().map(plain::get).toList();
+            List<ObjectNode> operations = part.stream().map(plain::get).toList();
             writes.put(part, () -> commit(operations));
         }
         // A write uses up two indexes at most.
@@ -194,19 +195,19 @@ final class KeyWrites {
         return Items.names(writes.keySet().stream().flatMap(List::stream).toList());
     }
 
-    private static JsonObject unchanged(String key, @Nullable JsonObject old) {
+    private static ObjectNode unchanged(String key, @Nullable ObjectNode old) {
         return at(old == null ? "check-not-exists" : "check-index", key, number(old, "ModifyIndex"));
     }
 
     /// Makes the operations for a key fail if the key has changed. A plain write or deletion stays
     /// one operation, because Consul limits the operations of a transaction.
-    private static List<JsonObject> ifUnchanged(List<JsonObject> operations, @Nullable JsonObject old) {
-        List<JsonObject> all = new ArrayList<>(operations);
-        JsonObject first = all.getFirst().deepCopy();
+    private static List<ObjectNode> ifUnchanged(List<ObjectNode> operations, @Nullable ObjectNode old) {
+        List<ObjectNode> all = new ArrayList<>(operations);
+        ObjectNode first = all.getFirst().deepCopy();
         String verb = text(first, "Verb");
         if (verb.equals("set") || verb.equals("delete")) {
-            first.addProperty("Verb", verb.equals("set") ? "cas" : "delete-cas");
-            first.addProperty("Index", number(old, "ModifyIndex"));
+            first.put("Verb", verb.equals("set") ? "cas" : "delete-cas");
+            first.put("Index", number(old, "ModifyIndex"));
             all.set(0, first);
         } else {
             all.addFirst(unchanged(text(first, "Key"), old));
@@ -214,18 +215,18 @@ final class KeyWrites {
         return all;
     }
 
-    private static JsonObject with(String verb, MigrationItem item, String session) {
-        JsonObject operation = operation(verb, item.getName().toStringUtf8());
-        operation.addProperty(
+    private static ObjectNode with(String verb, MigrationItem item, String session) {
+        ObjectNode operation = operation(verb, item.getName().toStringUtf8());
+        operation.put(
                 "Value", Base64.getEncoder().encodeToString(item.getValue().toByteArray()));
-        operation.addProperty("Flags", new BigInteger(Long.toUnsignedString(item.getFlags())));
+        operation.put("Flags", new BigInteger(Long.toUnsignedString(item.getFlags())));
         if (!session.isEmpty()) {
-            operation.addProperty("Session", session);
+            operation.put("Session", session);
         }
         return operation;
     }
 
-    private static List<JsonObject> operations(MigrationItem item, @Nullable JsonObject old, String session) {
+    private static List<ObjectNode> operations(MigrationItem item, @Nullable ObjectNode old, String session) {
         String key = item.getName().toStringUtf8();
         if (item.getAbsent()) {
             return List.of(operation("delete", key));
@@ -235,7 +236,7 @@ final class KeyWrites {
         }
         String holder = old == null ? "" : text(old, "Session");
         MigrationItem empty = item.toBuilder().clearValue().build();
-        List<JsonObject> operations = new ArrayList<>();
+        List<ObjectNode> operations = new ArrayList<>();
         long lockIndex = number(old, "LockIndex");
         boolean isOwned = item.getHold() == MigrationItem.Hold.OWNED;
         // A plain write resets the LockIndex. A key that has one was last written by a lock or an unlock.
@@ -272,7 +273,7 @@ final class KeyWrites {
         return operations;
     }
 
-    private static boolean hasSameContent(MigrationItem item, JsonObject entry) {
+    private static boolean hasSameContent(MigrationItem item, ObjectNode entry) {
         return text(entry, "Value")
                         .equals(Base64.getEncoder()
                                 .encodeToString(item.getValue().toByteArray()))
@@ -280,7 +281,7 @@ final class KeyWrites {
     }
 
     /// Writes a value outside a transaction. The key's own index then takes the place of the marks.
-    private boolean writeLarge(MigrationItem item, @Nullable JsonObject old, String session) throws IOException {
+    private boolean writeLarge(MigrationItem item, @Nullable ObjectNode old, String session) throws IOException {
         String key = item.getName().toStringUtf8();
         boolean isLocked = old != null && !text(old, "Session").isEmpty();
         String condition = item.getHold() == MigrationItem.Hold.OWNED
@@ -289,24 +290,23 @@ final class KeyWrites {
                         ? "release=" + session
                         : "cas=" + number(old, "ModifyIndex");
         return commit(List.of(unchanged(key, old)))
-                && servers.put(
-                                "kv/" + ConsulHttp.encoded(key) + "?flags=" + Long.toUnsignedString(item.getFlags())
-                                        + "&" + condition,
-                                item.getValue())
-                        .getAsBoolean();
+                && JsonTrees.asBoolean(servers.put(
+                        "kv/" + ConsulHttp.encoded(key) + "?flags=" + Long.toUnsignedString(item.getFlags()) + "&"
+                                + condition,
+                        item.getValue()));
     }
 
     void release(List<MigrationItem> items) throws IOException {
 
         String session = session();
-        Map<String, JsonObject> now = servers.entries(
+        Map<String, ObjectNode> now = servers.entries(
                 items.stream().map(item -> item.getName().toStringUtf8()).toList());
         for (MigrationItem item : items) {
             String key = item.getName().toStringUtf8();
-            JsonObject entry = now.get(key);
+            ObjectNode entry = now.get(key);
             if (entry != null && !session.isEmpty() && text(entry, "Session").equals(session)) {
-                JsonObject unlock = ConsulData.pick(entry, "Key", "Value", "Flags", "Session");
-                unlock.addProperty("Verb", "unlock");
+                ObjectNode unlock = ConsulData.pick(entry, "Key", "Value", "Flags", "Session");
+                unlock.put("Verb", "unlock");
                 // If this fails, the key has changed, and that change causes another attempt.
                 commit(List.of(
                         at("check-index", key, number(entry, "ModifyIndex")),

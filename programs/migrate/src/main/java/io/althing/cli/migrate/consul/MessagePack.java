@@ -1,10 +1,10 @@
 package io.althing.cli.migrate.consul;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.format.json.JsonTrees;
 import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -28,7 +28,7 @@ final class MessagePack {
         this.in = in;
     }
 
-    JsonElement next() {
+    JsonNode next() {
         return value("", 0);
     }
 
@@ -36,12 +36,12 @@ final class MessagePack {
     ///
     /// @param field the name of the value's field. Consul encodes bytes, times and strings in the
     ///     same way, so only the name tells them apart.
-    private JsonElement value(String field, int depth) {
+    private JsonNode value(String field, int depth) {
         int first = Byte.toUnsignedInt(in.get());
         if (depth > DEPTH_MAX) {
             throw new IllegalArgumentException("values are nested too deep");
         } else if (first < 0x80 || first >= 0xE0) {
-            return new JsonPrimitive((byte) first);
+            return JsonTrees.of((byte) first);
         } else if (first < 0x90) {
             return map(first & 0xF, depth);
         } else if (first < 0xA0) {
@@ -50,13 +50,13 @@ final class MessagePack {
             return string(field, first & 0x1F);
         }
         return switch (first) {
-            case 0xC0 -> JsonNull.INSTANCE;
-            case 0xC2, 0xC3 -> new JsonPrimitive(first == 0xC3);
+            case 0xC0 -> NullNode.instance;
+            case 0xC2, 0xC3 -> JsonTrees.of(first == 0xC3);
             case 0xC4, 0xC5, 0xC6 -> string(field, unsigned(1 << (first - 0xC4)));
-            case 0xCA -> new JsonPrimitive(in.getFloat());
-            case 0xCB -> new JsonPrimitive(in.getDouble());
-            case 0xCC, 0xCD, 0xCE, 0xCF -> new JsonPrimitive(new BigInteger(1, bytes(1 << (first - 0xCC))));
-            case 0xD0, 0xD1, 0xD2, 0xD3 -> new JsonPrimitive(new BigInteger(bytes(1 << (first - 0xD0))));
+            case 0xCA -> JsonTrees.of(in.getFloat());
+            case 0xCB -> JsonTrees.of(in.getDouble());
+            case 0xCC, 0xCD, 0xCE, 0xCF -> JsonTrees.of(new BigInteger(1, bytes(1 << (first - 0xCC))));
+            case 0xD0, 0xD1, 0xD2, 0xD3 -> JsonTrees.of(new BigInteger(bytes(1 << (first - 0xD0))));
             case 0xD9, 0xDA, 0xDB -> string(field, unsigned(1 << (first - 0xD9)));
             case 0xDC, 0xDD -> list(unsigned(2 << (first - 0xDC)), depth);
             case 0xDE, 0xDF -> map(unsigned(2 << (first - 0xDE)), depth);
@@ -77,9 +77,9 @@ final class MessagePack {
         return bytes;
     }
 
-    private JsonElement string(String field, long length) {
+    private JsonNode string(String field, long length) {
         byte[] bytes = bytes(length);
-        return new JsonPrimitive(
+        return JsonTrees.of(
                 switch (field) {
                     case "Value" -> Base64.getEncoder().encodeToString(bytes);
                     case "ExpirationTime" -> {
@@ -92,19 +92,19 @@ final class MessagePack {
                 });
     }
 
-    private JsonArray list(long size, int depth) {
-        var list = new JsonArray();
+    private ArrayNode list(long size, int depth) {
+        var list = JsonTrees.array();
         for (long i = 0; i < size; i++) {
             list.add(value("", depth + 1));
         }
         return list;
     }
 
-    private JsonObject map(long size, int depth) {
-        var map = new JsonObject();
+    private ObjectNode map(long size, int depth) {
+        var map = JsonTrees.object();
         for (long i = 0; i < size; i++) {
-            String name = value("", depth + 1).getAsString();
-            map.add(name, value(depth == 0 ? name : "", depth + 1));
+            String name = JsonTrees.asText(value("", depth + 1));
+            map.set(name, value(depth == 0 ? name : "", depth + 1));
         }
         return map;
     }

@@ -5,16 +5,17 @@ import static io.althing.cli.migrate.JsonServer.list;
 import static io.althing.cli.migrate.JsonServer.text;
 import static io.althing.cli.migrate.JsonServer.texts;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.cli.migrate.JsonServer;
 import io.althing.cli.migrate.JsonServer.Reply;
 import io.althing.cli.migrate.engine.Findings;
 import io.althing.cli.migrate.engine.Findings.Level;
 import io.althing.cli.migrate.nacos.NacosTables.FileKey;
 import io.althing.client.nacos.NacosArchive;
+import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -153,11 +154,11 @@ public final class NacosApi implements AutoCloseable {
         }
     }
 
-    private JsonElement state(URI server) throws IOException {
+    private JsonNode state(URI server) throws IOException {
         return newest(server, "/v3/admin/core/state", "/v1/console/server/state");
     }
 
-    private JsonElement newest(URI server, String third, String older) throws IOException {
+    private JsonNode newest(URI server, String third, String older) throws IOException {
         Reply reply = send(server, "GET", third, Map.of(), Map.of());
         return ABSENT.contains(reply.status())
                 ? send(server, "GET", older, Map.of(), Map.of()).json()
@@ -178,9 +179,9 @@ public final class NacosApi implements AutoCloseable {
             if (version.startsWith("1.")) {
                 findings.add(Level.NOTE, "Nacos 1 does not show the versions of its clients");
             } else if (newest(server, "/v3/admin/core/loader/current", "/v2/core/loader/current")
-                    instanceof JsonObject connections) {
-                for (JsonElement each : connections.asMap().values()) {
-                    JsonElement client = field(each, "metaInfo");
+                    instanceof ObjectNode connections) {
+                for (JsonNode each : connections.valueStream().toList()) {
+                    JsonNode client = field(each, "metaInfo");
                     if (!text(field(client, "labels"), "source").equals("cluster")) {
                         findings.add(Level.NOTE, "clients use " + text(client, "version"), text(client, "clientIp"));
                     }
@@ -192,26 +193,25 @@ public final class NacosApi implements AutoCloseable {
 
     /// Reads the path `first` of version 1, or `third` of version 3. Returns JSON's null if the
     /// resource is missing, which some versions report with the status 400 or 500.
-    private JsonElement get(String first, String third, Map<String, String> parameters) throws IOException {
+    private JsonNode get(String first, String third, Map<String, String> parameters) throws IOException {
         Reply reply =
                 hasFirstApi() ? send("GET", "/v1" + first, parameters) : send("GET", "/v3/admin" + third, parameters);
         if (reply.status() == 404
                 || reply.status() != 200 && reply.body().matches("(?si).*(is not found|not exist|has no instance).*")) {
-            return JsonNull.INSTANCE;
+            return NullNode.instance;
         }
         return hasFirstApi() ? reply.json() : field(reply.json(), "data");
     }
 
     public List<Namespace> namespaces() throws IOException {
-        JsonElement all = send(
-                        "GET", hasFirstApi() ? "/v1/console/namespaces" : "/v3/admin/core/namespace/list", Map.of())
+        JsonNode all = send("GET", hasFirstApi() ? "/v1/console/namespaces" : "/v3/admin/core/namespace/list", Map.of())
                 .json();
         List<Namespace> namespaces = new ArrayList<>();
-        for (JsonElement each : list(field(all, "data"), "namespaces")) {
+        for (JsonNode each : list(field(all, "data"), "namespaces")) {
             String id = id(text(each, "namespace"));
             // Up to Nacos 2.1.0, the list lacks the descriptions, so they are requested separately.
             boolean isComplete =
-                    !hasFirstApi() || id.isEmpty() || each.getAsJsonObject().has("namespaceDesc");
+                    !hasFirstApi() || id.isEmpty() || JsonTrees.asObject(each).has("namespaceDesc");
             var details = isComplete ? each : get("/console/namespaces", "", Map.of("show", "all", "namespaceId", id));
             namespaces.add(new Namespace(id, text(each, "namespaceShowName"), text(details, "namespaceDesc")));
         }
@@ -241,8 +241,8 @@ public final class NacosApi implements AutoCloseable {
                     "" + number,
                     "pageSize",
                     "" + PAGE_FILES));
-            JsonElement page = get("/cs/configs", "/cs/config/list", query);
-            List<JsonElement> items = list(field(page, "pageItems"), "files");
+            JsonNode page = get("/cs/configs", "/cs/config/list", query);
+            List<JsonNode> items = list(field(page, "pageItems"), "files");
             items.forEach(each -> all.add(new FileKey(
                     namespace.equals("*") ? id(text(each, isFirst ? "tenant" : "namespaceId")) : namespace,
                     text(each, isFirst ? "group" : "groupName"),
@@ -257,7 +257,7 @@ public final class NacosApi implements AutoCloseable {
         Map<String, String> query = names(hasFirstApi(), key);
         query.put("show", "all");
         return Optional.of(get("/cs/configs", "/cs/config", query))
-                .filter(JsonElement::isJsonObject)
+                .filter(JsonNode::isObject)
                 .map(each -> new NacosArchive.Entry(
                         key.group(),
                         key.dataId(),
@@ -317,8 +317,8 @@ public final class NacosApi implements AutoCloseable {
         query.putAll(Map.of("namespaceId", namespace, "withInstances", "false"));
         Map<Service, Integer> counts = new LinkedHashMap<>();
         try {
-            JsonElement page = get("/ns/catalog/services", "/ns/service/list", query);
-            for (JsonElement each : list(field(page, hasFirstApi() ? "serviceList" : "pageItems"), "services")) {
+            JsonNode page = get("/ns/catalog/services", "/ns/service/list", query);
+            for (JsonNode each : list(field(page, hasFirstApi() ? "serviceList" : "pageItems"), "services")) {
                 counts.merge(
                         new Service(namespace, text(each, "groupName"), text(each, "name")),
                         JsonServer.number(each, "ipCount", Integer.MAX_VALUE),
@@ -334,25 +334,25 @@ public final class NacosApi implements AutoCloseable {
         return counts;
     }
 
-    public JsonElement details(Service service) throws IOException {
+    public JsonNode details(Service service) throws IOException {
         return get("/ns/service", "/ns/service", parameters(service, Map.of()));
     }
 
     /// Returns the names of the clusters in the [#details] of a service.
-    public static Collection<String> clusters(JsonElement details) {
-        return field(details, "clusters") instanceof JsonArray all
-                ? all.asList().stream().map(each -> text(each, "name")).toList()
+    public static Collection<String> clusters(JsonNode details) {
+        return field(details, "clusters") instanceof ArrayNode all
+                ? all.valueStream().map(each -> text(each, "name")).toList()
                 : texts(field(details, "clusterMap")).keySet();
     }
 
     /// Returns the instances in some clusters of a service, including those that are disabled.
-    public List<JsonElement> instances(Service service, Collection<String> clusters) throws IOException {
-        List<JsonElement> all = new ArrayList<>();
+    public List<JsonNode> instances(Service service, Collection<String> clusters) throws IOException {
+        List<JsonNode> all = new ArrayList<>();
         for (String cluster : clusters) {
             Map<String, String> query = parameters(service, ONE_PAGE);
             query.put("clusterName", cluster);
-            JsonElement page = get("/ns/catalog/instances", "/ns/instance/list", query);
-            if (!page.isJsonNull()) {
+            JsonNode page = get("/ns/catalog/instances", "/ns/instance/list", query);
+            if (!page.isNull()) {
                 all.addAll(list(hasFirstApi() ? field(page, "list") : page, "instances"));
             }
         }

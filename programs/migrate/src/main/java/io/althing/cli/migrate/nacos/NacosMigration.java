@@ -3,8 +3,7 @@ package io.althing.cli.migrate.nacos;
 import static io.althing.cli.migrate.JsonServer.field;
 import static io.althing.cli.migrate.JsonServer.text;
 
-import com.google.gson.Gson;
-import com.google.gson.JsonElement;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.migrate.Inventory;
@@ -15,6 +14,7 @@ import io.althing.cli.migrate.engine.Part;
 import io.althing.cli.migrate.engine.Part.Match;
 import io.althing.client.Althing;
 import io.althing.client.nacos.NacosArchive;
+import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -42,10 +42,10 @@ public final class NacosMigration extends MigrateCommand {
     private record File(String namespace, NacosArchive.Entry entry) {}
 
     /// A persistent instance, as Nacos lists it.
-    private record Instance(NacosApi.Service service, JsonElement listed) {
+    private record Instance(NacosApi.Service service, JsonNode listed) {
         Map<String, String> fields() {
             Map<String, String> fields =
-                    new TreeMap<>(Map.of("metadata", new Gson().toJson(JsonServer.texts(field(listed, "metadata")))));
+                    new TreeMap<>(Map.of("metadata", JsonTrees.write(JsonServer.texts(field(listed, "metadata")))));
             List.of("clusterName", "ip", "port", "weight", "enabled", "ephemeral")
                     .forEach(name -> fields.put(name, text(listed, name)));
             return fields;
@@ -155,13 +155,13 @@ public final class NacosMigration extends MigrateCommand {
     private static void readInstances(NacosApi source, String id, List<Instance> instances, Inventory inventory)
             throws IOException {
         for (NacosApi.Service service : source.services(id).keySet()) {
-            JsonElement details = source.details(service);
+            JsonNode details = source.details(service);
             if (!text(details, "protectThreshold").matches("[0.]*")
                     || !JsonServer.texts(field(details, "metadata")).isEmpty()) {
                 inventory.omit(
                         "thresholds and metadata of services", service.name(), "only instances have metadata here");
             }
-            for (JsonElement each : source.instances(service, NacosApi.clusters(details))) {
+            for (JsonNode each : source.instances(service, NacosApi.clusters(details))) {
                 if (text(each, "ephemeral").equals("true")) {
                     inventory.omit("ephemeral instances", service.name(), "their applications register them again");
                 } else {

@@ -5,7 +5,7 @@ import static io.althing.cli.migrate.JsonServer.text;
 import static io.althing.cli.migrate.database.ConfigPrefix.DEFAULT;
 import static io.althing.cli.migrate.database.SourceDatabase.quoted;
 
-import com.google.gson.JsonElement;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.api.v1.ConfigFile;
 import io.althing.api.v1.ConfigFormat;
 import io.althing.api.v1.MigratedConfig;
@@ -152,7 +152,7 @@ record NacosTables(SourceDatabase database, String publicTenant, boolean hasGray
                 hasGrays ? conditions(grays) : List.of(),
                 "")) {
             var config = configs.computeIfAbsent(FileKey.of(row), _ -> MigratedConfig.newBuilder());
-            JsonElement rule = json(row.text(5));
+            JsonNode rule = json(row.text(5));
             String kind = text(rule, "type");
             if (kind.equals("beta") || kind.equals("tag")) {
                 String type = config.getRelease().getLabelsOrDefault("type", "");

@@ -1,7 +1,8 @@
 package io.althing.cli.migrate.rocketmq;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.cli.migrate.rocketmq.SourceBroker.Settings;
+import io.althing.format.json.JsonTrees;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -148,7 +149,7 @@ final class BrokerFiles implements SourceBroker {
     /// Reads a table of settings from its file. A missing file counts as an empty table, except for
     /// topics, because a broker creates a file only when it has something to write.
     @Override
-    public JsonObject settings(Settings kind) throws IOException {
+    public ObjectNode settings(Settings kind) throws IOException {
         Path file = store.resolve("config").resolve(kind.file);
         if (Files.exists(file)) {
             return SourceBroker.table(
@@ -158,7 +159,7 @@ final class BrokerFiles implements SourceBroker {
             throw new IOException(
                     "there is no " + file + ": read a broker that keeps its settings in RocksDB with --from");
         }
-        return new JsonObject();
+        return JsonTrees.object();
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.althing.cli.migrate.rocketmq;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.engine.Part;
 import io.althing.cli.migrate.engine.Part.Match;
@@ -35,7 +35,7 @@ final class DelayedMessages {
     /// How far a broker has got in delivering its delayed messages to their topics.
     ///
     /// @param offsets the offset of the next message to deliver, by delay level
-    record Delivered(SourceBroker broker, JsonObject offsets, long timersDoneMillis) {
+    record Delivered(SourceBroker broker, ObjectNode offsets, long timersDoneMillis) {
         static Delivered of(SourceBroker broker) throws IOException {
             return new Delivered(
                     broker, broker.settings(SourceBroker.Settings.DELAY_OFFSETS), broker.timersDoneMillis());

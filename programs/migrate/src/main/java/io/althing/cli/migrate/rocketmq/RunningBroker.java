@@ -1,8 +1,8 @@
 package io.althing.cli.migrate.rocketmq;
 
-import com.google.gson.Gson;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.cli.migrate.rocketmq.SourceBroker.Settings;
+import io.althing.format.json.JsonTrees;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -40,7 +40,7 @@ final class RunningBroker implements SourceBroker {
     /// @param accessKey the access key; empty if no login is needed
     record Login(String accessKey, String secret) {}
 
-    private record Response(JsonObject fields, byte[] body) {}
+    private record Response(ObjectNode fields, byte[] body) {}
 
     private final String name;
     private final String origin;
@@ -68,17 +68,17 @@ final class RunningBroker implements SourceBroker {
     static void connectAll(String nameServer, Login login, Consumer<SourceBroker> each) throws IOException {
         try (var asked = new RunningBroker("the name server", nameServer, login)) {
             var clusters = SourceBroker.parse(asked.call(CLUSTERS, Map.of()).body(), asked.origin);
-            JsonObject brokers = SourceBroker.table(clusters, "brokerAddrTable", asked.origin);
+            ObjectNode brokers = SourceBroker.table(clusters, "brokerAddrTable", asked.origin);
             if (brokers.isEmpty()) {
                 throw new IOException(asked.origin + " knows no broker");
             }
-            for (String name : new TreeSet<>(brokers.keySet())) {
-                var master = SourceBroker.table(brokers.getAsJsonObject(name), "brokerAddrs", asked.origin)
+            for (String name : new TreeSet<>(JsonTrees.names(brokers))) {
+                var master = SourceBroker.table(JsonTrees.asObject(brokers.get(name)), "brokerAddrs", asked.origin)
                         .get("0");
                 if (master == null) {
                     throw new IOException("the broker " + name + " has no master: start it");
                 }
-                each.accept(new RunningBroker(name, master.getAsString(), login));
+                each.accept(new RunningBroker(name, JsonTrees.asText(master), login));
             }
         }
     }
@@ -90,8 +90,8 @@ final class RunningBroker implements SourceBroker {
             fields.put("AccessKey", login.accessKey());
             fields.put("Signature", sign(String.join("", fields.values())));
         }
-        byte[] header = new Gson()
-                .toJson(Map.of("code", code, "language", "JAVA", "version", VERSION, "extFields", fields))
+        byte[] header = JsonTrees.write(
+                        Map.of("code", code, "language", "JAVA", "version", VERSION, "extFields", fields))
                 .getBytes(StandardCharsets.UTF_8);
         var request = ByteBuffer.allocate(2 * Integer.BYTES + header.length);
         socket.getOutputStream()
@@ -113,12 +113,12 @@ final class RunningBroker implements SourceBroker {
         } catch (IOException e) {
             throw new IOException(origin + " does not respond in RocketMQ's classic protocol: " + e, e);
         }
-        JsonObject response = SourceBroker.parse(header, origin);
-        if (!String.valueOf(response.get("code")).equals("0")) {
+        ObjectNode response = SourceBroker.parse(header, origin);
+        if (!JsonTrees.write(response.get("code")).equals("0")) {
             throw new IOException(origin + " has refused the request " + code + " " + given + " with the code "
-                    + response.get("code") + ": " + response.get("remark"));
+                    + JsonTrees.write(response.get("code")) + ": " + JsonTrees.write(response.get("remark")));
         }
-        return new Response(response.get("extFields") instanceof JsonObject all ? all : new JsonObject(), body);
+        return new Response(response.get("extFields") instanceof ObjectNode all ? all : JsonTrees.object(), body);
     }
 
     private String sign(String text) throws IOException {
@@ -137,7 +137,7 @@ final class RunningBroker implements SourceBroker {
     }
 
     @Override
-    public JsonObject settings(Settings kind) throws IOException {
+    public ObjectNode settings(Settings kind) throws IOException {
         return SourceBroker.table(
                 SourceBroker.parse(call(kind.request, Map.of()).body(), origin), kind.table, origin);
     }
@@ -146,8 +146,8 @@ final class RunningBroker implements SourceBroker {
     public Ends ends(String topic, int queue) throws IOException {
         Map<String, Object> fields = Map.of("topic", topic, "queueId", queue);
         return new Ends(
-                Math.max(0, call(FIRST_OFFSET, fields).fields().get("offset").getAsLong()),
-                call(LAST_OFFSET, fields).fields().get("offset").getAsLong());
+                Math.max(0, JsonTrees.asLong(call(FIRST_OFFSET, fields).fields().get("offset"))),
+                JsonTrees.asLong(call(LAST_OFFSET, fields).fields().get("offset")));
     }
 
     @Override

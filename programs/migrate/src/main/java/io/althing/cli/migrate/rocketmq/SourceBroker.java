@@ -1,6 +1,6 @@
 package io.althing.cli.migrate.rocketmq;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.cli.migrate.JsonServer;
 import java.io.Closeable;
 import java.io.IOException;
@@ -41,7 +41,7 @@ interface SourceBroker extends Closeable {
     String name();
 
     /// Returns the broker's settings of one kind, as a JSON object with one field per entry.
-    JsonObject settings(Settings kind) throws IOException;
+    ObjectNode settings(Settings kind) throws IOException;
 
     Ends ends(String topic, int queue) throws IOException;
 
@@ -56,15 +56,15 @@ interface SourceBroker extends Closeable {
     /// Parses a JSON object.
     ///
     /// @param origin the file or server that the JSON comes from, for the error message
-    static JsonObject parse(byte[] json, String origin) throws IOException {
-        if (JsonServer.json(new String(json, StandardCharsets.UTF_8)) instanceof JsonObject object) {
+    static ObjectNode parse(byte[] json, String origin) throws IOException {
+        if (JsonServer.json(new String(json, StandardCharsets.UTF_8)) instanceof ObjectNode object) {
             return object;
         }
         throw new IOException(origin + " is damaged, or not of RocketMQ: it is no object in JSON");
     }
 
-    static JsonObject table(JsonObject all, String name, String origin) throws IOException {
-        if (all.get(name) instanceof JsonObject table) {
+    static ObjectNode table(ObjectNode all, String name, String origin) throws IOException {
+        if (all.get(name) instanceof ObjectNode table) {
             return table;
         }
         throw new IOException(origin + " is damaged, or not of RocketMQ: it has no " + name);

@@ -1,10 +1,11 @@
 package io.althing.cli.migrate.rocketmq;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.rocketmq.SourceBroker.Settings;
 import io.althing.client.messaging.GroupSettings;
+import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,66 +51,64 @@ final class SourceCatalog {
 
     void add(SourceBroker broker) throws IOException {
         try {
-            for (var group : broker.settings(Settings.GROUPS).entrySet()) {
+            for (var group : broker.settings(Settings.GROUPS).properties()) {
                 if (!OWN_GROUP.matcher(group.getKey()).matches()) {
-                    groups.putIfAbsent(
-                            group.getKey(),
-                            group(group.getKey(), group.getValue().getAsJsonObject()));
-                    reportLostSettings(group.getKey(), group.getValue().getAsJsonObject());
+                    groups.putIfAbsent(group.getKey(), group(group.getKey(), JsonTrees.asObject(group.getValue())));
+                    reportLostSettings(group.getKey(), JsonTrees.asObject(group.getValue()));
                 }
             }
-            var offsets = new HashMap<String, Map<String, JsonObject>>();
-            for (var each : broker.settings(Settings.OFFSETS).entrySet()) {
+            var offsets = new HashMap<String, Map<String, ObjectNode>>();
+            for (var each : broker.settings(Settings.OFFSETS).properties()) {
                 String[] topicAndGroup = each.getKey().split("@", 2);
                 if (topicAndGroup.length == 2 && groups.containsKey(topicAndGroup[1])) {
                     offsets.computeIfAbsent(topicAndGroup[0], _ -> new TreeMap<>())
-                            .put(topicAndGroup[1], each.getValue().getAsJsonObject());
+                            .put(topicAndGroup[1], JsonTrees.asObject(each.getValue()));
                 }
             }
-            for (var topic : broker.settings(Settings.TOPICS).entrySet()) {
+            for (var topic : broker.settings(Settings.TOPICS).properties()) {
                 add(
                         broker,
                         topic.getKey(),
-                        topic.getValue().getAsJsonObject(),
+                        JsonTrees.asObject(topic.getValue()),
                         offsets.getOrDefault(topic.getKey(), Map.of()));
             }
-        } catch (IllegalStateException | IllegalArgumentException | UnsupportedOperationException e) {
+        } catch (IllegalStateException | IllegalArgumentException e) {
             throw new IOException("the settings of " + broker.name() + " are damaged: " + e.getMessage(), e);
         }
     }
 
-    private static GroupSettings group(String name, JsonObject settings) {
+    private static GroupSettings group(String name, ObjectNode settings) {
         var group = GroupSettings.of(name)
                 .maxAttempts(Math.clamp(number(settings, "retryMaxTimes", 16) + 1, 1, Integer.MAX_VALUE));
-        return String.valueOf(settings.get("consumeMessageOrderly")).equals("true") ? group.ordered() : group;
+        return JsonTrees.write(settings.get("consumeMessageOrderly")).equals("true") ? group.ordered() : group;
     }
 
     /// Reports the settings of a group that the migration cannot copy.
-    private void reportLostSettings(String group, JsonObject settings) {
-        if (String.valueOf(settings.get("consumeEnable")).equals("false")) {
+    private void reportLostSettings(String group, ObjectNode settings) {
+        if (JsonTrees.write(settings.get("consumeEnable")).equals("false")) {
             inventory.omit(
                     "settings consumeEnable=false of groups",
                     group,
                     "these groups can consume in the cluster: stop their consumers, or change their role");
         }
-        if (String.valueOf(settings.get("consumeBroadcastEnable")).equals("false")) {
+        if (JsonTrees.write(settings.get("consumeBroadcastEnable")).equals("false")) {
             inventory.omit(
                     "settings consumeBroadcastEnable=false of groups",
                     group,
                     "these groups can broadcast in the cluster: forbid it there with mqadmin updateSubGroup -d false");
         }
-        if (settings.get("groupRetryPolicy") instanceof JsonObject policy
-                && (policy.get("customizedRetryPolicy") instanceof JsonObject
-                        || policy.get("exponentialRetryPolicy") instanceof JsonObject)) {
+        if (settings.get("groupRetryPolicy") instanceof ObjectNode policy
+                && (policy.get("customizedRetryPolicy") instanceof ObjectNode
+                        || policy.get("exponentialRetryPolicy") instanceof ObjectNode)) {
             inventory.omit("retry policies of groups", group, "these groups get the cluster's default retry delays");
         }
     }
 
-    static long number(JsonObject object, String name, long otherwise) {
-        return object.get(name) instanceof JsonElement value ? value.getAsLong() : otherwise;
+    static long number(ObjectNode object, String name, long otherwise) {
+        return object.get(name) instanceof JsonNode value ? JsonTrees.asLong(value) : otherwise;
     }
 
-    private void add(SourceBroker broker, String name, JsonObject settings, Map<String, JsonObject> offsets)
+    private void add(SourceBroker broker, String name, ObjectNode settings, Map<String, ObjectNode> offsets)
             throws IOException {
         long permission = number(settings, "perm", 0);
         if (OWN_TOPIC.matcher(name).matches()) {
@@ -150,7 +149,7 @@ final class SourceCatalog {
                         name,
                         "these topics can be read and written in the cluster: restrict them with roles");
             }
-            if (String.valueOf(settings.get("attributes")).contains("\"FIFO\"")) {
+            if (JsonTrees.write(settings.get("attributes")).contains("\"FIFO\"")) {
                 orderedTopics.add(name);
             }
         }

@@ -8,9 +8,8 @@ import static io.althing.cli.migrate.JsonServer.number;
 import static io.althing.cli.migrate.JsonServer.text;
 import static io.althing.cli.migrate.JsonServer.texts;
 
-import com.google.gson.Gson;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.api.v1.InstanceHealth;
 import io.althing.cli.migrate.JsonServer;
 import io.althing.cli.migrate.JsonServer.Reply;
@@ -19,6 +18,7 @@ import io.althing.cli.migrate.engine.Waits;
 import io.althing.cli.migrate.services.Registration.Description;
 import io.althing.cli.migrate.services.Registration.Endpoint;
 import io.althing.cli.migrate.services.Registration.Role;
+import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -50,7 +50,6 @@ final class ConsulRegistry implements BridgedRegistry {
     private static final String ALIVE = ":follower";
     private static final String HEALTH = ":health";
     private static final URI UNREACHABLE = URI.create("");
-    private static final Gson GSON = new Gson();
 
     private final JsonServer http;
     private final BridgeScope scope;
@@ -79,7 +78,7 @@ final class ConsulRegistry implements BridgedRegistry {
     }
 
     private Reply send(URI agent, String path, Map<String, ?> body) throws IOException {
-        return http.send(agent, "PUT", "/v1/" + path, body.isEmpty() ? "" : GSON.toJson(body));
+        return http.send(agent, "PUT", "/v1/" + path, body.isEmpty() ? "" : JsonTrees.write(body));
     }
 
     private static String index(Reply reply) throws IOException {
@@ -89,7 +88,7 @@ final class ConsulRegistry implements BridgedRegistry {
     }
 
     private String nodeOf(URI agent) throws IOException {
-        JsonElement config = field(http.send(agent, "GET", "/v1/agent/self", "").json(), "Config");
+        JsonNode config = field(http.send(agent, "GET", "/v1/agent/self", "").json(), "Config");
         if (text(config, "Revision").equals("althing")) {
             throw new IOException(agent + " belongs to Althing: give --from with agents of the old Consul");
         }
@@ -120,10 +119,10 @@ final class ConsulRegistry implements BridgedRegistry {
         List<Registration> all = new ArrayList<>();
         if (isComplete || !index(services).equals(servicesIndex)) {
             refreshedNanos = isComplete ? System.nanoTime() : refreshedNanos;
-            if (!(services.json() instanceof JsonObject names)) {
+            if (!(services.json() instanceof ObjectNode names)) {
                 throw new IOException(services.request() + " does not list services: check --from");
             }
-            names.keySet().stream().filter(scope::includes).forEach(changed::add);
+            JsonTrees.names(names).stream().filter(scope::includes).forEach(changed::add);
         } else {
             if (!index(warnings).equals(checksIndex)) {
                 changed.addAll(servicesNearFailures(warnings));
@@ -160,7 +159,7 @@ final class ConsulRegistry implements BridgedRegistry {
             return List.of();
         }
         List<Registration> found = new ArrayList<>();
-        for (JsonElement entry : list(get("health/service/" + encoded(service)).json(), "instances")) {
+        for (JsonNode entry : list(get("health/service/" + encoded(service)).json(), "instances")) {
             // Consul also returns the instances of services whose names differ only in case.
             if (text(field(entry, "Service"), "Service").equals(service)) {
                 instance(service, entry, omissions).ifPresent(found::add);
@@ -169,8 +168,8 @@ final class ConsulRegistry implements BridgedRegistry {
         return found;
     }
 
-    private Optional<Registration> instance(String name, JsonElement entry, BiConsumer<String, String> omissions) {
-        JsonElement service = field(entry, "Service");
+    private Optional<Registration> instance(String name, JsonNode entry, BiConsumer<String, String> omissions) {
+        JsonNode service = field(entry, "Service");
         String on = text(field(entry, "Node"), "Node");
         String host = text(text(service, "Address").isEmpty() ? field(entry, "Node") : service, "Address");
         var endpoint = new Endpoint(name, host, number(service, "Port", 0), "");
@@ -184,11 +183,9 @@ final class ConsulRegistry implements BridgedRegistry {
             omissions.accept(BridgeScope.OTHER_COPIES, endpoint.toString());
             return Optional.empty();
         }
-        List<JsonElement> checks = elements(field(entry, "Checks"));
+        List<JsonNode> checks = elements(field(entry, "Checks"));
         var description = new Description(
-                elements(field(service, "Tags")).stream()
-                        .map(JsonElement::getAsString)
-                        .toList(),
+                elements(field(service, "Tags")).stream().map(JsonTrees::asText).toList(),
                 ConsulServices.metadata(metadata, endpoint, omissions),
                 Math.max(1, number(field(service, "Weights"), "Passing", 1)),
                 number(field(service, "Weights"), "Warning", 1),
@@ -210,9 +207,9 @@ final class ConsulRegistry implements BridgedRegistry {
                 on));
     }
 
-    private static InstanceHealth health(List<JsonElement> checks) {
+    private static InstanceHealth health(List<JsonNode> checks) {
         InstanceHealth worst = InstanceHealth.PASSING;
-        for (JsonElement check : checks) {
+        for (JsonNode check : checks) {
             if (text(check, "Status").equals("warning")) {
                 worst = InstanceHealth.WARNING;
             } else if (!text(check, "Status").equals("passing")) {

@@ -4,14 +4,14 @@ import static io.althing.cli.migrate.JsonServer.field;
 import static io.althing.cli.migrate.JsonServer.text;
 import static io.althing.cli.migrate.JsonServer.texts;
 
-import com.google.gson.Gson;
-import com.google.gson.JsonElement;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.api.v1.InstanceHealth;
 import io.althing.cli.migrate.nacos.NacosApi;
 import io.althing.cli.migrate.nacos.NacosApi.Service;
 import io.althing.cli.migrate.services.Registration.Description;
 import io.althing.cli.migrate.services.Registration.Endpoint;
 import io.althing.cli.migrate.services.Registration.Role;
+import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
 final class NacosRegistry implements BridgedRegistry {
     private static final String EPHEMERAL = "ephemeral";
     private static final String PERSISTENT = "persistent";
-    private static final Gson GSON = new Gson();
 
     private final NacosApi api;
     private final BridgeScope scope;
@@ -94,7 +93,7 @@ final class NacosRegistry implements BridgedRegistry {
         Set<String> clusters = known.getOrDefault(service.inCluster(), List.of()).stream()
                 .map(each -> each.endpoint().cluster())
                 .collect(Collectors.toSet());
-        List<JsonElement> listed = api.instances(service, clusters);
+        List<JsonNode> listed = api.instances(service, clusters);
         if (listed.size() != count) {
             listed = api.instances(service, NacosApi.clusters(api.details(service)));
         }
@@ -113,7 +112,7 @@ final class NacosRegistry implements BridgedRegistry {
         api.change(method, Service.of(endpoint.service()), address(endpoint, fields));
     }
 
-    private Optional<Registration> instance(Service service, JsonElement listed, BiConsumer<String, String> omissions) {
+    private Optional<Registration> instance(Service service, JsonNode listed, BiConsumer<String, String> omissions) {
         var endpoint = new Endpoint(
                 service.inCluster(),
                 text(listed, "ip"),
@@ -193,7 +192,7 @@ final class NacosRegistry implements BridgedRegistry {
                         "healthy", Boolean.toString(isHealthy),
                         "enabled", Boolean.toString(isPersistent ? description.getsCalls() : description.isEnabled()),
                         "ephemeral", Boolean.toString(!isPersistent),
-                        "metadata", GSON.toJson(metadata)));
+                        "metadata", JsonTrees.write(metadata)));
     }
 
     private static boolean isPersistent(Registration copy) {

@@ -1,7 +1,7 @@
 package io.althing.protocol.apollo.client;
 
 import com.ctrip.framework.apollo.core.dto.ApolloConfigNotification;
-import com.google.gson.reflect.TypeToken;
+import com.fasterxml.jackson.core.type.TypeReference;
 import io.althing.feature.config.service.ConfigAccess;
 import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.ConfigReader;
@@ -32,7 +32,7 @@ public final class NotificationRoutes {
     @Limit(of = "namespaces in one long poll", per = Limit.Per.REQUEST)
     private static final int NAMESPACES_MAX = 200;
 
-    private static final TypeToken<List<ApolloConfigNotification>> LIST = new TypeToken<>() {};
+    private static final TypeReference<List<ApolloConfigNotification>> LIST = new TypeReference<>() {};
 
     private final ProtocolContext context;
     private final ConfigAccess access;

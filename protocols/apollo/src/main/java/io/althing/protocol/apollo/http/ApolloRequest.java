@@ -1,10 +1,8 @@
 package io.althing.protocol.apollo.http;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.format.json.InvalidJsonException;
+import io.althing.format.json.JsonRecords;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
@@ -76,27 +74,22 @@ public record ApolloRequest(
     public static <T> @Nullable T parse(String json, Type type) {
 
         try {
-            requireNoNullInLists(JsonText.ofRequest(json).tree());
-            return ApolloResponse.GSON.fromJson(JsonText.ofLimited(json), type);
-        } catch (JsonParseException e) {
+            JsonNode tree = JsonText.ofRequest(json).tree();
+            requireNoNullInLists(tree);
+            return tree.isNull() ? null : JsonRecords.parse(JsonText.ofLimited(json), type);
+        } catch (InvalidJsonException e) {
             // Keep only the reason. Gson adds the name of an exception and a line with a link to its documentation.
-            Throwable reason = e.getCause() == null ? e : e.getCause();
-            throw invalid("not the expected JSON: "
-                    + String.valueOf(reason.getMessage()).lines().findFirst().orElse(""));
+            throw invalid("not the expected JSON: " + e.getMessage());
         }
     }
 
     /// Rejects JSON that has null in any list, which no route expects. The recursion is safe,
     /// because the parser limits the nesting depth.
-    private static void requireNoNullInLists(JsonElement json) {
-        if (json instanceof JsonObject object) {
-            object.asMap().values().forEach(ApolloRequest::requireNoNullInLists);
-        } else if (json instanceof JsonArray list) {
-            if (list.contains(JsonNull.INSTANCE)) {
-                throw invalid("not the expected JSON: a list contains null");
-            }
-            list.forEach(ApolloRequest::requireNoNullInLists);
+    private static void requireNoNullInLists(JsonNode json) {
+        if (json.isArray() && json.valueStream().anyMatch(JsonNode::isNull)) {
+            throw invalid("not the expected JSON: a list contains null");
         }
+        json.forEach(ApolloRequest::requireNoNullInLists);
     }
 
     /// Returns the exception for an invalid request, with this message.

@@ -1,14 +1,12 @@
 package io.althing.protocol.apollo.http;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
+import io.althing.format.json.JsonRecords;
 import io.althing.store.data.Bytes;
 
 /// An HTTP response whose body is already encoded.
 ///
 /// @param contentType the content type, or an empty string if there is no body
 public record ApolloResponse(int status, String contentType, Bytes body) {
-    static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
 
     /// A successful response without a body.
     public static final ApolloResponse OK = new ApolloResponse(200, "", Bytes.EMPTY);
@@ -21,7 +19,7 @@ public record ApolloResponse(int status, String contentType, Bytes body) {
     }
 
     public static ApolloResponse json(int status, Object value) {
-        return new ApolloResponse(status, "application/json;charset=UTF-8", Bytes.utf8(GSON.toJson(value)));
+        return new ApolloResponse(status, "application/json;charset=UTF-8", Bytes.utf8(JsonRecords.write(value)));
     }
 
     /// Returns a successful response with a text in UTF-8.

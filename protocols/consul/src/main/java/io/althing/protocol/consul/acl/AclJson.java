@@ -1,7 +1,7 @@
 package io.althing.protocol.consul.acl;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.consul.state.acl.AclIdentity;
 import io.althing.feature.consul.state.acl.AclLinks;
 import io.althing.feature.consul.state.acl.AclPolicy;
@@ -9,11 +9,11 @@ import io.althing.feature.consul.state.acl.AclRole;
 import io.althing.feature.consul.state.acl.AclToken;
 import io.althing.feature.consul.state.acl.AclView;
 import io.althing.feature.consul.state.acl.AclView.Stored;
+import io.althing.format.json.JsonTrees;
 import io.althing.store.auth.User;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
-import java.util.List;
 import java.util.UUID;
 
 /// Converts policies, roles and tokens into Consul's JSON.
@@ -23,84 +23,72 @@ final class AclJson {
 
     private AclJson() {}
 
-    private static JsonArray texts(List<String> texts) {
-        var list = new JsonArray();
-        texts.forEach(list::add);
-        return list;
+    private static ObjectNode named(UUID id, String name) {
+        return JsonTrees.object().put("ID", id.toString()).put("Name", name);
     }
 
-    private static JsonObject named(UUID id, String name) {
-        var json = new JsonObject();
-        json.addProperty("ID", id.toString());
-        json.addProperty("Name", name);
-        return json;
-    }
-
-    private static JsonObject withHashAndIndexes(JsonObject json, Stored<?> stored) {
+    private static ObjectNode withHashAndIndexes(ObjectNode json, Stored<?> stored) {
         // Clients only compare the hash, so any value works that changes with the content.
-        json.addProperty(
+        json.put(
                 "Hash",
                 Base64.getEncoder()
-                        .encodeToString(AclToken.hash(json.toString()).array()));
-        json.addProperty("CreateIndex", stored.createIndex());
-        json.addProperty("ModifyIndex", stored.modifyIndex());
+                        .encodeToString(AclToken.hash(JsonTrees.write(json)).array()));
+        json.put("CreateIndex", stored.createIndex());
+        json.put("ModifyIndex", stored.modifyIndex());
         return json;
     }
 
-    static JsonObject policy(Stored<AclPolicy> stored) {
+    static ObjectNode policy(Stored<AclPolicy> stored) {
         AclPolicy policy = stored.value();
-        JsonObject json = named(policy.id(), policy.name());
-        json.addProperty("Description", policy.description());
-        json.addProperty("Rules", policy.text());
-        addUnlessEmpty(json, "Datacenters", texts(policy.datacenters()));
+        ObjectNode json = named(policy.id(), policy.name());
+        json.put("Description", policy.description());
+        json.put("Rules", policy.text());
+        addUnlessEmpty(json, "Datacenters", JsonTrees.array(policy.datacenters()));
         return withHashAndIndexes(json, stored);
     }
 
-    static JsonObject role(Stored<AclRole> stored, AclView view) {
-        JsonObject json = named(stored.value().id(), stored.value().name());
-        json.addProperty("Description", stored.value().description());
+    static ObjectNode role(Stored<AclRole> stored, AclView view) {
+        ObjectNode json = named(stored.value().id(), stored.value().name());
+        json.put("Description", stored.value().description());
         addLinks(json, stored.value().links(), view);
         return withHashAndIndexes(json, stored);
     }
 
-    static JsonObject token(Stored<AclToken> stored, String secret, AclView view) {
+    static ObjectNode token(Stored<AclToken> stored, String secret, AclView view) {
         AclToken token = stored.value();
-        var json = new JsonObject();
-        json.addProperty("AccessorID", token.accessor().toString());
-        json.addProperty("Description", token.description());
+        var json = JsonTrees.object()
+                .put("AccessorID", token.accessor().toString())
+                .put("Description", token.description());
         addLinks(json, token.links(), view);
-        json.addProperty("Local", token.isLocal());
+        json.put("Local", token.isLocal());
         if (token.expiresMillis() != 0) {
-            json.addProperty(
+            json.put(
                     "ExpirationTime",
                     Instant.ofEpochMilli(token.expiresMillis()).toString());
         }
-        json.addProperty(
-                "CreateTime", Instant.ofEpochMilli(token.createdMillis()).toString());
-        withHashAndIndexes(json, stored)
-                .addProperty("SecretID", token.isAnonymous() ? AclToken.ANONYMOUS_SECRET : secret);
+        json.put("CreateTime", Instant.ofEpochMilli(token.createdMillis()).toString());
+        withHashAndIndexes(json, stored).put("SecretID", token.isAnonymous() ? AclToken.ANONYMOUS_SECRET : secret);
         return json;
     }
 
-    private static void addLinks(JsonObject json, AclLinks links, AclView view) {
-        var policies = new JsonArray();
+    private static void addLinks(ObjectNode json, AclLinks links, AclView view) {
+        var policies = JsonTrees.array();
         links.policies()
                 .forEach(id -> view.policy(id)
                         .ifPresent(found -> policies.add(named(id, found.value().name()))));
-        var roles = new JsonArray();
+        var roles = JsonTrees.array();
         links.roles()
                 .forEach(id -> view.role(id)
                         .ifPresent(found -> roles.add(named(id, found.value().name()))));
-        var services = new JsonArray();
-        var nodes = new JsonArray();
+        var services = JsonTrees.array();
+        var nodes = JsonTrees.array();
         for (AclIdentity each : links.identities()) {
-            var identity = new JsonObject();
-            identity.addProperty(each.isNode() ? "NodeName" : "ServiceName", each.name());
+            var identity = JsonTrees.object().put(each.isNode() ? "NodeName" : "ServiceName", each.name());
             if (each.isNode()) {
-                identity.addProperty("Datacenter", String.join("", each.datacenters()));
+                identity.put("Datacenter", String.join("", each.datacenters()));
                 nodes.add(identity);
             } else {
-                addUnlessEmpty(identity, "Datacenters", texts(each.datacenters()));
+                addUnlessEmpty(identity, "Datacenters", JsonTrees.array(each.datacenters()));
                 services.add(identity);
             }
         }
@@ -110,25 +98,25 @@ final class AclJson {
         addUnlessEmpty(json, "NodeIdentities", nodes);
     }
 
-    private static void addUnlessEmpty(JsonObject json, String name, JsonArray list) {
+    private static void addUnlessEmpty(ObjectNode json, String name, ArrayNode list) {
         if (!list.isEmpty()) {
-            json.add(name, list);
+            json.set(name, list);
         }
     }
 
     /// Describes a user of the cluster as if it were a Consul token.
-    static JsonObject user(User user, String secret) {
-        var roles = new JsonArray();
+    static ObjectNode user(User user, String secret) {
+        var roles = JsonTrees.array();
         user.roles().forEach(role -> roles.add(named(derivedId("role " + role), role)));
-        var token = new JsonObject();
-        token.addProperty("AccessorID", derivedId("user " + user.name()).toString());
-        token.addProperty("SecretID", secret);
-        token.addProperty("Description", user.name());
-        token.add("Policies", new JsonArray());
-        token.add("Roles", roles);
-        token.addProperty("Local", false);
-        token.addProperty("CreateIndex", 1);
-        token.addProperty("ModifyIndex", Math.max(1, user.passwordRevision()));
+        var token = JsonTrees.object()
+                .put("AccessorID", derivedId("user " + user.name()).toString())
+                .put("SecretID", secret)
+                .put("Description", user.name());
+        token.set("Policies", JsonTrees.array());
+        token.set("Roles", roles);
+        token.put("Local", false);
+        token.put("CreateIndex", 1);
+        token.put("ModifyIndex", Math.max(1, user.passwordRevision()));
         return token;
     }
 

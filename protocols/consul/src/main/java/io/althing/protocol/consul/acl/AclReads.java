@@ -1,14 +1,15 @@
 package io.althing.protocol.consul.acl;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.consul.state.ConsulModule;
 import io.althing.feature.consul.state.acl.AclLinks;
 import io.althing.feature.consul.state.acl.AclRule;
 import io.althing.feature.consul.state.acl.AclToken;
 import io.althing.feature.consul.state.acl.AclView;
 import io.althing.feature.consul.state.acl.AclView.Stored;
+import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.BlockingQuery;
@@ -31,7 +32,7 @@ final class AclReads {
         return new ApiException(403, "ACL not found");
     }
 
-    private static void answer(ApiCall call, Function<AclView, JsonElement> read) {
+    private static void answer(ApiCall call, Function<AclView, JsonNode> read) {
         call.answer(new BlockingQuery(
                 ConsulModule.MACHINE,
                 AclView.changes(),
@@ -42,8 +43,8 @@ final class AclReads {
                 keys -> call.json(read.apply(new AclView(keys)))));
     }
 
-    private static JsonArray list(Stream<JsonObject> objects, String leftOut) {
-        var list = new JsonArray();
+    private static ArrayNode list(Stream<ObjectNode> objects, String leftOut) {
+        var list = JsonTrees.array();
         objects.forEach(each -> {
             each.remove(leftOut);
             list.add(each);

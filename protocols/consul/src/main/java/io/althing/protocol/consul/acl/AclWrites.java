@@ -1,8 +1,7 @@
 package io.althing.protocol.consul.acl;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.consul.state.ConsulModule;
 import io.althing.feature.consul.state.ConsulRequest;
 import io.althing.feature.consul.state.acl.AclLinks;
@@ -12,6 +11,7 @@ import io.althing.feature.consul.state.acl.AclRule;
 import io.althing.feature.consul.state.acl.AclToken;
 import io.althing.feature.consul.state.acl.AclToken.Change;
 import io.althing.feature.consul.state.acl.AclView;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.state.Refusal;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
@@ -68,9 +68,9 @@ final class AclWrites {
             if (store.authorizer().checkWrite(caller, PERMISSION) != null) {
                 throw ApiException.permissionDenied();
             }
-            JsonElement json = call.parsedBody();
+            JsonNode json = call.parsedBody();
             next.accept(new AclBody(
-                    BodySchema.ACL.read(json == null ? new JsonObject() : json, ""),
+                    BodySchema.ACL.read(json == null ? JsonTrees.object() : json, ""),
                     new AclView(store.keys(ConsulModule.NUMBER)),
                     call.environment().datacenter()));
         });
@@ -167,20 +167,20 @@ final class AclWrites {
         write(
                 new ConsulRequest.PutAclToken(token, change),
                 view -> view.token(token.accessor()).map(stored -> {
-                    JsonObject json = AclJson.token(stored, secret, view);
+                    ObjectNode json = AclJson.token(stored, secret, view);
                     if (change == Change.BOOTSTRAP) {
                         // Scripts written for Consul before 1.4 read the secret from the field `ID`.
-                        json.addProperty("ID", secret);
+                        json.put("ID", secret);
                     }
                     return json;
                 }));
     }
 
     void delete(Function<UUID, ConsulRequest> request) {
-        withBody(_ -> write(request.apply(AclBody.id(call.part(0), "ID")), _ -> Optional.of(new JsonPrimitive(true))));
+        withBody(_ -> write(request.apply(AclBody.id(call.part(0), "ID")), _ -> Optional.of(JsonTrees.of(true))));
     }
 
-    private void write(ConsulRequest request, Function<AclView, Optional<? extends JsonElement>> result) {
+    private void write(ConsulRequest request, Function<AclView, Optional<? extends JsonNode>> result) {
         var member = call.environment().member();
         var origin = new RequestOrigin(AclReads.nowMillis(call), member.status().memberId(), call.clientAddress());
         Command command;

@@ -1,7 +1,6 @@
 package io.althing.protocol.consul.agent;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.model.Check;
@@ -10,6 +9,7 @@ import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.CheckKind;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.MemberCheck;
+import io.althing.format.json.JsonTrees;
 import io.althing.node.Outcome;
 import io.althing.protocol.consul.filter.Filter;
 import io.althing.protocol.consul.http.ApiCall;
@@ -48,11 +48,11 @@ final class AgentChecks {
         Filter filter = Filter.of(call);
         String node = call.agentNode();
         RegistryReader.answer(call, Scope.node(node), reader -> {
-            var checks = new JsonObject();
-            for (JsonElement check : reader.visibleChecks(reader.view().checks(node), null)) {
-                String id = check.getAsJsonObject().get("CheckID").getAsString();
+            var checks = JsonTrees.object();
+            for (JsonNode check : reader.visibleChecks(reader.view().checks(node), null)) {
+                String id = check.get("CheckID").asText();
                 if (!id.equals(MemberCheck.NAME)) {
-                    checks.add(id, check);
+                    checks.set(id, check);
                 }
             }
             return filter.applyToValues(checks);

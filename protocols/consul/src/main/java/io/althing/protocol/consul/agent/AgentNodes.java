@@ -1,6 +1,5 @@
 package io.althing.protocol.consul.agent;
 
-import com.google.gson.JsonObject;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
@@ -11,6 +10,7 @@ import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.feature.registry.state.model.ServiceInstance;
+import io.althing.format.json.JsonTrees;
 import io.althing.node.Member;
 import io.althing.node.Member.MemberView;
 import io.althing.protocol.consul.http.ApiCall;
@@ -85,12 +85,10 @@ final class AgentNodes {
         InstanceId id = orphan.id();
         RegistryProposer.checkPermission(
                 call, RegistryRequest.of(new RegistryOperation.DeleteInstance(id, RegistryOperation.ANY)));
-        var body = new JsonObject();
-        body.addProperty("Node", id.node());
-        body.addProperty("ServiceID", id.name());
+        var body = JsonTrees.object().put("Node", id.node()).put("ServiceID", id.name());
         return ApiException.notFound("Unknown service ID \"" + id.name() + "\" at this member. The member "
                 + id.node() + ", which is down, has an instance with this ID, but it may be that of another client."
-                + " To remove it, send PUT /v1/catalog/deregister with " + body
+                + " To remove it, send PUT /v1/catalog/deregister with " + JsonTrees.write(body)
                 + "; to take it out of service, use \"althing ctl services drain\"");
     }
 

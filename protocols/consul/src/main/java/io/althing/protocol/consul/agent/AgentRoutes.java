@@ -1,8 +1,9 @@
 package io.althing.protocol.consul.agent;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryView;
+import io.althing.format.json.JsonTrees;
 import io.althing.node.ClusterHealth;
 import io.althing.node.Member;
 import io.althing.node.Member.MemberView;
@@ -11,7 +12,6 @@ import io.althing.protocol.consul.filter.Filter;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiRoute;
-import io.althing.protocol.consul.json.JsonLists;
 import io.althing.protocol.consul.metrics.MemberReadings;
 import io.althing.raft.RaftRole;
 import io.althing.store.data.Bytes;
@@ -86,46 +86,46 @@ public final class AgentRoutes {
                 .findFirst()
                 .orElseThrow(() -> new ApiException(500, "this member has not joined its cluster yet"));
         var node = new RegistryView(member.store().keys(RegistryModule.NUMBER)).node(status.name());
-        var config = new JsonObject();
-        config.addProperty("Datacenter", call.environment().datacenter());
-        config.addProperty("PrimaryDatacenter", call.environment().datacenter());
-        config.addProperty("NodeName", status.name());
-        config.addProperty("NodeID", node == null ? "" : node.value().id());
-        config.addProperty("Server", true);
-        config.addProperty("Revision", "althing");
-        config.addProperty("Version", API_VERSION);
-        var debugConfig = new JsonObject();
-        debugConfig.addProperty("SerfAdvertiseAddrLAN", "tcp://" + address(view));
-        debugConfig.addProperty("SerfAdvertiseAddrWAN", "tcp://" + address(view));
-        var self = new JsonObject();
-        self.add("Config", config);
-        self.add("DebugConfig", debugConfig);
-        self.add("Member", member(call, view, true));
-        self.add("Meta", new JsonObject());
-        self.add("Stats", stats(member));
+        var config = JsonTrees.object()
+                .put("Datacenter", call.environment().datacenter())
+                .put("PrimaryDatacenter", call.environment().datacenter())
+                .put("NodeName", status.name())
+                .put("NodeID", node == null ? "" : node.value().id())
+                .put("Server", true)
+                .put("Revision", "althing")
+                .put("Version", API_VERSION);
+        var debugConfig = JsonTrees.object()
+                .put("SerfAdvertiseAddrLAN", "tcp://" + address(view))
+                .put("SerfAdvertiseAddrWAN", "tcp://" + address(view));
+        var self = JsonTrees.object();
+        self.set("Config", config);
+        self.set("DebugConfig", debugConfig);
+        self.set("Member", member(call, view, true));
+        self.set("Meta", JsonTrees.object());
+        self.set("Stats", stats(member));
         call.respond(self);
     }
 
     /// Returns the statistics that `consul info` prints. Scripts use them to find the leader.
-    private static JsonObject stats(Member member) {
+    private static ObjectNode stats(Member member) {
         var status = member.status();
-        var consul = new JsonObject();
-        consul.addProperty("server", "true");
-        consul.addProperty("leader", Boolean.toString(status.role() == RaftRole.LEADER));
+        var consul = JsonTrees.object()
+                .put("server", "true")
+                .put("leader", Boolean.toString(status.role() == RaftRole.LEADER));
         member.members().stream()
                 .filter(each -> each.id() == status.leaderId())
-                .forEach(leader -> consul.addProperty("leader_addr", address(leader)));
-        var raft = new JsonObject();
+                .forEach(leader -> consul.put("leader_addr", address(leader)));
+        var raft = JsonTrees.object();
         String follower = status.role() == RaftRole.FOLLOWER || status.isLearner() ? "Follower" : "Candidate";
-        raft.addProperty("state", status.role() == RaftRole.LEADER ? "Leader" : follower);
-        raft.addProperty("term", Long.toString(status.term()));
-        raft.addProperty("last_log_index", Long.toString(status.lastIndex()));
-        raft.addProperty("commit_index", Long.toString(status.commitIndex()));
-        raft.addProperty("applied_index", Long.toString(status.appliedIndex()));
-        raft.addProperty("last_contact", GoDuration.format(member.sinceLeaderContact()));
-        var stats = new JsonObject();
-        stats.add("consul", consul);
-        stats.add("raft", raft);
+        raft.put("state", status.role() == RaftRole.LEADER ? "Leader" : follower);
+        raft.put("term", Long.toString(status.term()));
+        raft.put("last_log_index", Long.toString(status.lastIndex()));
+        raft.put("commit_index", Long.toString(status.commitIndex()));
+        raft.put("applied_index", Long.toString(status.appliedIndex()));
+        raft.put("last_contact", GoDuration.format(member.sinceLeaderContact()));
+        var stats = JsonTrees.object();
+        stats.set("consul", consul);
+        stats.set("raft", raft);
         return stats;
     }
 
@@ -135,19 +135,19 @@ public final class AgentRoutes {
                 : URI.create(member.peerUrls().getFirst()).getAuthority();
     }
 
-    private static JsonObject member(ApiCall call, MemberView member, boolean isAlive) {
+    private static ObjectNode member(ApiCall call, MemberView member, boolean isAlive) {
         URI url = URI.create("tcp://" + address(member));
-        var json = new JsonObject();
+        var json = JsonTrees.object();
         // Consul appends the data centre in the WAN member list. Without it, Prometheus' exporter reports the
         // cluster as down.
         String suffix =
                 call.parameter("wan").isEmpty() ? "" : "." + call.environment().datacenter();
-        json.addProperty("Name", member.name() + suffix);
-        json.addProperty("Addr", url.getHost());
-        json.addProperty("Port", url.getPort());
-        json.add(
+        json.put("Name", member.name() + suffix);
+        json.put("Addr", url.getHost());
+        json.put("Port", url.getPort());
+        json.set(
                 "Tags",
-                JsonLists.of(new TreeMap<>(Map.of(
+                JsonTrees.object(new TreeMap<>(Map.of(
                         "role",
                         "consul",
                         "dc",
@@ -157,11 +157,11 @@ public final class AgentRoutes {
                         API_VERSION + ":althing",
                         "acls",
                         call.environment().member().store().auth().isEnabled() ? "1" : "0"))));
-        json.addProperty("Status", isAlive ? STATUS_ALIVE : STATUS_FAILED);
+        json.put("Status", isAlive ? STATUS_ALIVE : STATUS_FAILED);
         for (String version : List.of("Protocol", "Delegate")) {
-            json.addProperty(version + "Min", 2);
-            json.addProperty(version + "Max", 5);
-            json.addProperty(version + "Cur", 2);
+            json.put(version + "Min", 2);
+            json.put(version + "Max", 5);
+            json.put(version + "Cur", 2);
         }
         return json;
     }
@@ -180,22 +180,21 @@ public final class AgentRoutes {
     }
 
     private static void version(ApiCall call) {
-        var version = new JsonObject();
-        version.addProperty("SHA", "althing");
-        version.addProperty("BuildDate", "");
-        version.addProperty("HumanVersion", API_VERSION);
-        version.addProperty("FIPS", "");
-        call.respond(version);
+        call.respond(JsonTrees.object()
+                .put("SHA", "althing")
+                .put("BuildDate", "")
+                .put("HumanVersion", API_VERSION)
+                .put("FIPS", ""));
     }
 
     private static void host(ApiCall call) {
-        var os = new JsonObject();
-        os.addProperty("hostname", hostName());
-        os.addProperty("os", System.getProperty("os.name"));
-        os.addProperty("kernelArch", System.getProperty("os.arch"));
-        var host = new JsonObject();
-        host.add("Host", os);
-        host.addProperty("CollectionTime", System.currentTimeMillis() * 1_000_000L);
+        var os = JsonTrees.object()
+                .put("hostname", hostName())
+                .put("os", System.getProperty("os.name"))
+                .put("kernelArch", System.getProperty("os.arch"));
+        var host = JsonTrees.object();
+        host.set("Host", os);
+        host.put("CollectionTime", System.currentTimeMillis() * 1_000_000L);
         call.respond(host);
     }
 

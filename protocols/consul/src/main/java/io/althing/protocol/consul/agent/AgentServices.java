@@ -1,8 +1,8 @@
 package io.althing.protocol.consul.agent;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
@@ -15,6 +15,7 @@ import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.feature.registry.state.model.ServiceInstance;
+import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.filter.Filter;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
@@ -64,15 +65,15 @@ final class AgentServices {
     private static void list(ApiCall call) {
         Filter filter = Filter.of(call);
         RegistryReader.answer(call, Scope.node(call.agentNode()), reader -> {
-            var services = new JsonObject();
-            visible(call, reader).forEach(instance -> services.add(id(instance), describe(call, instance)));
+            var services = JsonTrees.object();
+            visible(call, reader).forEach(instance -> services.set(id(instance), describe(call, instance)));
             return filter.applyToValues(services);
         });
     }
 
-    private static JsonObject describe(ApiCall call, Registered<ServiceInstance> instance) {
-        JsonObject json = ServiceJson.of(instance.value().definition());
-        json.addProperty("Datacenter", call.environment().datacenter());
+    private static ObjectNode describe(ApiCall call, Registered<ServiceInstance> instance) {
+        ObjectNode json = ServiceJson.of(instance.value().definition());
+        json.put("Datacenter", call.environment().datacenter());
         return json;
     }
 
@@ -93,16 +94,16 @@ final class AgentServices {
                                     instance.value().definition().service())) {
                         throw ApiException.notFound("unknown service ID: " + call.part(0));
                     }
-                    JsonObject json = describe(call, instance);
+                    ObjectNode json = describe(call, instance);
                     String hash = hash(json);
-                    json.addProperty("ContentHash", hash);
+                    json.put("ContentHash", hash);
                     return call.json(json).with(ApiResponse.CONTENT_HASH, hash);
                 }));
     }
 
-    private static String hash(JsonObject json) {
+    private static String hash(ObjectNode json) {
         var hash = new CRC32C();
-        hash.update(json.toString().getBytes(StandardCharsets.UTF_8));
+        hash.update(JsonTrees.write(json).getBytes(StandardCharsets.UTF_8));
         return String.format("%016x", hash.getValue());
     }
 
@@ -187,22 +188,21 @@ final class AgentServices {
                     || !reader.maySeeService(instance.value().definition().service())) {
                 throw ApiException.notFound("unknown service ID: " + id.name());
             }
-            JsonObject health = health(call, reader, instance);
+            ObjectNode health = health(call, reader, instance);
             respond(call, status(health), health);
         });
     }
 
-    private static JsonObject health(ApiCall call, RegistryReader reader, Registered<ServiceInstance> instance) {
-        JsonArray checks = reader.checks(instance);
-        var health = new JsonObject();
-        health.addProperty("AggregatedStatus", RegistryReader.worstStatus(checks));
-        health.add("Service", describe(call, instance));
-        health.add("Checks", checks);
+    private static ObjectNode health(ApiCall call, RegistryReader reader, Registered<ServiceInstance> instance) {
+        ArrayNode checks = reader.checks(instance);
+        var health = JsonTrees.object().put("AggregatedStatus", RegistryReader.worstStatus(checks));
+        health.set("Service", describe(call, instance));
+        health.set("Checks", checks);
         return health;
     }
 
-    private static String status(JsonObject health) {
-        return health.get("AggregatedStatus").getAsString();
+    private static String status(ObjectNode health) {
+        return health.get("AggregatedStatus").asText();
     }
 
     /// Responds with the health of all instances of a service on the agent's node. The HTTP status
@@ -210,7 +210,7 @@ final class AgentServices {
     private static void healthOfAll(ApiCall call) {
         call.read(store -> {
             var reader = new RegistryReader(call, new RegistryView(store.keys(RegistryModule.NUMBER)));
-            var all = new JsonArray();
+            var all = JsonTrees.array();
             for (Registered<ServiceInstance> instance : visible(call, reader)) {
                 if (instance.value().definition().service().equals(call.part(0))) {
                     all.add(health(call, reader, instance));
@@ -221,8 +221,8 @@ final class AgentServices {
                 return;
             }
             String worst = List.of("maintenance", "critical", "warning", "passing").stream()
-                    .filter(status -> all.asList().stream()
-                            .map(JsonElement::getAsJsonObject)
+                    .filter(status -> all.valueStream()
+                            .map(JsonTrees::asObject)
                             .anyMatch(health -> status(health).equals(status)))
                     .findFirst()
                     .orElseThrow();
@@ -230,7 +230,7 @@ final class AgentServices {
         });
     }
 
-    private static void respond(ApiCall call, String status, JsonElement health) {
+    private static void respond(ApiCall call, String status, JsonNode health) {
         int code = switch (status) {
             case "passing" -> 200;
             case "warning" -> 429;

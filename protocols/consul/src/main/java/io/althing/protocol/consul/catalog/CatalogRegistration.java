@@ -1,11 +1,11 @@
 package io.althing.protocol.consul.catalog;
 
-import com.google.gson.JsonPrimitive;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.Node;
+import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
@@ -50,7 +50,7 @@ final class CatalogRegistration {
             if (check != null) {
                 changes.put(spellings.of(check));
             }
-            changes.write(() -> call.respond(new JsonPrimitive(true)));
+            changes.write(() -> call.respond(JsonTrees.of(true)));
         });
     }
 
@@ -89,7 +89,7 @@ final class CatalogRegistration {
         } else {
             operation = new RegistryOperation.DeleteNode(node, RegistryOperation.ANY);
         }
-        Runnable done = () -> call.respond(new JsonPrimitive(true));
+        Runnable done = () -> call.respond(JsonTrees.of(true));
         call.read(store -> {
             var spellings = new KnownSpellings(call.registry().view(store));
             RegistryProposer.write(call, List.of(spellings.of(operation)), done, _ -> done.run());

@@ -1,16 +1,16 @@
 package io.althing.protocol.consul.catalog;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.datacenter.DatacentersView;
 import io.althing.feature.registry.state.model.ServiceInstance;
+import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.filter.Filter;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiRoute;
-import io.althing.protocol.consul.json.JsonLists;
 import io.althing.protocol.consul.json.ServiceJson;
 import io.althing.protocol.consul.registry.Proxies;
 import io.althing.protocol.consul.registry.RegistryReader;
@@ -43,14 +43,14 @@ public final class CatalogRoutes {
     /// Always responds with an empty list. Consul assigns services to gateways with configuration
     /// entries, which do not exist here.
     private static void gatewayServices(ApiCall call) {
-        RegistryReader.answer(call, Scope.SERVICES, _ -> new JsonArray());
+        RegistryReader.answer(call, Scope.SERVICES, _ -> JsonTrees.array());
     }
 
     private static void datacenters(ApiCall call) {
         call.lookUp(() -> new DatacentersView(call.environment().member().store()).nearestFirst(), others -> {
             var names = new ArrayList<>(List.of(call.environment().datacenter()));
             others.forEach(each -> names.add(each.name()));
-            call.respond(JsonLists.of(names));
+            call.respond(JsonTrees.array(names));
         });
     }
 
@@ -65,10 +65,10 @@ public final class CatalogRoutes {
         Filter filter = Filter.of(call);
         boolean isForSomeNodes = call.has("node-meta") || call.has("filter");
         RegistryReader.answer(call, isForSomeNodes ? Scope.INSTANCES : Scope.SERVICES, reader -> {
-            var services = new JsonObject();
+            var services = JsonTrees.object();
             (isForSomeNodes ? services(reader, filter) : reader.view().services()).forEach((service, tags) -> {
                 if (reader.maySeeService(service)) {
-                    services.add(service, JsonLists.of(tags));
+                    services.set(service, JsonTrees.array(tags));
                 }
             });
             return services;
@@ -89,9 +89,9 @@ public final class CatalogRoutes {
         return found;
     }
 
-    private static JsonObject catalogForm(RegistryReader reader, Registered<ServiceInstance> instance) {
-        JsonObject node = reader.node(instance.value().definition().id().node());
-        return ServiceJson.ofCatalog(instance, node == null ? new JsonObject() : node);
+    private static ObjectNode catalogForm(RegistryReader reader, Registered<ServiceInstance> instance) {
+        ObjectNode node = reader.node(instance.value().definition().id().node());
+        return ServiceJson.ofCatalog(instance, node == null ? JsonTrees.object() : node);
     }
 
     private static void service(ApiCall call) {
@@ -110,7 +110,7 @@ public final class CatalogRoutes {
                 call, Scope.INSTANCES, reader -> catalogForms(reader, filter, Proxies.of(service, reader)));
     }
 
-    private static JsonArray catalogForms(
+    private static ArrayNode catalogForms(
             RegistryReader reader, Filter filter, List<Registered<ServiceInstance>> instances) {
         var forms = instances.stream()
                 .map(instance -> catalogForm(reader, instance))
@@ -121,9 +121,9 @@ public final class CatalogRoutes {
     private static void node(ApiCall call) {
         Filter filter = Filter.of(call);
         RegistryReader.answer(call, Scope.node(call.part(0)), reader -> {
-            var services = new JsonObject();
-            for (JsonElement service : servicesOn(call.part(0), reader, filter)) {
-                services.add(service.getAsJsonObject().get("ID").getAsString(), service);
+            var services = JsonTrees.object();
+            for (JsonNode service : servicesOn(call.part(0), reader, filter)) {
+                services.set(service.get("ID").asText(), service);
             }
             return withNode(call.part(0), reader, services);
         });
@@ -137,7 +137,7 @@ public final class CatalogRoutes {
                 reader -> withNode(call.part(0), reader, servicesOn(call.part(0), reader, filter)));
     }
 
-    private static JsonArray servicesOn(String node, RegistryReader reader, Filter filter) {
+    private static ArrayNode servicesOn(String node, RegistryReader reader, Filter filter) {
         return filter.apply(reader.view().instancesOn(reader.view().spellingOfNode(node)).stream()
                 .filter(instance ->
                         reader.maySeeService(instance.value().definition().service()))
@@ -145,15 +145,15 @@ public final class CatalogRoutes {
                 .toList());
     }
 
-    private static JsonElement withNode(String given, RegistryReader reader, JsonElement services) {
+    private static JsonNode withNode(String given, RegistryReader reader, JsonNode services) {
         String name = reader.view().spellingOfNode(given);
-        JsonObject node = reader.maySeeNode(name) ? reader.node(name) : null;
+        ObjectNode node = reader.maySeeNode(name) ? reader.node(name) : null;
         if (node == null) {
-            return JsonNull.INSTANCE;
+            return NullNode.instance;
         }
-        var json = new JsonObject();
-        json.add("Node", node);
-        json.add("Services", services);
+        var json = JsonTrees.object();
+        json.set("Node", node);
+        json.set("Services", services);
         return json;
     }
 }

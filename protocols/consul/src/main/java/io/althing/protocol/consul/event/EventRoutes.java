@@ -1,14 +1,12 @@
 package io.althing.protocol.consul.event;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.consul.state.ConsulModule;
 import io.althing.feature.consul.state.ConsulRequest;
 import io.althing.feature.consul.state.ConsulResponse;
 import io.althing.feature.consul.state.ConsulView;
 import io.althing.feature.consul.state.UserEvent;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.program.ProgramException;
 import io.althing.platform.program.Regex;
 import io.althing.platform.program.Steps;
@@ -67,7 +65,7 @@ public final class EventRoutes {
                     return events.isEmpty() ? 0 : events.getLast().revision();
                 },
                 keys -> {
-                    var list = new JsonArray();
+                    var list = JsonTrees.array();
                     events(call, new ConsulView(keys)).forEach(event -> list.add(json(event)));
                     return call.json(list);
                 }));
@@ -95,21 +93,15 @@ public final class EventRoutes {
         }
     }
 
-    private static JsonObject json(UserEvent event) {
-        var json = new JsonObject();
-        json.addProperty("ID", event.id().toString());
-        json.addProperty("Name", event.name());
-        json.add(
-                "Payload",
-                event.payload().isEmpty()
-                        ? JsonNull.INSTANCE
-                        : new JsonPrimitive(Base64.getEncoder()
-                                .encodeToString(event.payload().array())));
-        json.addProperty("NodeFilter", event.nodeFilter());
-        json.addProperty("ServiceFilter", event.serviceFilter());
-        json.addProperty("TagFilter", event.tagFilter());
-        json.addProperty("Version", VERSION);
-        json.addProperty("LTime", event.revision());
+    private static ObjectNode json(UserEvent event) {
+        var json = JsonTrees.object().put("ID", event.id().toString()).put("Name", event.name());
+        byte[] payload = event.payload().array();
+        json.put("Payload", payload.length == 0 ? null : Base64.getEncoder().encodeToString(payload));
+        json.put("NodeFilter", event.nodeFilter());
+        json.put("ServiceFilter", event.serviceFilter());
+        json.put("TagFilter", event.tagFilter());
+        json.put("Version", VERSION);
+        json.put("LTime", event.revision());
         return json;
     }
 }

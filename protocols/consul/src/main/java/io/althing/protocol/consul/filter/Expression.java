@@ -1,9 +1,9 @@
 package io.althing.protocol.consul.filter;
 
-import com.google.gson.JsonElement;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.platform.program.Steps;
 
 /// A parsed filter expression, which tests one JSON object.
 interface Expression {
-    boolean test(JsonElement object, Steps steps);
+    boolean test(JsonNode object, Steps steps);
 }

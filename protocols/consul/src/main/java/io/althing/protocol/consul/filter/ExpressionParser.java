@@ -1,8 +1,7 @@
 package io.althing.protocol.consul.filter;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.althing.platform.program.Regex;
 import io.althing.platform.program.Steps;
 import io.althing.protocol.consul.http.ApiException;
@@ -118,16 +117,16 @@ final class ExpressionParser {
         return (object, steps) -> FilterOperator.matches(select(selector, object, steps), pattern, steps);
     }
 
-    private static Expression test(Selector selector, String value, BiPredicate<JsonElement, String> comparison) {
+    private static Expression test(Selector selector, String value, BiPredicate<JsonNode, String> comparison) {
         return (object, steps) -> comparison.test(select(selector, object, steps), value);
     }
 
     /// Returns the selected field of an object, and charges the cost of comparing it to the step
     /// limit.
-    private static JsonElement select(Selector selector, JsonElement object, Steps steps) {
-        JsonElement value = selector.of(object);
-        steps.charge(COMPARISON_STEPS * (value instanceof JsonArray list ? 1L + list.size() : 1)
-                + (value instanceof JsonPrimitive text ? text.getAsString().length() : 0));
+    private static JsonNode select(Selector selector, JsonNode object, Steps steps) {
+        JsonNode value = selector.of(object);
+        steps.charge(COMPARISON_STEPS * (value instanceof ArrayNode list ? 1L + list.size() : 1)
+                + value.asText("").length());
         return value;
     }
 

@@ -1,8 +1,9 @@
 package io.althing.protocol.consul.filter;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.program.Steps;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
@@ -35,15 +36,15 @@ public final class Filter {
     /// Returns a predicate for the objects of one result. All its calls share one step limit. It
     /// throws an [ApiException] if the expression cannot be applied to an object, for example
     /// because a field is unknown.
-    public Predicate<JsonElement> forOneResult() {
+    public Predicate<JsonNode> forOneResult() {
         var steps = new Steps("the filter");
         return object -> expression.test(object, steps);
     }
 
-    public JsonArray apply(Iterable<? extends JsonElement> objects) {
-        var accepted = new JsonArray();
+    public ArrayNode apply(Iterable<? extends JsonNode> objects) {
+        var accepted = JsonTrees.array();
         var filter = forOneResult();
-        for (JsonElement object : objects) {
+        for (JsonNode object : objects) {
             if (filter.test(object)) {
                 accepted.add(object);
             }
@@ -52,12 +53,12 @@ public final class Filter {
     }
 
     /// Treats a JSON object as a map, and returns the entries whose values match the filter.
-    public JsonObject applyToValues(JsonObject objects) {
-        var accepted = new JsonObject();
+    public ObjectNode applyToValues(ObjectNode objects) {
+        var accepted = JsonTrees.object();
         var filter = forOneResult();
-        objects.asMap().forEach((name, object) -> {
+        objects.forEachEntry((name, object) -> {
             if (filter.test(object)) {
-                accepted.add(name, object);
+                accepted.set(name, object);
             }
         });
         return accepted;

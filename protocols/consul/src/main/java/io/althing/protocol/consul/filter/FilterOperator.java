@@ -1,9 +1,12 @@
 package io.althing.protocol.consul.filter;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.NumericNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.althing.platform.program.Regex;
 import io.althing.platform.program.Steps;
 import io.althing.protocol.consul.http.ApiException;
@@ -17,14 +20,12 @@ final class FilterOperator {
 
     /// Returns whether a value equals the expected text. A missing value equals the empty string,
     /// `0` and `false`.
-    static boolean equal(JsonElement value, String expected) {
+    static boolean equal(JsonNode value, String expected) {
         return switch (value) {
-            case JsonPrimitive number
-            when number.isNumber() -> number.getAsBigDecimal().compareTo(number(expected)) == 0;
-            case JsonPrimitive flag when flag.isBoolean() -> flag.getAsBoolean() == flag(expected);
-            case JsonPrimitive text -> text.getAsString().equals(expected);
-            case JsonElement any
-            when any.isJsonNull() -> expected.isEmpty() || expected.equals("false") || expected.equals("0");
+            case NumericNode number -> number.decimalValue().compareTo(number(expected)) == 0;
+            case BooleanNode flag -> flag.asBoolean() == flag(expected);
+            case TextNode text -> text.asText().equals(expected);
+            case NullNode _ -> expected.isEmpty() || expected.equals("false") || expected.equals("0");
             default ->
                 throw ApiException.badRequest("a list or an object cannot be compared with \"" + expected
                         + "\": use \"in\", \"contains\" or \"is empty\"");
@@ -50,32 +51,32 @@ final class FilterOperator {
 
     /// Returns whether `expected` is an element of a list, a key of an object, or a substring of a
     /// string.
-    static boolean contains(JsonElement value, String expected) {
+    static boolean contains(JsonNode value, String expected) {
         return switch (value) {
-            case JsonArray list -> list.asList().stream().anyMatch(element -> equal(element, expected));
-            case JsonObject fields -> fields.has(expected);
-            case JsonPrimitive text when text.isString() -> text.getAsString().contains(expected);
-            case JsonElement any when any.isJsonNull() -> false;
+            case ArrayNode list -> list.valueStream().anyMatch(element -> equal(element, expected));
+            case ObjectNode fields -> fields.has(expected);
+            case TextNode text -> text.asText().contains(expected);
+            case NullNode _ -> false;
             default ->
                 throw ApiException.badRequest("\"in\" and \"contains\" cannot be applied to a number or a boolean");
         };
     }
 
-    static boolean isEmpty(JsonElement value) {
+    static boolean isEmpty(JsonNode value) {
         return switch (value) {
-            case JsonArray list -> list.isEmpty();
-            case JsonObject fields -> fields.isEmpty();
-            case JsonPrimitive text when text.isString() -> text.getAsString().isEmpty();
-            case JsonElement any when any.isJsonNull() -> true;
+            case ArrayNode list -> list.isEmpty();
+            case ObjectNode fields -> fields.isEmpty();
+            case TextNode text -> text.asText().isEmpty();
+            case NullNode _ -> true;
             default -> throw ApiException.badRequest("\"is empty\" cannot be applied to a number or a boolean");
         };
     }
 
-    static boolean matches(JsonElement value, Regex pattern, Steps steps) {
-        if (value instanceof JsonPrimitive text && text.isString()) {
-            return pattern.isFoundIn(text.getAsString(), steps);
+    static boolean matches(JsonNode value, Regex pattern, Steps steps) {
+        if (value instanceof JsonNode text && text.isTextual()) {
+            return pattern.isFoundIn(text.asText(), steps);
         }
-        if (value.isJsonNull()) {
+        if (value.isNull()) {
             return pattern.isFoundIn("", steps);
         }
         throw ApiException.badRequest("only texts can be compared with a regular expression");

@@ -1,8 +1,8 @@
 package io.althing.protocol.consul.filter;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.protocol.consul.http.ApiException;
 import java.util.List;
 import java.util.Set;
@@ -37,14 +37,14 @@ record Selector(List<String> names) {
     /// Returns the selected value, or JSON null if an optional field is missing.
     ///
     /// @throws ApiException if a field is missing that is not optional
-    JsonElement of(JsonElement object) {
-        JsonElement value = object;
+    JsonNode of(JsonNode object) {
+        JsonNode value = object;
         boolean mayMiss = false;
         for (String name : names) {
             mayMiss |= OPTIONAL.contains(name);
-            if (!(value instanceof JsonObject fields) || !fields.has(name)) {
+            if (!(value instanceof ObjectNode fields) || !fields.has(name)) {
                 if (mayMiss) {
-                    return JsonNull.INSTANCE;
+                    return NullNode.instance;
                 }
                 throw ApiException.badRequest("Selector \"" + this + "\" is not valid: there is no field " + name);
             }

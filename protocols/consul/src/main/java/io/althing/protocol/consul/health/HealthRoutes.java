@@ -1,11 +1,11 @@
 package io.althing.protocol.consul.health;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.ServiceInstance;
+import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.filter.Filter;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
@@ -40,7 +40,7 @@ public final class HealthRoutes {
     /// Always responds with an empty list. Consul assigns services to gateways with configuration
     /// entries, which do not exist here.
     private static void ingress(ApiCall call) {
-        RegistryReader.answer(call, Scope.SERVICES, _ -> new JsonArray());
+        RegistryReader.answer(call, Scope.SERVICES, _ -> JsonTrees.array());
     }
 
     private static void node(ApiCall call) {
@@ -71,8 +71,8 @@ public final class HealthRoutes {
         });
     }
 
-    private static List<JsonObject> objects(JsonArray array) {
-        return array.asList().stream().map(JsonElement::getAsJsonObject).toList();
+    private static List<ObjectNode> objects(ArrayNode array) {
+        return array.valueStream().map(JsonTrees::asObject).toList();
     }
 
     private static void state(ApiCall call) {
@@ -115,7 +115,7 @@ public final class HealthRoutes {
         };
     }
 
-    private static List<JsonObject> entries(
+    private static List<ObjectNode> entries(
             RegistryReader reader, List<Registered<ServiceInstance>> instances, boolean isPassingOnly) {
         var entries = instances.stream()
                 .map(reader::entry)
@@ -124,7 +124,8 @@ public final class HealthRoutes {
         return reader.nearestFirst(entries, "Node", "Node");
     }
 
-    private static boolean isPassing(JsonObject entry) {
-        return RegistryReader.worstStatus(entry.getAsJsonArray("Checks")).equals("passing");
+    private static boolean isPassing(ObjectNode entry) {
+        return RegistryReader.worstStatus(JsonTrees.asArray(entry.get("Checks")))
+                .equals("passing");
     }
 }

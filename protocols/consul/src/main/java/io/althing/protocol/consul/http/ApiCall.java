@@ -1,6 +1,6 @@
 package io.althing.protocol.consul.http;
 
-import com.google.gson.JsonElement;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.feature.consul.state.KeyScope;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.node.Member;
@@ -171,7 +171,7 @@ public final class ApiCall {
     /// Parses the body as JSON of any type. Returns null if the body is empty.
     ///
     /// @throws ApiException if the body is not valid JSON
-    public @Nullable JsonElement parsedBody() {
+    public @Nullable JsonNode parsedBody() {
         return JsonFields.parse(request.body());
     }
 
@@ -185,11 +185,11 @@ public final class ApiCall {
 
     /// Creates a JSON response with the status 200, for [#respond] or a [BlockingQuery]. It does
     /// not send the response.
-    public ApiResponse json(JsonElement json) {
+    public ApiResponse json(JsonNode json) {
         return json(200, json);
     }
 
-    public ApiResponse json(int status, JsonElement json) {
+    public ApiResponse json(int status, JsonNode json) {
         return ApiResponse.json(status, json, has("pretty"));
     }
 
@@ -239,7 +239,7 @@ public final class ApiCall {
                 "X-Consul-Effective-Consistency", registry.isCopy() || ReadOptions.isStale(this) ? "stale" : "leader");
     }
 
-    public void respond(JsonElement json) {
+    public void respond(JsonNode json) {
         respond(json(json));
     }
 

@@ -1,8 +1,7 @@
 package io.althing.protocol.consul.http;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
-import com.google.gson.JsonElement;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.store.data.Bytes;
 import io.netty.buffer.ByteBuf;
@@ -23,16 +22,12 @@ public record ApiResponse(int status, String contentType, Bytes body, Map<String
     /// result.
     public static final String CONTENT_HASH = "X-Consul-ContentHash";
 
-    private static final Gson COMPACT =
-            new GsonBuilder().serializeNulls().disableHtmlEscaping().create();
-    private static final Gson PRETTY = COMPACT.newBuilder().setPrettyPrinting().create();
-
     public ApiResponse {
         headers = Map.copyOf(headers);
     }
 
-    static ApiResponse json(int status, JsonElement json, boolean isPretty) {
-        String text = (isPretty ? PRETTY : COMPACT).toJson(json);
+    static ApiResponse json(int status, JsonNode json, boolean isPretty) {
+        String text = JsonTrees.write(json, isPretty);
         return new ApiResponse(status, "application/json", Bytes.utf8(text), Map.of());
     }
 

@@ -1,8 +1,9 @@
 package io.althing.protocol.consul.json;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
@@ -150,8 +151,8 @@ public final class BodySchema {
     /// @param place the path of the object for error messages, or an empty string for the whole
     ///     body
     /// @throws ApiException as [#read(ApiCall)] does
-    public JsonFields read(@Nullable JsonElement json, String place) {
-        if (json instanceof JsonObject object) {
+    public JsonFields read(@Nullable JsonNode json, String place) {
+        if (json instanceof ObjectNode object) {
             check(object, place.isEmpty() ? "" : place + ".");
         }
         return JsonFields.of(json, place);
@@ -159,31 +160,31 @@ public final class BodySchema {
 
     /// Returns whether a value means the same as omitting its field. `{}` does not, because
     /// `"SidecarService": {}` asks for a sidecar.
-    static boolean isEmpty(JsonElement value) {
-        return value instanceof JsonArray list
+    static boolean isEmpty(JsonNode value) {
+        return value instanceof ArrayNode list
                 ? list.isEmpty()
-                : !value.isJsonObject() && EMPTY_VALUES.contains(value.toString());
+                : !value.isObject() && EMPTY_VALUES.contains(JsonTrees.write(value));
     }
 
-    private void check(JsonObject object, String place) {
-        object.asMap().forEach((name, value) -> {
+    private void check(ObjectNode object, String place) {
+        object.forEachEntry((name, value) -> {
             String normalized = JsonFields.normalized(name);
             BodySchema schema = accepted.get(normalized);
             if (schema != null) {
                 schema.checkObjects(value, place + name);
             } else if (!isEmpty(value)
-                    && !(SCOPES.contains(normalized) && value.toString().equals("\"default\""))) {
+                    && !(SCOPES.contains(normalized) && JsonTrees.write(value).equals("\"default\""))) {
                 refuse(normalized, place + name);
             }
         });
     }
 
-    private void checkObjects(JsonElement value, String place) {
-        if (value instanceof JsonObject object) {
+    private void checkObjects(JsonNode value, String place) {
+        if (value instanceof ObjectNode object) {
             check(object, place + ".");
-        } else if (value instanceof JsonArray list) {
+        } else if (value instanceof ArrayNode list) {
             for (int i = 0; i < list.size(); i++) {
-                if (list.get(i) instanceof JsonObject object) {
+                if (list.get(i) instanceof ObjectNode object) {
                     check(object, place + "[" + i + "].");
                 }
             }

@@ -1,9 +1,9 @@
 package io.althing.protocol.consul.json;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.registry.state.model.CheckDefinition;
 import io.althing.feature.registry.state.model.CheckKind;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.settings.GoDuration;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
@@ -63,54 +63,53 @@ final class CheckDefinitionJson {
     /// unless the check has a target or is a script.
     ///
     /// @param showsSecrets whether to include the password in the URL, the headers and the body
-    static JsonObject of(CheckDefinition definition, boolean showsSecrets) {
-        var json = new JsonObject();
+    static ObjectNode of(CheckDefinition definition, boolean showsSecrets) {
+        var json = JsonTrees.object();
         String target = TARGETS.get(definition.kind());
         if (target != null) {
-            json.addProperty(target, showsSecrets ? definition.target() : definition.targetWithoutPassword());
+            json.put(target, showsSecrets ? definition.target() : definition.targetWithoutPassword());
         } else if (definition.kind() != CheckKind.SCRIPT) {
             return json;
         }
         TEXTS.forEach((option, field) -> {
             if (definition.options().containsKey(option) && (showsSecrets || !option.equals("body"))) {
-                json.addProperty(field, definition.options().get(option));
+                json.put(field, definition.options().get(option));
             }
         });
         if (definition.options().containsKey("tls")) {
-            json.addProperty(TLS.getOrDefault(definition.kind(), "UseTLS"), true);
+            json.put(TLS.getOrDefault(definition.kind(), "UseTLS"), true);
         }
         if (definition.options().containsKey("tls-skip-verify")) {
-            json.addProperty("TLSSkipVerify", true);
+            json.put("TLSSkipVerify", true);
         }
         if (definition.options().containsKey("disable-redirects")) {
-            json.addProperty("DisableRedirects", true);
+            json.put("DisableRedirects", true);
         }
         if (definition.options().containsKey("output-bytes-max")) {
-            json.addProperty("OutputMaxSize", definition.outputBytesMax());
+            json.put("OutputMaxSize", definition.outputBytesMax());
         }
-        var headers = new JsonObject();
+        var headers = JsonTrees.object();
         definition.options().tailMap(HEADER).forEach((option, value) -> {
             if (option.startsWith(HEADER)) {
-                var values = new JsonArray();
-                values.add(value);
-                headers.add(option.substring(HEADER.length()), values);
+                var values = JsonTrees.array().add(value);
+                headers.set(option.substring(HEADER.length()), values);
             }
         });
         if (showsSecrets && !headers.isEmpty()) {
-            json.add("Header", headers);
+            json.set("Header", headers);
         }
-        json.addProperty("Interval", GoDuration.format(definition.interval()));
-        json.addProperty("Timeout", GoDuration.format(definition.timeout()));
-        json.addProperty(
+        json.put("Interval", GoDuration.format(definition.interval()));
+        json.put("Timeout", GoDuration.format(definition.timeout()));
+        json.put(
                 "DeregisterCriticalServiceAfter",
                 definition.options().getOrDefault(DEREGISTER_AFTER, GoDuration.format(definition.deregisterAfter())));
         // Consul does not return these thresholds, so add them only if they differ from the default.
         if (definition.successesBeforePassing() > 1
                 || definition.failuresBeforeWarning() > 1
                 || definition.failuresBeforeCritical() > 1) {
-            json.addProperty("SuccessBeforePassing", definition.successesBeforePassing());
-            json.addProperty("FailuresBeforeWarning", definition.failuresBeforeWarning());
-            json.addProperty("FailuresBeforeCritical", definition.failuresBeforeCritical());
+            json.put("SuccessBeforePassing", definition.successesBeforePassing());
+            json.put("FailuresBeforeWarning", definition.failuresBeforeWarning());
+            json.put("FailuresBeforeCritical", definition.failuresBeforeCritical());
         }
         return json;
     }
@@ -264,7 +263,7 @@ final class CheckDefinitionJson {
             options.put("output-bytes-max", Integer.toString(fields.number("OutputMaxSize", 0)));
         }
         fields.entries("Header").forEach((name, values) -> {
-            if (!values.isJsonNull()) {
+            if (!values.isNull()) {
                 options.put(HEADER + name, String.join(", ", JsonFields.texts(values, "Header." + name)));
             }
         });

@@ -1,12 +1,13 @@
 package io.althing.protocol.consul.json;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckDefinition;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.MemberCheck;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.settings.GoDuration;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
@@ -30,7 +31,7 @@ public final class CheckJson {
     /// Returns the JSON of a check, without the secrets in its definition.
     ///
     /// @param instance the instance that the check belongs to, or null for a check of the node
-    public static JsonObject of(Registered<Check> registered, @Nullable Instance instance) {
+    public static ObjectNode of(Registered<Check> registered, @Nullable Instance instance) {
         return of(registered, instance, false);
     }
 
@@ -38,27 +39,27 @@ public final class CheckJson {
     ///
     /// @param showsSecrets whether the definition includes the password in its URL, its headers and
     ///     its body
-    public static JsonObject of(Registered<Check> registered, @Nullable Instance instance, boolean showsSecrets) {
+    public static ObjectNode of(Registered<Check> registered, @Nullable Instance instance, boolean showsSecrets) {
         Check check = registered.value();
         // Hide the definition of a member's own check: in Consul, a server's check has no type and no TTL.
         CheckDefinition definition = MemberCheck.is(check) ? CheckDefinition.REPORTED : check.definition();
-        var json = new JsonObject();
-        json.addProperty("Node", check.id().node());
-        json.addProperty("CheckID", check.id().name());
-        json.addProperty("Name", check.title());
-        json.addProperty("Status", HealthText.of(check.health()));
-        json.addProperty("Notes", check.notes());
-        json.addProperty("Output", check.output());
-        json.addProperty("ServiceID", check.instance());
-        json.addProperty("ServiceName", instance == null ? "" : instance.service());
-        json.add("ServiceTags", JsonLists.of(instance == null ? List.of() : instance.tags()));
-        json.addProperty("Type", type(check.id().name(), definition));
-        json.addProperty("Interval", GoDuration.format(definition.interval()));
-        json.addProperty("Timeout", GoDuration.format(definition.timeout()));
-        json.addProperty("ExposedPort", 0);
-        json.add("Definition", CheckDefinitionJson.of(definition, showsSecrets));
-        json.addProperty("CreateIndex", registered.createRevision());
-        json.addProperty("ModifyIndex", registered.changeRevision());
+        var json = JsonTrees.object()
+                .put("Node", check.id().node())
+                .put("CheckID", check.id().name())
+                .put("Name", check.title())
+                .put("Status", HealthText.of(check.health()))
+                .put("Notes", check.notes())
+                .put("Output", check.output())
+                .put("ServiceID", check.instance())
+                .put("ServiceName", instance == null ? "" : instance.service());
+        json.set("ServiceTags", JsonTrees.array(instance == null ? List.of() : instance.tags()));
+        json.put("Type", type(check.id().name(), definition));
+        json.put("Interval", GoDuration.format(definition.interval()));
+        json.put("Timeout", GoDuration.format(definition.timeout()));
+        json.put("ExposedPort", 0);
+        json.set("Definition", CheckDefinitionJson.of(definition, showsSecrets));
+        json.put("CreateIndex", registered.createRevision());
+        json.put("ModifyIndex", registered.changeRevision());
         return json;
     }
 

@@ -1,8 +1,9 @@
 package io.althing.protocol.consul.json;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.model.Node;
+import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
 import java.util.List;
@@ -18,27 +19,27 @@ public record NodeJson(String datacenter) {
 
     private static final List<String> LOCALITY_FIELDS = List.of("Region", "Zone");
 
-    public JsonObject of(Registered<Node> registered) {
+    public ObjectNode of(Registered<Node> registered) {
         Node node = registered.value();
-        var json = new JsonObject();
-        json.addProperty("ID", node.id());
-        json.addProperty("Node", node.name());
-        json.addProperty("Address", node.address());
-        json.addProperty("Datacenter", datacenter);
-        json.add("TaggedAddresses", JsonLists.of(node.taggedAddresses()));
-        JsonObject labels = JsonLists.of(node.labels());
-        var locality = new JsonObject();
+        var json = JsonTrees.object()
+                .put("ID", node.id())
+                .put("Node", node.name())
+                .put("Address", node.address())
+                .put("Datacenter", datacenter);
+        json.set("TaggedAddresses", JsonTrees.object(node.taggedAddresses()));
+        ObjectNode labels = JsonTrees.object(node.labels());
+        var locality = JsonTrees.object();
         for (String field : LOCALITY_FIELDS) {
             if (labels.has(LOCALITY + field)) {
-                locality.add(field, labels.remove(LOCALITY + field));
+                locality.set(field, labels.remove(LOCALITY + field));
             }
         }
-        json.add("Meta", labels);
+        json.set("Meta", labels);
         if (!locality.isEmpty()) {
-            json.add("Locality", locality);
+            json.set("Locality", locality);
         }
-        json.addProperty("CreateIndex", registered.createRevision());
-        json.addProperty("ModifyIndex", registered.changeRevision());
+        json.put("CreateIndex", registered.createRevision());
+        json.put("ModifyIndex", registered.changeRevision());
         return json;
     }
 

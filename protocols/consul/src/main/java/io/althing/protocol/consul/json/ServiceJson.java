@@ -1,13 +1,14 @@
 package io.althing.protocol.consul.json;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.registry.service.RegistrationRules;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.feature.registry.state.model.TaggedAddress;
+import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
 import java.util.List;
@@ -25,31 +26,31 @@ public final class ServiceJson {
     private ServiceJson() {}
 
     /// Returns the JSON of an instance, including `CreateIndex` and `ModifyIndex`.
-    public static JsonObject of(Registered<ServiceInstance> registered) {
-        JsonObject json = of(registered.value().definition());
+    public static ObjectNode of(Registered<ServiceInstance> registered) {
+        ObjectNode json = of(registered.value().definition());
         for (String field : List.of("Proxy", "Connect")) {
             if (!json.has(field)) {
-                json.add(field, new JsonObject());
+                json.set(field, JsonTrees.object());
             }
         }
-        json.addProperty("CreateIndex", registered.createRevision());
-        json.addProperty("ModifyIndex", registered.changeRevision());
+        json.put("CreateIndex", registered.createRevision());
+        json.put("ModifyIndex", registered.changeRevision());
         return json;
     }
 
-    public static JsonObject of(Instance instance) {
-        JsonObject json = RegistrationRules.consulFields(instance);
-        json.addProperty("ID", instance.id().name());
-        json.addProperty("Service", instance.service());
-        json.add("Tags", JsonLists.of(instance.tags()));
-        json.add("Meta", labels(instance));
-        json.addProperty("Port", instance.port());
-        json.addProperty("Address", instance.address());
+    public static ObjectNode of(Instance instance) {
+        ObjectNode json = RegistrationRules.consulFields(instance);
+        json.put("ID", instance.id().name());
+        json.put("Service", instance.service());
+        json.set("Tags", JsonTrees.array(instance.tags()));
+        json.set("Meta", labels(instance));
+        json.put("Port", instance.port());
+        json.put("Address", instance.address());
         if (!instance.taggedAddresses().isEmpty()) {
-            json.add("TaggedAddresses", taggedAddresses(instance));
+            json.set("TaggedAddresses", taggedAddresses(instance));
         }
-        json.add("Weights", weights(instance));
-        json.addProperty("EnableTagOverride", instance.isTagOverrideEnabled());
+        json.set("Weights", weights(instance));
+        json.put("EnableTagOverride", instance.isTagOverrideEnabled());
         return json;
     }
 
@@ -57,42 +58,36 @@ public final class ServiceJson {
     /// fields have the prefix `Service`.
     ///
     /// @param node the JSON of the instance's node
-    public static JsonObject ofCatalog(Registered<ServiceInstance> registered, JsonObject node) {
-        JsonObject service = of(registered);
-        var json = new JsonObject();
+    public static ObjectNode ofCatalog(Registered<ServiceInstance> registered, ObjectNode node) {
+        ObjectNode service = of(registered);
+        var json = JsonTrees.object();
         for (String field : List.of("ID", "Node", "Address", "Datacenter", "TaggedAddresses")) {
-            json.add(field, node.get(field));
+            json.set(field, node.get(field));
         }
-        json.add("NodeMeta", node.get("Meta"));
-        json.add("ServiceName", service.remove("Service"));
-        json.add("CreateIndex", service.remove("CreateIndex"));
-        json.add("ModifyIndex", service.remove("ModifyIndex"));
-        service.asMap().forEach((field, value) -> json.add("Service" + field, value));
+        json.set("NodeMeta", node.get("Meta"));
+        json.set("ServiceName", service.remove("Service"));
+        json.set("CreateIndex", service.remove("CreateIndex"));
+        json.set("ModifyIndex", service.remove("ModifyIndex"));
+        service.forEachEntry((field, value) -> json.set("Service" + field, value));
         return json;
     }
 
-    private static JsonObject labels(Instance instance) {
-        JsonObject labels = JsonLists.of(instance.labels());
+    private static ObjectNode labels(Instance instance) {
+        ObjectNode labels = JsonTrees.object(instance.labels());
         labels.remove(RegistrationRules.CONSUL_LABEL);
         return labels;
     }
 
-    private static JsonObject taggedAddresses(Instance instance) {
-        var json = new JsonObject();
+    private static ObjectNode taggedAddresses(Instance instance) {
+        var json = JsonTrees.object();
         instance.taggedAddresses().forEach((name, tagged) -> {
-            var address = new JsonObject();
-            address.addProperty("Address", tagged.address());
-            address.addProperty("Port", tagged.port());
-            json.add(name, address);
+            json.putObject(name).put("Address", tagged.address()).put("Port", tagged.port());
         });
         return json;
     }
 
-    private static JsonObject weights(Instance instance) {
-        var json = new JsonObject();
-        json.addProperty("Passing", instance.passingWeight());
-        json.addProperty("Warning", instance.warningWeight());
-        return json;
+    private static ObjectNode weights(Instance instance) {
+        return JsonTrees.object().put("Passing", instance.passingWeight()).put("Warning", instance.warningWeight());
     }
 
     /// Parses the registration of a service instance.
@@ -131,15 +126,15 @@ public final class ServiceJson {
     private static SortedMap<String, String> parseLabels(JsonFields fields) {
         var labels = new TreeMap<>(fields.textEntries("Meta"));
         labels.remove(RegistrationRules.CONSUL_LABEL);
-        var opaque = new JsonObject();
+        var opaque = JsonTrees.object();
         for (String field : OPAQUE) {
-            JsonElement value = fields.value(field);
-            if (value != null && !value.toString().equals("\"\"")) {
-                opaque.add(field, value);
+            JsonNode value = fields.value(field);
+            if (value != null && !JsonTrees.write(value).equals("\"\"")) {
+                opaque.set(field, value);
             }
         }
         if (!opaque.isEmpty()) {
-            labels.put(RegistrationRules.CONSUL_LABEL, opaque.toString());
+            labels.put(RegistrationRules.CONSUL_LABEL, JsonTrees.write(opaque));
         }
         return labels;
     }
@@ -147,7 +142,7 @@ public final class ServiceJson {
     private static SortedMap<String, TaggedAddress> parseTaggedAddresses(JsonFields fields) {
         var addresses = new TreeMap<String, TaggedAddress>();
         fields.entries("TaggedAddresses").forEach((name, value) -> {
-            var address = JsonFields.of(value.isJsonNull() ? new JsonObject() : value, "TaggedAddresses." + name);
+            var address = JsonFields.of(value.isNull() ? JsonTrees.object() : value, "TaggedAddresses." + name);
             addresses.put(name, new TaggedAddress(address.text("Address"), within("Port", address.number("Port", 0))));
         });
         return addresses;

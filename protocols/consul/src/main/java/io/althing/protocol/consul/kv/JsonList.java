@@ -1,8 +1,7 @@
 package io.althing.protocol.consul.kv;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
-import com.google.gson.JsonElement;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.scope.WorkScope;
 import io.althing.protocol.consul.http.ApiResponse;
 import io.althing.store.command.MemoryBudget;
@@ -14,13 +13,9 @@ import java.util.Map;
 /// Builds a long JSON list. Elements are encoded one by one, so that only the encoded text is kept
 /// in memory.
 final class JsonList {
-    private static final Gson GSON =
-            new GsonBuilder().serializeNulls().disableHtmlEscaping().create();
-
-    private static final Gson PRETTY = GSON.newBuilder().setPrettyPrinting().create();
 
     private final MemoryBudget memoryBudget;
-    private final Gson gson;
+    private final boolean isPretty;
     private final String tail;
     private boolean isEmpty = true;
     private byte[] text = new byte[256];
@@ -37,7 +32,7 @@ final class JsonList {
     /// @param tail the text after the last element, from the closing bracket on
     JsonList(MemoryBudget memoryBudget, boolean isPretty, String head, String tail) {
         this.memoryBudget = memoryBudget;
-        this.gson = isPretty ? PRETTY : GSON;
+        this.isPretty = isPretty;
         this.tail = tail;
         append(head.getBytes(StandardCharsets.UTF_8));
     }
@@ -45,13 +40,13 @@ final class JsonList {
     /// Appends an element.
     ///
     /// @throws MemoryBudget.Refused if the budget has no memory for the longer list
-    void add(JsonElement element) {
+    void add(JsonNode element) {
         WorkScope.checkpoint();
         if (!isEmpty) {
             append(new byte[] {','});
         }
         isEmpty = false;
-        append(gson.toJson(element).getBytes(StandardCharsets.UTF_8));
+        append(JsonTrees.write(element, isPretty).getBytes(StandardCharsets.UTF_8));
     }
 
     private void append(byte[] more) {

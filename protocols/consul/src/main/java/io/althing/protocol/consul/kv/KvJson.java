@@ -1,32 +1,25 @@
 package io.althing.protocol.consul.kv;
 
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.consul.state.KvEntry;
+import io.althing.format.json.JsonTrees;
 import java.util.Base64;
 
 /// Converts key-value entries into Consul's JSON.
 final class KvJson {
     private KvJson() {}
 
-    static JsonObject of(KvEntry entry) {
-        var json = new JsonObject();
-        json.addProperty("LockIndex", entry.lockIndex());
-        json.addProperty("Key", entry.key());
-        json.addProperty("Flags", ConsulCommands.unsigned(entry.flags()));
-        json.add(
-                "Value",
-                entry.value().isEmpty()
-                        ? JsonNull.INSTANCE
-                        : new JsonPrimitive(
-                                Base64.getEncoder().encodeToString(entry.value().array())));
+    static ObjectNode of(KvEntry entry) {
+        var json = JsonTrees.object().put("LockIndex", entry.lockIndex()).put("Key", entry.key());
+        json.set("Flags", JsonTrees.of(ConsulCommands.unsigned(entry.flags())));
+        byte[] value = entry.value().array();
+        json.put("Value", value.length == 0 ? null : Base64.getEncoder().encodeToString(value));
         var session = entry.session();
         if (session != null) {
-            json.addProperty("Session", session.toString());
+            json.put("Session", session.toString());
         }
-        json.addProperty("CreateIndex", entry.createRevision());
-        json.addProperty("ModifyIndex", entry.changeRevision());
+        json.put("CreateIndex", entry.createRevision());
+        json.put("ModifyIndex", entry.changeRevision());
         return json;
     }
 }

@@ -1,11 +1,10 @@
 package io.althing.protocol.consul.kv;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonPrimitive;
 import io.althing.feature.consul.state.ConsulModule;
 import io.althing.feature.consul.state.ConsulView;
 import io.althing.feature.consul.state.KeyPage;
 import io.althing.feature.consul.state.KeyScope;
+import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiResponse;
@@ -31,7 +30,7 @@ final class KvReads {
                     call,
                     (list, permissions, view) -> view.keys(key, separator).stream()
                             .filter(name -> permissions.allows(ConsulView.nameOfKey(name)))
-                            .forEach(name -> list.add(new JsonPrimitive(name))));
+                            .forEach(name -> list.add(JsonTrees.of(name))));
         } else if (call.has("recurse")) {
             answerPrefix(
                     call,
@@ -97,8 +96,7 @@ final class KvReads {
             var headers = Map.of("X-Content-Type-Options", "nosniff", "Content-Security-Policy", "sandbox");
             return new ApiResponse(200, "text/plain; charset=utf-8", entry.value(), headers);
         }
-        var list = new JsonArray();
-        list.add(KvJson.of(entry));
+        var list = JsonTrees.array().add(KvJson.of(entry));
         return call.json(list);
     }
 }

@@ -1,10 +1,10 @@
 package io.althing.protocol.consul.kv;
 
-import com.google.gson.JsonPrimitive;
 import io.althing.feature.consul.state.ConsulRequest;
 import io.althing.feature.consul.state.ConsulResponse;
 import io.althing.feature.consul.state.KvOperation;
 import io.althing.feature.consul.state.KvOperation.Verb;
+import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.store.data.Bytes;
@@ -75,7 +75,7 @@ final class KvWrites {
                     && errors.getFirst().refusal().reason() == ConsulResponse.Reason.NO_SUCH_SESSION) {
                 throw new ApiException(500, errors.getFirst().refusal().message());
             }
-            call.respond(new JsonPrimitive(isDone));
+            call.respond(JsonTrees.of(isDone));
         });
     }
 

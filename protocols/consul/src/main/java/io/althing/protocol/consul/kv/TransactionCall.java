@@ -1,8 +1,7 @@
 package io.althing.protocol.consul.kv;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.consul.state.ConsulModule;
 import io.althing.feature.consul.state.ConsulRequest;
 import io.althing.feature.consul.state.ConsulResponse;
@@ -15,6 +14,7 @@ import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryResponse;
 import io.althing.feature.registry.state.RegistryResponse.Reason;
 import io.althing.feature.registry.state.RegistryView;
+import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiResponse;
@@ -50,7 +50,7 @@ final class TransactionCall {
     private final List<Integer> changePositions = new ArrayList<>();
 
     /// The results, by the position of their operation in [#steps]. `errors` has the same keys.
-    private final SortedMap<Integer, Iterable<JsonObject>> results = new TreeMap<>();
+    private final SortedMap<Integer, Iterable<ObjectNode>> results = new TreeMap<>();
     private final SortedMap<Integer, String> errors = new TreeMap<>();
 
     private TransactionCall(ApiCall call, List<TransactionStep> steps) {
@@ -97,7 +97,7 @@ final class TransactionCall {
         }
     }
 
-    private @Nullable JsonObject find(TransactionStep.Result result, RegistryView registry) {
+    private @Nullable ObjectNode find(TransactionStep.Result result, RegistryView registry) {
         var found = result.in(registry);
         if (found == null || call.permissions().hides(found.name())) {
             return null;
@@ -199,10 +199,8 @@ final class TransactionCall {
         }
     }
 
-    private static JsonObject result(KvEntry entry) {
-        var result = new JsonObject();
-        result.add("KV", KvJson.of(entry));
-        return result;
+    private static ObjectNode result(KvEntry entry) {
+        return JsonTrees.object().set("KV", KvJson.of(entry));
     }
 
     private void collect(RegistryResponse.Refused refused) {
@@ -250,16 +248,13 @@ final class TransactionCall {
             call.respond(success());
             return;
         }
-        var response = new JsonObject();
-        var list = new JsonArray();
+        var response = JsonTrees.object();
+        var list = JsonTrees.array();
         errors.forEach((position, text) -> {
-            var error = new JsonObject();
-            error.addProperty("OpIndex", position);
-            error.addProperty("What", text);
-            list.add(error);
+            list.addObject().put("OpIndex", position).put("What", text);
         });
-        response.add("Results", JsonNull.INSTANCE);
-        response.add("Errors", list);
+        response.set("Results", NullNode.instance);
+        response.set("Errors", list);
         call.respond(call.json(409, response));
     }
 }

@@ -1,6 +1,6 @@
 package io.althing.protocol.consul.kv;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.consul.state.KvOperation;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryView;
@@ -30,5 +30,5 @@ sealed interface TransactionStep {
     /// The result of an operation.
     ///
     /// @param name the key for which the caller needs read permission to see the result
-    record Found(Bytes name, JsonObject json) {}
+    record Found(Bytes name, ObjectNode json) {}
 }

@@ -1,8 +1,8 @@
 package io.althing.protocol.consul.kv;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.consul.state.ConsulRequest;
 import io.althing.feature.consul.state.KvOperation;
 import io.althing.feature.registry.state.Registered;
@@ -13,6 +13,7 @@ import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
+import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
@@ -44,11 +45,11 @@ final class TxnBodyParser {
     ///
     /// @throws ApiException if the body or one of its operations is not valid
     static List<TransactionStep> parse(ApiCall call) {
-        JsonElement body = call.parsedBody();
-        if (body == null || !body.isJsonArray()) {
+        JsonNode body = call.parsedBody();
+        if (body == null || !body.isArray()) {
             throw ApiException.badRequest("Failed to parse body: it must be a list of operations");
         }
-        List<JsonElement> operations = body.getAsJsonArray().asList();
+        List<JsonNode> operations = JsonTrees.asArray(body).valueStream().toList();
         if (operations.size() > ConsulRequest.OPERATIONS_MAX) {
             throw new ApiException(
                     413,
@@ -57,7 +58,7 @@ final class TxnBodyParser {
         }
         var parser = new TxnBodyParser(call);
         List<TransactionStep> steps = new ArrayList<>();
-        for (JsonElement operation : operations) {
+        for (JsonNode operation : operations) {
             steps.add(parser.step(BodySchema.OPERATION.read(operation, "[" + steps.size() + "]")));
         }
         return steps;
@@ -140,12 +141,14 @@ final class TxnBodyParser {
 
     /// Parses a field as an unsigned 64-bit number. Returns 0 if the field is missing.
     private static long number(JsonFields fields, String name) {
-        JsonElement value = fields.value(name);
+        JsonNode value = fields.value(name);
         try {
             // Gson rejects huge exponents here, which would otherwise make the plain string very long.
-            return value == null
-                    ? 0
-                    : Long.parseUnsignedLong(value.getAsBigDecimal().toPlainString());
+            if (value == null) {
+                return 0;
+            }
+            return Long.parseUnsignedLong(
+                    value.isNumber() ? value.decimalValue().toPlainString() : value.asText());
         } catch (RuntimeException _) {
             throw ApiException.badRequest(name + " must be a number of at most 64 bits");
         }
@@ -226,12 +229,12 @@ final class TxnBodyParser {
             }
             var instance =
                     view.instance(new InstanceId(known.node(), check.value().instance()));
-            JsonObject json = CheckJson.of(
+            ObjectNode json = CheckJson.of(
                     check,
                     instance == null ? null : instance.value().definition(),
                     RegistryReader.showsSecrets(call, check.value()));
             if (instance == null) {
-                json.add("ServiceTags", JsonNull.INSTANCE);
+                json.set("ServiceTags", NullNode.instance);
             }
             return found(name(known.node(), instance), "Check", json);
         });
@@ -245,9 +248,9 @@ final class TxnBodyParser {
                 : RegistryView.serviceName(instance.value().definition().service());
     }
 
-    private static TransactionStep.Found found(Bytes name, String field, JsonObject value) {
-        var json = new JsonObject();
-        json.add(field, value);
+    private static TransactionStep.Found found(Bytes name, String field, ObjectNode value) {
+        var json = JsonTrees.object();
+        json.set(field, value);
         return new TransactionStep.Found(name, json);
     }
 

@@ -1,7 +1,8 @@
 package io.althing.protocol.consul.metrics;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.format.json.JsonTrees;
 import io.althing.node.metrics.Histogram;
 import io.althing.platform.metrics.PrometheusText;
 import java.lang.management.ManagementFactory;
@@ -16,9 +17,9 @@ public final class ConsulMetrics {
     private static final List<Double> QUANTILES = List.of(0.5, 0.9, 0.99);
 
     private final PrometheusText text = new PrometheusText();
-    private final JsonArray gauges = new JsonArray();
-    private final JsonArray counters = new JsonArray();
-    private final JsonArray samples = new JsonArray();
+    private final ArrayNode gauges = JsonTrees.array();
+    private final ArrayNode counters = JsonTrees.array();
+    private final ArrayNode samples = JsonTrees.array();
 
     /// Creates a set that already has the memory and garbage collection metrics of this process.
     ///
@@ -47,14 +48,13 @@ public final class ConsulMetrics {
         return "consul_" + name.replace('.', '_');
     }
 
-    private static JsonObject entry(JsonArray list, String name, String... labels) {
-        var labelled = new JsonObject();
+    private static ObjectNode entry(ArrayNode list, String name, String... labels) {
+        var labelled = JsonTrees.object();
         for (int i = 0; i < labels.length; i += 2) {
-            labelled.addProperty(labels[i], labels[i + 1]);
+            labelled.put(labels[i], labels[i + 1]);
         }
-        var entry = new JsonObject();
-        entry.addProperty("Name", name);
-        entry.add("Labels", labelled);
+        var entry = JsonTrees.object().put("Name", name);
+        entry.set("Labels", labelled);
         list.add(entry);
         return entry;
     }
@@ -69,7 +69,7 @@ public final class ConsulMetrics {
 
     private void gauge(String prefix, String name, String help, long value, String... labels) {
         text.gauge(flat(name), help).sample(value, labels);
-        entry(gauges, prefix + name, labels).addProperty("Value", value);
+        entry(gauges, prefix + name, labels).put("Value", value);
     }
 
     /// Adds a counter.
@@ -77,9 +77,9 @@ public final class ConsulMetrics {
     /// @param count the total since the process started
     void counter(String name, String help, long count) {
         text.counter(flat(name), help).sample(count);
-        JsonObject entry = entry(counters, "consul." + name);
-        entry.addProperty("Count", count);
-        entry.addProperty("Sum", count);
+        ObjectNode entry = entry(counters, "consul." + name);
+        entry.put("Count", count);
+        entry.put("Sum", count);
     }
 
     /// Adds a timer.
@@ -93,12 +93,12 @@ public final class ConsulMetrics {
         }
         text.totals(all.sum() * MILLIS, all.count());
         if (recent.count() > 0) {
-            JsonObject entry = entry(samples, "consul." + name);
-            entry.addProperty("Count", recent.count());
-            entry.addProperty("Sum", recent.sum() * MILLIS);
-            entry.addProperty("Mean", recent.sum() * MILLIS / recent.count());
-            entry.addProperty("Min", recent.quantile(0) * MILLIS);
-            entry.addProperty("Max", recent.quantile(1) * MILLIS);
+            ObjectNode entry = entry(samples, "consul." + name);
+            entry.put("Count", recent.count());
+            entry.put("Sum", recent.sum() * MILLIS);
+            entry.put("Mean", recent.sum() * MILLIS / recent.count());
+            entry.put("Min", recent.quantile(0) * MILLIS);
+            entry.put("Max", recent.quantile(1) * MILLIS);
         }
     }
 
@@ -106,20 +106,20 @@ public final class ConsulMetrics {
         return text.toString();
     }
 
-    public JsonObject json() {
-        var json = new JsonObject();
+    public ObjectNode json() {
+        var json = JsonTrees.object();
         // Format the time as Go does.
-        json.addProperty(
+        json.put(
                 "Timestamp",
                 Instant.now()
                         .truncatedTo(ChronoUnit.SECONDS)
                         .toString()
                         .replace('T', ' ')
                         .replace("Z", " +0000 UTC"));
-        json.add("Gauges", gauges);
-        json.add("Points", new JsonArray());
-        json.add("Counters", counters);
-        json.add("Samples", samples);
+        json.set("Gauges", gauges);
+        json.set("Points", JsonTrees.array());
+        json.set("Counters", counters);
+        json.set("Samples", samples);
         return json;
     }
 }

@@ -1,9 +1,8 @@
 package io.althing.protocol.consul.query;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.althing.feature.consul.state.PreparedQuery;
 import io.althing.feature.registry.state.RegistryView;
+import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.registry.RegistryReader;
@@ -34,14 +33,13 @@ final class QueryExecution {
                     ? registry.datacenter()
                     : call.environment().datacenter();
             var reader = new RegistryReader(call, registry.view(store), datacenter);
-            var nodes = new JsonArray();
+            var nodes = JsonTrees.array();
             found.instances().stream().limit(limit(call)).map(reader::entry).forEach(nodes::add);
-            var result = new JsonObject();
-            result.addProperty("Service", service);
-            result.add("Nodes", nodes);
-            result.add("DNS", QueryJson.dns(query));
-            result.addProperty("Datacenter", datacenter);
-            result.addProperty("Failovers", found.failovers());
+            var result = JsonTrees.object().put("Service", service);
+            result.set("Nodes", nodes);
+            result.set("DNS", QueryJson.dns(query));
+            result.put("Datacenter", datacenter);
+            result.put("Failovers", found.failovers());
             long ageMillis = registry.ageMillis(
                     store, call.environment().member().clusterClock().millis());
             call.respond(call.json(result).with("X-Consul-LastContact", Long.toString(ageMillis)));
@@ -65,8 +63,8 @@ final class QueryExecution {
             if (!QueryRoutes.mayRead(call, query)) {
                 throw ApiException.permissionDenied();
             }
-            var result = new JsonObject();
-            result.add("Query", QueryJson.of(query));
+            var result = JsonTrees.object();
+            result.set("Query", QueryJson.of(query));
             call.respond(result);
         });
     }

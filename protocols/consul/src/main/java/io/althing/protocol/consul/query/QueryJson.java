@@ -1,16 +1,16 @@
 package io.althing.protocol.consul.query;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.consul.state.PreparedQuery;
 import io.althing.feature.consul.state.Versioned;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.program.ProgramException;
 import io.althing.platform.program.Regex;
 import io.althing.platform.program.Steps;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
-import io.althing.protocol.consul.json.JsonLists;
 import io.althing.protocol.consul.kv.ConsulCommands;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,62 +24,55 @@ final class QueryJson {
 
     private QueryJson() {}
 
-    static JsonObject of(Versioned<PreparedQuery> versioned) {
-        JsonObject json = of(versioned.value());
-        json.addProperty("CreateIndex", versioned.createRevision());
-        json.addProperty("ModifyIndex", versioned.changeRevision());
+    static ObjectNode of(Versioned<PreparedQuery> versioned) {
+        ObjectNode json = of(versioned.value());
+        json.put("CreateIndex", versioned.createRevision());
+        json.put("ModifyIndex", versioned.changeRevision());
         return json;
     }
 
-    static JsonObject of(PreparedQuery query) {
-        var json = new JsonObject();
-        json.addProperty("ID", query.id().toString());
-        json.addProperty("Name", query.name());
+    static ObjectNode of(PreparedQuery query) {
+        var json = JsonTrees.object().put("ID", query.id().toString()).put("Name", query.name());
         var session = query.session();
-        json.addProperty("Session", session == null ? "" : session.toString());
+        json.put("Session", session == null ? "" : session.toString());
         // Hide the token, because users other than its owner may read the query.
-        json.addProperty("Token", query.token().isEmpty() ? "" : "<hidden>");
-        var template = new JsonObject();
-        template.addProperty("Type", query.template().matchesPrefix() ? PREFIX_MATCH : "");
-        template.addProperty("Regexp", query.template().regexp());
-        template.addProperty("RemoveEmptyTags", query.template().removesEmptyTags());
-        json.add("Template", template);
-        json.add("Service", target(query.target()));
-        json.add("DNS", dns(query));
+        json.put("Token", query.token().isEmpty() ? "" : "<hidden>");
+        json.putObject("Template")
+                .put("Type", query.template().matchesPrefix() ? PREFIX_MATCH : "")
+                .put("Regexp", query.template().regexp())
+                .put("RemoveEmptyTags", query.template().removesEmptyTags());
+        json.set("Service", target(query.target()));
+        json.set("DNS", dns(query));
         return json;
     }
 
-    private static JsonObject target(PreparedQuery.Target target) {
-        var failover = new JsonObject();
-        failover.addProperty("NearestN", target.nearestDatacenters());
-        failover.add("Datacenters", list(target.datacenters()));
-        var json = new JsonObject();
-        json.addProperty("Service", target.service());
-        json.add("Failover", failover);
-        json.addProperty("OnlyPassing", target.onlyPassing());
-        json.add("IgnoreCheckIDs", list(target.ignoredChecks()));
-        json.addProperty("Near", target.near());
-        json.add("Tags", list(target.tags()));
-        json.add("NodeMeta", map(target.nodeMeta()));
-        json.add("ServiceMeta", map(target.serviceMeta()));
-        json.addProperty("Connect", false);
+    private static ObjectNode target(PreparedQuery.Target target) {
+        var failover = JsonTrees.object().put("NearestN", target.nearestDatacenters());
+        failover.set("Datacenters", list(target.datacenters()));
+        var json = JsonTrees.object().put("Service", target.service());
+        json.set("Failover", failover);
+        json.put("OnlyPassing", target.onlyPassing());
+        json.set("IgnoreCheckIDs", list(target.ignoredChecks()));
+        json.put("Near", target.near());
+        json.set("Tags", list(target.tags()));
+        json.set("NodeMeta", map(target.nodeMeta()));
+        json.set("ServiceMeta", map(target.serviceMeta()));
+        json.put("Connect", false);
         return json;
     }
 
-    static JsonObject dns(PreparedQuery query) {
-        var dns = new JsonObject();
-        dns.addProperty("TTL", query.dnsTtl());
-        return dns;
+    static ObjectNode dns(PreparedQuery query) {
+        return JsonTrees.object().put("TTL", query.dnsTtl());
     }
 
     /// Returns the list as JSON, or JSON null if it is empty. Clients expect a list that they
     /// omitted to come back as null.
-    private static JsonElement list(List<String> texts) {
-        return texts.isEmpty() ? JsonNull.INSTANCE : JsonLists.of(texts);
+    private static JsonNode list(List<String> texts) {
+        return texts.isEmpty() ? NullNode.instance : JsonTrees.array(texts);
     }
 
-    private static JsonElement map(SortedMap<String, String> texts) {
-        return texts.isEmpty() ? JsonNull.INSTANCE : JsonLists.of(texts);
+    private static JsonNode map(SortedMap<String, String> texts) {
+        return texts.isEmpty() ? NullNode.instance : JsonTrees.object(texts);
     }
 
     /// Parses the definition of a query.

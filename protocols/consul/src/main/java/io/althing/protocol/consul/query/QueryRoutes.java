@@ -1,12 +1,12 @@
 package io.althing.protocol.consul.query;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.althing.feature.consul.state.ConsulModule;
 import io.althing.feature.consul.state.ConsulRequest;
 import io.althing.feature.consul.state.ConsulView;
 import io.althing.feature.consul.state.PreparedQuery;
 import io.althing.feature.consul.state.Versioned;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.state.Refusal;
 import io.althing.protocol.consul.http.ApiCall;
@@ -40,9 +40,7 @@ public final class QueryRoutes {
         var query = parse(call, UUID.randomUUID());
         ConsulCommands.write(call, new ConsulRequest.PutQuery(query, null), response -> {
             check(response);
-            var id = new JsonObject();
-            id.addProperty("ID", query.id().toString());
-            call.respond(id);
+            call.respond(JsonTrees.object().put("ID", query.id().toString()));
         });
     }
 
@@ -148,8 +146,8 @@ public final class QueryRoutes {
                 keys -> call.json(json(read.of(new ConsulView(keys))))));
     }
 
-    private static JsonArray json(List<Versioned<PreparedQuery>> queries) {
-        var list = new JsonArray();
+    private static ArrayNode json(List<Versioned<PreparedQuery>> queries) {
+        var list = JsonTrees.array();
         queries.forEach(query -> list.add(QueryJson.of(query)));
         return list;
     }

@@ -1,7 +1,5 @@
 package io.althing.protocol.consul.registry;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import io.althing.feature.registry.service.RegistrationRules;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.model.Instance;
@@ -33,11 +31,9 @@ public final class Proxies {
             return true;
         }
         return wanted.equals(AsciiCase.lower(instance.service()))
-                && RegistrationRules.consulFields(instance).get("Connect") instanceof JsonObject connect
-                && "true".equals(text(connect.get("Native")));
-    }
-
-    private static String text(JsonElement value) {
-        return value != null && value.isJsonPrimitive() ? value.getAsString() : "";
+                && RegistrationRules.consulFields(instance)
+                        .at("/Connect/Native")
+                        .asText()
+                        .equals("true");
     }
 }

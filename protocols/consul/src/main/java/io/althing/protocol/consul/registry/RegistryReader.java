@@ -1,10 +1,8 @@
 package io.althing.protocol.consul.registry;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
@@ -18,6 +16,7 @@ import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.feature.registry.state.model.ServiceInstance;
+import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.BlockingQuery;
 import io.althing.protocol.consul.http.ReadPermissions;
@@ -42,7 +41,7 @@ public final class RegistryReader {
     private final ReadPermissions permissions;
 
     /// Caches the JSON of each node, which all instances on that node share.
-    private final Map<String, JsonObject> nodes = new TreeMap<>();
+    private final Map<String, ObjectNode> nodes = new TreeMap<>();
 
     private final Map<String, List<Registered<Check>>> nodeChecks = new TreeMap<>();
 
@@ -60,7 +59,7 @@ public final class RegistryReader {
 
     /// Responds with a result that is computed from one part of the registry. If the client asked
     /// for a blocking query, this first waits until that part changes.
-    public static void answer(ApiCall call, Scope scope, Function<RegistryReader, JsonElement> read) {
+    public static void answer(ApiCall call, Scope scope, Function<RegistryReader, JsonNode> read) {
         var registry = call.registry();
         call.answer(new BlockingQuery(
                 registry.stateMachine(),
@@ -86,8 +85,8 @@ public final class RegistryReader {
 
     /// Returns the nodes that the caller may see and that have the labels of the parameter
     /// `node-meta`.
-    public List<JsonObject> nodes() {
-        var found = new ArrayList<JsonObject>();
+    public List<ObjectNode> nodes() {
+        var found = new ArrayList<ObjectNode>();
         for (var node : view.nodes()) {
             if (maySeeNode(node.value().name()) && hasLabels(node.value().labels())) {
                 found.add(new NodeJson(datacenter).of(node));
@@ -98,8 +97,8 @@ public final class RegistryReader {
 
     /// Returns the JSON of a node, or null if the node does not exist. It does not check
     /// permissions.
-    public @Nullable JsonObject node(String name) {
-        JsonObject known = nodes.get(name);
+    public @Nullable ObjectNode node(String name) {
+        ObjectNode known = nodes.get(name);
         if (known == null) {
             var node = view.node(name);
             if (node == null) {
@@ -158,17 +157,17 @@ public final class RegistryReader {
 
     /// Returns an instance in the form of `/v1/health/service`, with the fields `Node`, `Service`
     /// and `Checks`.
-    public JsonObject entry(Registered<ServiceInstance> registered) {
-        var entry = new JsonObject();
-        entry.add("Node", orNull(node(registered.value().definition().id().node())));
-        entry.add("Service", ServiceJson.of(registered));
-        entry.add("Checks", checks(registered));
+    public ObjectNode entry(Registered<ServiceInstance> registered) {
+        var entry = JsonTrees.object();
+        entry.set("Node", node(registered.value().definition().id().node()));
+        entry.set("Service", ServiceJson.of(registered));
+        entry.set("Checks", checks(registered));
         return entry;
     }
 
     /// Returns the checks of an instance and of its node.
-    public JsonArray checks(Registered<ServiceInstance> registered) {
-        var checks = new JsonArray();
+    public ArrayNode checks(Registered<ServiceInstance> registered) {
+        var checks = JsonTrees.array();
         Instance instance = registered.value().definition();
         for (var check : nodeChecks.computeIfAbsent(instance.id().node(), this::checksOfNode)) {
             var node = MemberCheck.is(check.value()) ? view.node(instance.id().node()) : null;
@@ -195,9 +194,9 @@ public final class RegistryReader {
 
     /// Returns the checks of an instance, without those of its node. An instance that is not
     /// [InstanceState#UP] gets an extra maintenance check, because Consul has no instance states.
-    public List<JsonObject> ownChecks(Registered<ServiceInstance> registered) {
+    public List<ObjectNode> ownChecks(Registered<ServiceInstance> registered) {
         Instance instance = registered.value().definition();
-        var checks = new ArrayList<JsonObject>();
+        var checks = new ArrayList<ObjectNode>();
         for (var check : view.checks(instance.id())) {
             checks.add(CheckJson.of(check, instance));
         }
@@ -233,8 +232,8 @@ public final class RegistryReader {
     /// Returns the checks that the caller may see and whose nodes have the labels of `node-meta`.
     ///
     /// @param health the health that the checks must have, or null for any health
-    public JsonArray visibleChecks(List<Registered<Check>> all, @Nullable Health health) {
-        var checks = new JsonArray();
+    public ArrayNode visibleChecks(List<Registered<Check>> all, @Nullable Health health) {
+        var checks = JsonTrees.array();
         for (var check : all) {
             CheckId id = check.value().id();
             var instance = check.value().instance().isEmpty()
@@ -277,7 +276,7 @@ public final class RegistryReader {
     /// order, because distances between nodes are not known.
     ///
     /// @param path the path of the field that names an object's node
-    public List<JsonObject> nearestFirst(List<JsonObject> objects, String... path) {
+    public List<ObjectNode> nearestFirst(List<ObjectNode> objects, String... path) {
         String near = call.parameter("near").equals("_agent") ? call.agentNode() : call.parameter("near");
         return near.isEmpty()
                 ? objects
@@ -286,32 +285,25 @@ public final class RegistryReader {
                         .toList();
     }
 
-    private static String text(JsonObject object, String... path) {
-        JsonElement value = object;
+    private static String text(ObjectNode object, String... path) {
+        JsonNode value = object;
         for (String name : path) {
-            value = value instanceof JsonObject fields ? fields.get(name) : null;
+            value = value.path(name);
         }
-        return value instanceof JsonPrimitive ? value.getAsString() : "";
+        return value.asText("");
     }
 
     /// Returns the worst status of the checks. `maintenance` counts as worse than `critical`.
-    public static String worstStatus(Iterable<? extends JsonElement> checks) {
+    public static String worstStatus(Iterable<? extends JsonNode> checks) {
         Health worst = Health.PASSING;
-        for (JsonElement check : checks) {
-            String id = check.getAsJsonObject().get("CheckID").getAsString();
+        for (JsonNode check : checks) {
+            String id = check.get("CheckID").asText();
             if (id.equals(CheckJson.NODE_MAINTENANCE) || id.startsWith(CheckJson.SERVICE_MAINTENANCE)) {
                 return "maintenance";
             }
-            Health health =
-                    HealthText.parse(check.getAsJsonObject().get("Status").getAsString());
+            Health health = HealthText.parse(check.get("Status").asText());
             worst = health.compareTo(worst) > 0 ? health : worst;
         }
         return HealthText.of(worst);
-    }
-
-    /// Converts a Java null into JSON null, which Consul returns for something that is missing or
-    /// hidden.
-    public static JsonElement orNull(@Nullable JsonElement json) {
-        return json == null ? JsonNull.INSTANCE : json;
     }
 }

@@ -1,8 +1,6 @@
 package io.althing.protocol.consul.session;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.feature.consul.state.ConsulRequest;
 import io.althing.feature.consul.state.ConsulSession;
 import io.althing.feature.registry.state.RegistryModule;
@@ -12,6 +10,7 @@ import io.althing.feature.registry.state.RegistryResponse;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.MemberCheck;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.grpc.LeaseRules;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
@@ -53,7 +52,7 @@ final class SessionCreation {
             throw new ApiException(429, "the cluster has too many sessions and leases: end some of them");
         }
         var body = call.parsedBody();
-        var fields = BodySchema.SESSION.read(body == null ? new JsonObject() : body, "");
+        var fields = BodySchema.SESSION.read(body == null ? JsonTrees.object() : body, "");
         call.lookUp(() -> session(call, fields), session -> create(call, session));
     }
 
@@ -66,9 +65,7 @@ final class SessionCreation {
                         .command()));
         call.write(batch, result -> {
             checkCreated(result, session.node());
-            var id = new JsonObject();
-            id.addProperty("ID", session.id().toString());
-            call.respond(id);
+            call.respond(JsonTrees.object().put("ID", session.id().toString()));
         });
     }
 
@@ -113,14 +110,12 @@ final class SessionCreation {
     }
 
     private static Duration lockDelay(JsonFields fields) {
-        JsonElement value = fields.value("LockDelay");
+        JsonNode value = fields.value("LockDelay");
         if (value == null) {
             return LOCK_DELAY_DEFAULT;
         }
         Duration delay = fields.duration("LockDelay");
-        boolean isSeconds = value instanceof JsonPrimitive primitive
-                && primitive.isNumber()
-                && delay.compareTo(Duration.ofNanos(NANOS_MIN)) < 0;
+        boolean isSeconds = value.isNumber() && delay.compareTo(Duration.ofNanos(NANOS_MIN)) < 0;
         if (isSeconds) {
             delay = Duration.ofSeconds(delay.toNanos());
         }

@@ -1,38 +1,33 @@
 package io.althing.protocol.consul.session;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.consul.state.ConsulSession;
 import io.althing.feature.consul.state.Versioned;
+import io.althing.format.json.JsonTrees;
 import java.time.Duration;
 
 /// Converts sessions into Consul's JSON.
 final class SessionJson {
     private SessionJson() {}
 
-    static JsonObject of(Versioned<ConsulSession> versioned) {
+    static ObjectNode of(Versioned<ConsulSession> versioned) {
         var session = versioned.value();
-        var json = new JsonObject();
-        json.addProperty("ID", session.id().toString());
-        json.addProperty("Name", session.name());
-        json.addProperty("Node", session.node());
-        json.addProperty("LockDelay", session.lockDelay().toNanos());
-        json.addProperty("Behavior", session.deletesKeys() ? "delete" : "release");
-        json.addProperty("TTL", text(session.ttl()));
-        var nodeChecks = new JsonArray();
-        session.checks().forEach(nodeChecks::add);
-        json.add("NodeChecks", nodeChecks);
-        var serviceChecks = new JsonArray();
+        var json = JsonTrees.object()
+                .put("ID", session.id().toString())
+                .put("Name", session.name())
+                .put("Node", session.node())
+                .put("LockDelay", session.lockDelay().toNanos())
+                .put("Behavior", session.deletesKeys() ? "delete" : "release")
+                .put("TTL", text(session.ttl()));
+        json.set("NodeChecks", JsonTrees.array(session.checks()));
+        var serviceChecks = JsonTrees.array();
         for (String check : session.serviceChecks()) {
-            var serviceCheck = new JsonObject();
-            serviceCheck.addProperty("ID", check);
-            serviceCheck.addProperty("Namespace", "");
-            serviceChecks.add(serviceCheck);
+            serviceChecks.addObject().put("ID", check).put("Namespace", "");
         }
-        json.add("ServiceChecks", serviceChecks.isEmpty() ? JsonNull.INSTANCE : serviceChecks);
-        json.addProperty("CreateIndex", versioned.createRevision());
-        json.addProperty("ModifyIndex", versioned.changeRevision());
+        json.set("ServiceChecks", serviceChecks.isEmpty() ? NullNode.instance : serviceChecks);
+        json.put("CreateIndex", versioned.createRevision());
+        json.put("ModifyIndex", versioned.changeRevision());
         return json;
     }
 

@@ -1,12 +1,11 @@
 package io.althing.protocol.consul.session;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonPrimitive;
 import io.althing.feature.consul.state.ConsulModule;
 import io.althing.feature.consul.state.ConsulRequest;
 import io.althing.feature.consul.state.ConsulSession;
 import io.althing.feature.consul.state.ConsulView;
 import io.althing.feature.consul.state.Versioned;
+import io.althing.format.json.JsonTrees;
 import io.althing.node.Outcome;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
@@ -37,12 +36,12 @@ public final class SessionRoutes {
     private static void destroy(ApiCall call) {
         find(call, session -> {
             if (session == null) {
-                call.respond(new JsonPrimitive(true));
+                call.respond(JsonTrees.of(true));
                 return;
             }
             var request = new ConsulRequest.DestroySession(
                     session.value().id(), session.value().node());
-            ConsulCommands.write(call, request, _ -> call.respond(new JsonPrimitive(true)));
+            ConsulCommands.write(call, request, _ -> call.respond(JsonTrees.of(true)));
         });
     }
 
@@ -62,9 +61,7 @@ public final class SessionRoutes {
         switch (outcome) {
             case Outcome.Answered<Long>(var ttlSeconds)
             when ttlSeconds > 0 -> {
-                var list = new JsonArray();
-                list.add(SessionJson.of(session));
-                call.respond(list);
+                call.respond(JsonTrees.array().add(SessionJson.of(session)));
             }
             case Outcome.Answered<Long> _ -> throw notFound(call);
             case Outcome.Unavailable<Long>(var reason, var _, var explanation) ->
@@ -135,7 +132,7 @@ public final class SessionRoutes {
                 keys -> new ConsulView(keys).revisionOfSessions(),
                 keys -> {
                     var permissions = call.permissions();
-                    var list = new JsonArray();
+                    var list = JsonTrees.array();
                     for (Versioned<ConsulSession> session : read.of(new ConsulView(keys))) {
                         if (permissions.allows(
                                 ConsulView.nameOfSession(session.value().node()))) {

@@ -1,7 +1,7 @@
 package io.althing.protocol.consul.status;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.format.json.JsonTrees;
 import io.althing.node.ClusterHealth;
 import io.althing.node.ClusterHealth.MemberHealth;
 import io.althing.node.Member.MemberView;
@@ -19,13 +19,13 @@ final class AutopilotReports {
         call.environment()
                 .member()
                 .health(health -> call.run(() -> {
-                    var servers = new JsonArray();
+                    var servers = JsonTrees.array();
                     forEachServer(call, health, (member, server) -> {
-                        server.addProperty("SerfStatus", member.isAlive() ? "alive" : "failed");
+                        server.put("SerfStatus", member.isAlive() ? "alive" : "failed");
                         servers.add(server);
                     });
-                    JsonObject report = summary(health);
-                    report.add("Servers", servers);
+                    ObjectNode report = summary(health);
+                    report.set("Servers", servers);
                     call.respond(call.json(isHealthy(health) ? 200 : 429, report));
                 }));
     }
@@ -34,35 +34,34 @@ final class AutopilotReports {
     /// cluster never removes a failed member by itself.
     static void configuration(ApiCall call) {
         long timeoutMillis = call.environment().member().status().electionTimeoutMillis();
-        var configuration = new JsonObject();
-        configuration.addProperty("CleanupDeadServers", false);
-        configuration.addProperty("LastContactThreshold", GoDuration.format(Duration.ofMillis(timeoutMillis)));
-        configuration.addProperty("MaxTrailingLogs", ClusterHealth.TRAILING_ENTRIES_MAX);
-        configuration.addProperty("MinQuorum", 0);
-        configuration.addProperty("ServerStabilizationTime", "0s");
-        call.respond(configuration);
+        call.respond(JsonTrees.object()
+                .put("CleanupDeadServers", false)
+                .put("LastContactThreshold", GoDuration.format(Duration.ofMillis(timeoutMillis)))
+                .put("MaxTrailingLogs", ClusterHealth.TRAILING_ENTRIES_MAX)
+                .put("MinQuorum", 0)
+                .put("ServerStabilizationTime", "0s"));
     }
 
     static void state(ApiCall call) {
         call.environment()
                 .member()
                 .health(health -> call.run(() -> {
-                    var servers = new JsonObject();
-                    var voters = new JsonArray();
+                    var servers = JsonTrees.object();
+                    var voters = JsonTrees.array();
                     forEachServer(call, health, (member, server) -> {
                         String role = member.isVoter() ? "voter" : "non-voter";
-                        server.addProperty("NodeStatus", member.isAlive() ? "alive" : "failed");
-                        server.addProperty("Status", member.id() == health.leaderId() ? "leader" : role);
-                        server.addProperty("NodeType", "voter");
-                        servers.add(Long.toHexString(member.id()), server);
+                        server.put("NodeStatus", member.isAlive() ? "alive" : "failed");
+                        server.put("Status", member.id() == health.leaderId() ? "leader" : role);
+                        server.put("NodeType", "voter");
+                        servers.set(Long.toHexString(member.id()), server);
                         if (member.isVoter()) {
                             voters.add(Long.toHexString(member.id()));
                         }
                     });
-                    JsonObject report = summary(health);
-                    report.addProperty("Leader", health.leaderId() == 0 ? "" : Long.toHexString(health.leaderId()));
-                    report.add("Voters", voters);
-                    report.add("Servers", servers);
+                    ObjectNode report = summary(health);
+                    report.put("Leader", health.leaderId() == 0 ? "" : Long.toHexString(health.leaderId()));
+                    report.set("Voters", voters);
+                    report.set("Servers", servers);
                     call.respond(report);
                 }));
     }
@@ -71,22 +70,19 @@ final class AutopilotReports {
         return health.leaderId() != 0 && health.members().stream().allMatch(MemberHealth::isCaughtUp);
     }
 
-    private static JsonObject summary(ClusterHealth health) {
-        var summary = new JsonObject();
-        summary.addProperty("Healthy", isHealthy(health));
-        summary.addProperty("FailureTolerance", health.failureTolerance());
-        return summary;
+    private static ObjectNode summary(ClusterHealth health) {
+        return JsonTrees.object().put("Healthy", isHealthy(health)).put("FailureTolerance", health.failureTolerance());
     }
 
-    private static void forEachServer(ApiCall call, ClusterHealth health, BiConsumer<MemberHealth, JsonObject> each) {
+    private static void forEachServer(ApiCall call, ClusterHealth health, BiConsumer<MemberHealth, ObjectNode> each) {
         for (MemberView view : call.environment().member().members()) {
             for (MemberHealth member : health.members()) {
                 if (member.id() == view.id()) {
-                    JsonObject server = OperatorRoutes.server(view, health.leaderId());
-                    server.addProperty("LastContact", GoDuration.format(Duration.ofMillis(member.lastContactMillis())));
-                    server.addProperty("LastTerm", member.matchIndex() == 0 ? 0 : health.term());
-                    server.addProperty("LastIndex", member.matchIndex());
-                    server.addProperty("Healthy", member.isCaughtUp());
+                    ObjectNode server = OperatorRoutes.server(view, health.leaderId());
+                    server.put("LastContact", GoDuration.format(Duration.ofMillis(member.lastContactMillis())));
+                    server.put("LastTerm", member.matchIndex() == 0 ? 0 : health.term());
+                    server.put("LastIndex", member.matchIndex());
+                    server.put("Healthy", member.isCaughtUp());
                     each.accept(member, server);
                 }
             }

@@ -1,9 +1,10 @@
 package io.althing.protocol.consul.status;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.registry.state.datacenter.Datacenter;
 import io.althing.feature.registry.state.datacenter.DatacentersView;
+import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiRoute;
@@ -32,26 +33,21 @@ public final class CoordinateRoutes {
                         "network coordinates of nodes are not stored: do not send them"));
     }
 
-    private static JsonObject entry(String node) {
+    private static ObjectNode entry(String node) {
         return entry(node, 0);
     }
 
-    private static JsonObject entry(String node, double distanceSeconds) {
-        var vector = new JsonArray();
-        vector.add(distanceSeconds);
+    private static ObjectNode entry(String node, double distanceSeconds) {
+        var vector = JsonTrees.array().add(distanceSeconds);
         for (int i = 1; i < DIMENSIONS; i++) {
             vector.add(0);
         }
-        var coordinate = new JsonObject();
-        coordinate.add("Vec", vector);
-        coordinate.addProperty("Error", ERROR);
-        coordinate.addProperty("Adjustment", 0);
-        coordinate.addProperty("Height", HEIGHT);
-        var entry = new JsonObject();
-        entry.addProperty("Node", node);
-        entry.addProperty("Segment", "");
-        entry.add("Coord", coordinate);
-        return entry;
+        var coordinate = JsonTrees.object();
+        coordinate.set("Vec", vector);
+        coordinate.put("Error", ERROR);
+        coordinate.put("Adjustment", 0);
+        coordinate.put("Height", HEIGHT);
+        return JsonTrees.object().put("Node", node).put("Segment", "").set("Coord", coordinate);
     }
 
     private static void datacenters(ApiCall call) {
@@ -61,30 +57,24 @@ public final class CoordinateRoutes {
     }
 
     private static void datacenters(ApiCall call, List<Datacenter> others) {
-        var members = new JsonArray();
+        var members = JsonTrees.array();
         call.environment().member().members().forEach(member -> members.add(entry(member.name())));
-        var datacenters = new JsonArray();
-        datacenters.add(datacenter(call.environment().datacenter(), members));
+        var datacenters = JsonTrees.array().add(datacenter(call.environment().datacenter(), members));
         for (Datacenter other : others) {
-            var coordinates = new JsonArray();
-            coordinates.add(entry(other.name(), other.roundTripMicros() / MICROS_PER_SECOND));
+            var coordinates = JsonTrees.array().add(entry(other.name(), other.roundTripMicros() / MICROS_PER_SECOND));
             datacenters.add(datacenter(other.name(), coordinates));
         }
         call.respond(datacenters);
     }
 
-    private static JsonObject datacenter(String name, JsonArray coordinates) {
-        var datacenter = new JsonObject();
-        datacenter.addProperty("Datacenter", name);
-        datacenter.addProperty("AreaID", "wan");
-        datacenter.add("Coordinates", coordinates);
-        return datacenter;
+    private static ObjectNode datacenter(String name, ArrayNode coordinates) {
+        return JsonTrees.object().put("Datacenter", name).put("AreaID", "wan").set("Coordinates", coordinates);
     }
 
     private static void nodes(ApiCall call) {
         RegistryReader.answer(call, Scope.NODES, reader -> {
-            var entries = new JsonArray();
-            reader.nodes().forEach(node -> entries.add(entry(node.get("Node").getAsString())));
+            var entries = JsonTrees.array();
+            reader.nodes().forEach(node -> entries.add(entry(node.get("Node").asText())));
             return entries;
         });
     }
@@ -95,9 +85,7 @@ public final class CoordinateRoutes {
             if (!reader.maySeeNode(node) || reader.node(node) == null) {
                 throw ApiException.notFound("there is no node " + call.part(0));
             }
-            var entries = new JsonArray();
-            entries.add(entry(node));
-            return entries;
+            return JsonTrees.array().add(entry(node));
         });
     }
 }

@@ -1,12 +1,12 @@
 package io.althing.protocol.consul.status;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.registry.service.RegistrationRules;
 import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.ServiceInstance;
+import io.althing.format.json.JsonTrees;
 import io.althing.node.Member;
 import io.althing.node.Member.MemberView;
 import io.althing.protocol.consul.http.ApiCall;
@@ -53,26 +53,25 @@ public final class OperatorRoutes {
     private static void configuration(ApiCall call) {
         Member member = call.environment().member();
         var status = member.status();
-        var servers = new JsonArray();
+        var servers = JsonTrees.array();
         for (MemberView each : member.members()) {
             servers.add(server(each, status.leaderId()));
         }
-        var configuration = new JsonObject();
-        configuration.add("Servers", servers);
-        configuration.addProperty("Index", status.appliedIndex());
+        var configuration = JsonTrees.object();
+        configuration.set("Servers", servers);
+        configuration.put("Index", status.appliedIndex());
         call.respond(configuration);
     }
 
-    static JsonObject server(MemberView member, long leader) {
-        var server = new JsonObject();
-        server.addProperty("ID", Long.toHexString(member.id()));
-        server.addProperty("Node", member.name());
-        server.addProperty("Name", member.name());
-        server.addProperty("Address", StatusRoutes.address(member));
-        server.addProperty("Leader", member.id() == leader);
-        server.addProperty("Voter", !member.isLearner());
-        server.addProperty("ProtocolVersion", "3");
-        return server;
+    static ObjectNode server(MemberView member, long leader) {
+        return JsonTrees.object()
+                .put("ID", Long.toHexString(member.id()))
+                .put("Node", member.name())
+                .put("Name", member.name())
+                .put("Address", StatusRoutes.address(member))
+                .put("Leader", member.id() == leader)
+                .put("Voter", !member.isLearner())
+                .put("ProtocolVersion", "3");
     }
 
     private static void usage(ApiCall call) {
@@ -85,27 +84,23 @@ public final class OperatorRoutes {
             int plain = 0;
             for (String service : view.services().keySet()) {
                 for (Registered<ServiceInstance> instance : view.instances(service)) {
-                    JsonObject fields =
+                    ObjectNode fields =
                             RegistrationRules.consulFields(instance.value().definition());
-                    String kind = fields.has("Kind") ? fields.get("Kind").getAsString() : "";
-                    boolean isNative = fields.get("Connect") instanceof JsonObject connect && connect.has("Native");
+                    String kind = fields.has("Kind") ? fields.get("Kind").asText() : "";
+                    boolean isNative = fields.get("Connect") instanceof ObjectNode connect && connect.has("Native");
                     byKind.computeIfPresent(isNative ? "connect-native" : kind, (_, count) -> count + 1);
                     instances++;
                     plain += kind.isEmpty() && !service.equals("consul") ? 1 : 0;
                 }
             }
-            var usage = new JsonObject();
-            usage.addProperty("Nodes", view.nodes().size());
-            usage.addProperty("Services", view.services().size());
-            usage.addProperty("ServiceInstances", instances);
-            var kinds = new JsonObject();
-            byKind.forEach(kinds::addProperty);
-            usage.add("ConnectServiceInstances", kinds);
-            usage.addProperty("BillableServiceInstances", plain);
-            var byDatacenter = new JsonObject();
-            byDatacenter.add(call.environment().datacenter(), usage);
-            var response = new JsonObject();
-            response.add("Usage", byDatacenter);
+            var usage = JsonTrees.object()
+                    .put("Nodes", view.nodes().size())
+                    .put("Services", view.services().size())
+                    .put("ServiceInstances", instances);
+            usage.set("ConnectServiceInstances", JsonTrees.object(byKind));
+            usage.put("BillableServiceInstances", plain);
+            var response = JsonTrees.object();
+            response.putObject("Usage").set(call.environment().datacenter(), usage);
             call.respond(response);
         });
     }

@@ -1,9 +1,8 @@
 package io.althing.protocol.consul.status;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonPrimitive;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryView;
+import io.althing.format.json.JsonTrees;
 import io.althing.node.Member;
 import io.althing.node.Member.MemberView;
 import io.althing.protocol.consul.http.ApiCall;
@@ -39,11 +38,11 @@ public final class StatusRoutes {
                 .map(StatusRoutes::address)
                 .findFirst()
                 .orElse("");
-        call.respond(new JsonPrimitive(address));
+        call.respond(JsonTrees.of(address));
     }
 
     private static void peers(ApiCall call) {
-        var peers = new JsonArray();
+        var peers = JsonTrees.array();
         call.environment().member().members().stream()
                 .filter(member -> !member.isLearner())
                 .map(StatusRoutes::address)

@@ -66,7 +66,8 @@ class AgentTest {
         var listed = CONSUL.json("/v1/health/node/" + node).getAsJsonArray().get(0);
         CONSUL.put("/v1/catalog/deregister", "{\"Node\": \"" + node + "\"}");
         assertThat(listed.toString()).doesNotContain("secret");
-        return CheckJson.parseForCatalog(JsonFields.of(listed, ""), node).definition();
+        return CheckJson.parseForCatalog(JsonFields.of(JsonFields.parse(listed.toString()), ""), node)
+                .definition();
     }
 
     @Test

@@ -3,8 +3,8 @@ package io.althing.protocol.consul.filter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.format.json.JsonDialect;
 import io.althing.platform.program.ProgramException;
 import io.althing.protocol.consul.http.ApiException;
 import java.util.Collections;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FilterTest {
-    private static final JsonElement INSTANCE = JsonParser.parseString("""
+    private static final JsonNode INSTANCE = JsonDialect.LENIENT.parse("""
             {"Node": "web-1", "Port": 443, "Tags": ["v1", "blue"], "EnableTagOverride": false,
              "Meta": {"env": "production", "a.b": "x y"}, "Connect": {"Native": true}, "Address": ""}""");
 
@@ -97,7 +97,7 @@ class FilterTest {
     @Test
     void theStepsOfAllObjectsAreLimitedTogether() {
         Filter filter = Filter.parse("Text contains x");
-        JsonElement object = JsonParser.parseString("{\"Text\": \"" + "c".repeat(100_000) + "\"}");
+        JsonNode object = JsonDialect.LENIENT.parse("{\"Text\": \"" + "c".repeat(100_000) + "\"}");
         assertThat(filter.apply(Collections.nCopies(100, object))).isEmpty();
         assertThatThrownBy(() -> filter.apply(Collections.nCopies(1_000, object)))
                 .hasMessageContaining("takes too long");
@@ -106,7 +106,7 @@ class FilterTest {
     @Test
     void aGroupIsRepeatedAnyNumberOfTimes() {
         Filter filter = Filter.parse("Text matches `^(a|b)*$`");
-        JsonElement object = JsonParser.parseString("{\"Text\": \"" + "ab".repeat(20_000) + "\"}");
+        JsonNode object = JsonDialect.LENIENT.parse("{\"Text\": \"" + "ab".repeat(20_000) + "\"}");
         assertThat(filter.forOneResult().test(object)).isTrue();
     }
 

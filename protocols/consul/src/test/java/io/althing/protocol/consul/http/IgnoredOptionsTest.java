@@ -149,8 +149,8 @@ class IgnoredOptionsTest {
                 + "'Interval':'1s','DisableRedirects':true,'OutputMaxSize':9,"
                 + "'FailuresBeforeWarning':0,'FailuresBeforeCritical':3}}");
         var listed = CONSUL.json("/v1/health/node/runner").getAsJsonArray().get(0);
-        var definition =
-                CheckJson.parseForCatalog(JsonFields.of(listed, ""), "runner").definition();
+        var definition = CheckJson.parseForCatalog(JsonFields.of(JsonFields.parse(listed.toString()), ""), "runner")
+                .definition();
         assertThat(definition.options()).containsEntry("disable-redirects", "true");
         assertThat(definition.outputBytesMax()).isEqualTo(9);
         assertThat(definition.failuresBeforeWarning()).isEqualTo(3);

@@ -7,6 +7,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.scope.WorkCancelledException;
 import io.althing.platform.scope.WorkScope;
 import io.althing.protocol.consul.ConsulFixture;
@@ -154,7 +155,7 @@ class TransactionCallsTest {
         var list = new JsonList(MemoryBudget.UNBOUNDED);
         assertThatThrownBy(() -> WorkScope.ofRequest("test").run(Caller.ANONYMOUS, "", hasLeft::get, () -> {
                     hasLeft.set(true);
-                    list.add(new JsonObject());
+                    list.add(JsonTrees.object());
                     return list;
                 }))
                 .isInstanceOf(WorkCancelledException.class);

@@ -1,6 +1,6 @@
 package io.althing.protocol.rocketmq.classic;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingModule;
 import io.althing.feature.messaging.state.MessagingRequest;
@@ -40,8 +40,8 @@ final class ClassicGroups {
     }
 
     CompletableFuture<RemotingReply> heartbeat(ClassicCall call) {
-        JsonObject body = RemotingJson.read(call.request().body().array());
-        for (JsonObject producer : RemotingJson.objects(body, "producerDataSet")) {
+        ObjectNode body = RemotingJson.read(call.request().body().array());
+        for (ObjectNode producer : RemotingJson.objects(body, "producerDataSet")) {
             String group = RemotingJson.text(producer, "groupName");
             // Skip the producer group that every RocketMQ client creates for its internal use.
             if (!group.equals("CLIENT_INNER_PRODUCER")) {
@@ -61,11 +61,11 @@ final class ClassicGroups {
 
     /// Adds a consumer to its group. Writes only if the consumer is new, has changed, or has lost
     /// its lease. If this consumer is refused, the client's other consumers can still join.
-    private CompletableFuture<?> join(ClassicCall call, String client, JsonObject consumer) {
+    private CompletableFuture<?> join(ClassicCall call, String client, ObjectNode consumer) {
         String group = RemotingJson.text(consumer, "groupName");
         var wanted = new HashMap<String, Wanted>();
         var filters = new TreeMap<String, String>();
-        for (JsonObject subscription : RemotingJson.objects(consumer, "subscriptionDataSet")) {
+        for (ObjectNode subscription : RemotingJson.objects(consumer, "subscriptionDataSet")) {
             String topic = ClassicNames.topic(RemotingJson.text(subscription, "topic"));
             wanted.put(topic, Wanted.of(subscription));
             filters.put(topic, Wanted.of(subscription).filter());
@@ -138,7 +138,7 @@ final class ClassicGroups {
     }
 
     CompletableFuture<RemotingReply> lock(ClassicCall call, boolean isRelease) {
-        JsonObject body = RemotingJson.read(call.request().body().array());
+        ObjectNode body = RemotingJson.read(call.request().body().array());
         String group = RemotingJson.text(body, "consumerGroup");
         var queues = RemotingJson.objects(body, "mqSet").stream()
                 .map(each -> new QueueKey(ClassicNames.topic(RemotingJson.text(each, "topic")), (int)
@@ -157,7 +157,7 @@ final class ClassicGroups {
     }
 
     static CompletableFuture<RemotingReply> checkFilter(ClassicCall call) {
-        JsonObject body = RemotingJson.read(call.request().body().array());
+        ObjectNode body = RemotingJson.read(call.request().body().array());
         parse(Wanted.of(RemotingJson.object(body, "subscriptionData")).filter());
         return CompletableFuture.completedFuture(RemotingReply.OK);
     }

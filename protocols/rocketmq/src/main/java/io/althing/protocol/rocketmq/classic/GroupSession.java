@@ -1,6 +1,6 @@
 package io.althing.protocol.rocketmq.classic;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.feature.messaging.state.OffsetReader;
@@ -47,7 +47,7 @@ final class GroupSession {
     /// @param version the client's version of the subscription; a later subscription has a greater
     ///     version
     record Wanted(String filter, long version) {
-        static Wanted of(JsonObject subscription) {
+        static Wanted of(ObjectNode subscription) {
             return new Wanted(
                     filter(
                             RemotingJson.text(subscription, "expressionType"),

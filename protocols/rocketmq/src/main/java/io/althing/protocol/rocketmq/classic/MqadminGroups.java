@@ -1,6 +1,6 @@
 package io.althing.protocol.rocketmq.classic;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingReader;
@@ -37,16 +37,16 @@ final class MqadminGroups {
 
     /// Creates or updates a group. An existing group keeps its retry delays.
     CompletableFuture<RemotingReply> save(ClassicCall call) {
-        JsonObject body = RemotingJson.read(call.request().body().array());
+        ObjectNode body = RemotingJson.read(call.request().body().array());
         String name = RemotingJson.text(body, "groupName");
         if (RemotingJson.text(body, "consumeEnable").equals("false")) {
             throw new IllegalArgumentException(
                     "a group cannot be turned off: stop its consumers, or change their role");
         }
         // By default, clients send a policy that has only a type. RocketMQ then uses its default delays.
-        JsonObject policy = RemotingJson.object(body, "groupRetryPolicy");
-        if (policy.get("customizedRetryPolicy") instanceof JsonObject
-                || policy.get("exponentialRetryPolicy") instanceof JsonObject) {
+        ObjectNode policy = RemotingJson.object(body, "groupRetryPolicy");
+        if (policy.get("customizedRetryPolicy") instanceof ObjectNode
+                || policy.get("exponentialRetryPolicy") instanceof ObjectNode) {
             throw new IllegalArgumentException(
                     "groupRetryPolicy is not supported: set the retry delays with ctl group create");
         }

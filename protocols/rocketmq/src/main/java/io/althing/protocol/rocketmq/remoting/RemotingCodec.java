@@ -1,6 +1,7 @@
 package io.althing.protocol.rocketmq.remoting;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.format.json.JsonTrees;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.netty.buffer.ByteBuf;
@@ -66,10 +67,10 @@ public final class RemotingCodec extends ByteToMessageDecoder {
     }
 
     private static RemotingFrame readJson(ByteBuf in, Bytes body) {
-        JsonObject header = RemotingJson.read(ByteBufUtil.getBytes(in));
-        JsonObject given = RemotingJson.object(header, "extFields");
+        ObjectNode header = RemotingJson.read(ByteBufUtil.getBytes(in));
+        ObjectNode given = RemotingJson.object(header, "extFields");
         var fields = new TreeMap<String, String>();
-        given.keySet().forEach(name -> fields.put(name, RemotingJson.text(given, name)));
+        JsonTrees.names(given).forEach(name -> fields.put(name, RemotingJson.text(given, name)));
         String language = RemotingJson.text(header, "language");
         return new RemotingFrame(
                 (int) RemotingJson.number(header, "code", 0),

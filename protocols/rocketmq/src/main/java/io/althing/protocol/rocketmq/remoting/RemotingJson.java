@@ -1,10 +1,10 @@
 package io.althing.protocol.rocketmq.remoting;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.format.json.InvalidJsonException;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.expansion.JsonText;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -28,45 +28,44 @@ public final class RemotingJson {
                         .collect(Collectors.joining(",", "{", "}"));
             case Collection<?> list ->
                 list.stream().map(RemotingJson::write).collect(Collectors.joining(",", "[", "]"));
-            case String text -> new JsonPrimitive(text).toString();
+            case String text -> JsonTrees.write(text);
             default -> value.toString();
         };
     }
 
-    public static JsonObject read(byte[] bytes) {
+    public static ObjectNode read(byte[] bytes) {
         String text = new String(bytes, StandardCharsets.UTF_8);
 
         try {
-            if (JsonText.ofRequest(text).tree() instanceof JsonObject object) {
+            if (JsonText.ofRequest(text).tree() instanceof ObjectNode object) {
                 return object;
             }
-        } catch (JsonParseException _) {
+        } catch (InvalidJsonException _) {
             // The text is not JSON. The exception below reports that.
         }
         throw new IllegalArgumentException("the request needs an object in JSON");
     }
 
     /// Returns a field as a string, or an empty string if the field is missing.
-    public static String text(JsonObject object, String name) {
-        return object.get(name) instanceof JsonPrimitive value ? value.getAsString() : "";
+    public static String text(ObjectNode object, String name) {
+        return object.path(name).asText("");
     }
 
-    public static long number(JsonObject object, String name, long otherwise) {
+    public static long number(ObjectNode object, String name, long otherwise) {
         String text = text(object, name);
         return text.isEmpty() ? otherwise : Long.parseLong(text);
     }
 
     /// Returns a field that holds an object, or an empty object if the field is missing.
-    public static JsonObject object(JsonObject object, String name) {
-        return object.get(name) instanceof JsonObject value ? value : new JsonObject();
+    public static ObjectNode object(ObjectNode object, String name) {
+        return object.get(name) instanceof ObjectNode value ? value : JsonTrees.object();
     }
 
     /// Returns the objects in an array field, or an empty list if the field is missing.
-    public static List<JsonObject> objects(JsonObject object, String name) {
-        List<JsonElement> all = object.get(name) instanceof JsonArray array ? array.asList() : List.of();
-        return all.stream()
-                .filter(JsonElement::isJsonObject)
-                .map(JsonElement::getAsJsonObject)
-                .toList();
+    public static List<ObjectNode> objects(ObjectNode object, String name) {
+        List<JsonNode> all = object.get(name) instanceof ArrayNode array
+                ? array.valueStream().toList()
+                : List.of();
+        return all.stream().filter(JsonNode::isObject).map(JsonTrees::asObject).toList();
     }
 }

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonArray;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.compatibility.terraform.TerraformProgram;
 import io.althing.format.hcl.Diagnostics;
 import io.althing.format.hcl.eval.Bindings;
@@ -84,15 +84,12 @@ class ExpressionOracleTest {
                 "main.tf",
                 "locals {\n all = [\n" + String.join(",\n", ours.keySet())
                         + "\n]\n}\noutput \"all\" {\n value = local.all\n sensitive = true\n}\n");
-        JsonArray values = console(tofu);
+        JsonNode values = console(tofu);
         // The console prints types only as text, and the state has them as JSON.
         Files.deleteIfExists(folder.resolve("terraform.tfstate"));
         tofu.succeed("apply", "-auto-approve", "-no-color");
         List<Type> types = HclJson.decodeType(HclJson.parse(Files.readString(folder.resolve("terraform.tfstate")))
-                        .getAsJsonObject()
-                        .getAsJsonObject("outputs")
-                        .getAsJsonObject("all")
-                        .get("type"))
+                        .at("/outputs/all/type"))
                 .parts();
         List<String> differences = new ArrayList<>();
         int i = 0;
@@ -110,7 +107,7 @@ class ExpressionOracleTest {
                 .count();
     }
 
-    private static JsonArray console(TerraformProgram tofu) throws IOException {
+    private static JsonNode console(TerraformProgram tofu) throws IOException {
         TerraformProgram.Started console = tofu.start("console", "-no-color");
         try (OutputStream in = console.process().getOutputStream()) {
             in.write("nonsensitive(sensitive(base64encode(jsonencode(local.all))))\n".getBytes(UTF_8));
@@ -122,7 +119,6 @@ class ExpressionOracleTest {
                 .filter(line -> line.startsWith("\""))
                 .findFirst()
                 .orElseThrow();
-        return HclJson.parse(new String(Base64.getDecoder().decode(output.replace("\"", "")), UTF_8))
-                .getAsJsonArray();
+        return HclJson.parse(new String(Base64.getDecoder().decode(output.replace("\"", "")), UTF_8));
     }
 }

@@ -66,8 +66,8 @@ final class StackFolder implements StackBackend, StackBackend.Contents, StackBac
         StateObject object = requireNonNull(objects.get(address));
         switch (kind) {
             case "lose" ->
-                Files.deleteIfExists(root.resolve(
-                        object.attributes().getAsJsonObject().get("filename").getAsString()));
+                Files.deleteIfExists(
+                        root.resolve(object.attributes().get("filename").asText()));
             case "taint" -> objects.put(address, object.tainted());
             default -> {
                 objects.put(

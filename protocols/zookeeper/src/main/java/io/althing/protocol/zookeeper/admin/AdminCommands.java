@@ -1,6 +1,6 @@
 package io.althing.protocol.zookeeper.admin;
 
-import com.google.gson.GsonBuilder;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.error.RequestErrors;
@@ -131,8 +131,6 @@ public record AdminCommands(ConnectionEnvironment environment, TextCommands text
     }
 
     private static void respond(HttpExchange http, HttpResponseStatus status, Map<String, ?> values) {
-        String json =
-                new GsonBuilder().serializeNulls().setPrettyPrinting().create().toJson(values);
-        http.respondJson(status.code(), json + "\n");
+        http.respondJson(status.code(), JsonTrees.write(values, true) + "\n");
     }
 }

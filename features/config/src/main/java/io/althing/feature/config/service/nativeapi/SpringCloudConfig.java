@@ -1,12 +1,12 @@
 package io.althing.feature.config.service.nativeapi;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.config.service.ConfigAccess;
 import io.althing.feature.config.state.EffectiveConfig;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.format.json.JsonTrees;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.concurrent.Background;
@@ -120,7 +120,7 @@ public final class SpringCloudConfig {
         }
         var client = new ConfigClient("", exchange.client().address(), "", Collections.emptySortedSet());
         Background.logFailure(read(caller, namespaces, client)
-                .thenApply(sources -> json(query, sources).toString())
+                .thenApply(sources -> JsonTrees.write(json(query, sources)))
                 .whenComplete((body, failure) -> {
                     if (failure == null) {
                         exchange.respondJson(200, body);
@@ -160,35 +160,32 @@ public final class SpringCloudConfig {
         return Optional.empty();
     }
 
-    private static JsonObject json(Query query, List<EffectiveConfig> configs) {
-        var environment = new JsonObject();
-        environment.addProperty("name", String.join(",", query.names));
-        var profiles = new JsonArray();
-        query.profiles.forEach(profiles::add);
-        environment.add("profiles", profiles);
-        environment.addProperty("label", query.label);
-        environment.addProperty(
+    private static ObjectNode json(Query query, List<EffectiveConfig> configs) {
+        var environment = JsonTrees.object().put("name", String.join(",", query.names));
+        environment.set("profiles", JsonTrees.array(query.profiles));
+        environment.put("label", query.label);
+        environment.put(
                 "version",
                 String.valueOf(configs.stream()
                         .mapToLong(EffectiveConfig::revision)
                         .max()
                         .orElse(0)));
-        environment.add("state", JsonNull.INSTANCE);
-        var sources = new JsonArray();
+        environment.set("state", NullNode.instance);
+        var sources = JsonTrees.array();
         var steps = new Steps("the list of files");
         for (EffectiveConfig config : configs) {
-            var values = new JsonObject();
-            FlatValues.of(config.file(), steps).forEach(values::addProperty);
-            if (values.keySet().stream().anyMatch(key -> key.startsWith("spring.config.activate."))) {
+            var values = JsonTrees.object();
+            FlatValues.of(config.file(), steps).forEach(values::put);
+            if (JsonTrees.names(values).stream().anyMatch(key -> key.startsWith("spring.config.activate."))) {
                 throw new IllegalArgumentException(config.release().namespace().path()
                         + " has spring.config.activate: give the values of each profile an environment of its own");
             }
-            var source = new JsonObject();
-            source.addProperty("name", "althing:" + config.release().namespace().path());
-            source.add("source", values);
+            var source = JsonTrees.object()
+                    .put("name", "althing:" + config.release().namespace().path());
+            source.set("source", values);
             sources.add(source);
         }
-        environment.add("propertySources", sources);
+        environment.set("propertySources", sources);
         return environment;
     }
 
