@@ -3,6 +3,7 @@ package io.althing.store;
 import io.althing.store.auth.AccessToken;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.StoredAccessKeys;
 import io.althing.store.auth.Team;
 import io.althing.store.auth.TeamChanges;
 import io.althing.store.auth.TeamRules;
@@ -47,6 +48,11 @@ final class AuthApplier {
             pendingState.budget().withoutLimit(() -> charge(before, command));
         }
         Team team = teamOf(before, command, caller);
+        boolean ignoresCase = team != null && !isFirstLevel();
+        if (ignoresCase && command instanceof AuthChange.AddUser add && StoredAccessKeys.hasUser(before, add.name())) {
+            // The administrator would gain the stored access keys of the user with the other spelling.
+            return Failure.USER_EXISTS;
+        }
         Failure failure = change(command);
         if (failure == null && team != null && command instanceof AuthChange.AddUser(var name, var _)) {
             // An administrator's new user is in the team from the start.
@@ -168,7 +174,7 @@ final class AuthApplier {
         if (put.isNew() && !authState.teams().roles(team).isEmpty()) {
             return Failure.ROLE_EXISTS;
         }
-        return done(TeamChanges.put(authState, team, rank -> switch (rank) {
+        return done(TeamChanges.put(authState, team, isFirstLevel() ? 0 : nextGeneration(), rank -> switch (rank) {
             case ADMIN -> put.ofAdmins();
             case WRITER -> put.ofWriters();
             case READER -> put.ofReaders();

@@ -1,6 +1,7 @@
 package io.althing.store;
 
 import io.althing.store.account.StoredBytesLimit;
+import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Team;
 import io.althing.store.auth.User;
 import io.althing.store.cluster.AuditRecord;
@@ -224,15 +225,25 @@ final class CommandApplier {
                 new CommandResult.Alarms(
                         pendingState.revision(),
                         pendingState.log().clear(memberAlarm) ? List.of(memberAlarm) : List.of());
-            case AuthChange change -> {
-                var failure = auth.apply(change, modules.caller());
-                yield failure == null ? new CommandResult.Done(pendingState.revision()) : failed(failure);
-            }
+            case AuthChange change -> changeAuth(change);
             case Command.RecordAudit _, Command.MoveLeader _, Command.AcceptClockJump _ ->
                 new CommandResult.Done(pendingState.revision());
             case Command.Authenticated _, Command.Audited _ ->
                 throw new StoreInvariant.Violation("an unwrapped command has no user and no audit record");
         };
+    }
+
+    private CommandResult changeAuth(AuthChange change) {
+        AuthState before = pendingState.auth();
+        if (auth.apply(change, modules.caller()) instanceof Failure failure) {
+            return failed(failure);
+        }
+        boolean deletesUsers = change instanceof AuthChange.DeleteUser || change instanceof AuthChange.DeleteTeam;
+        if (deletesUsers && pendingState.membership().featureLevel() >= FeatureLevel.SECOND) {
+            // The users are already gone, so no limit may stop this work. Only root decides its amount.
+            return budget.withoutCharge(() -> keys.deleteAccessKeys(before));
+        }
+        return new CommandResult.Done(pendingState.revision());
     }
 
     private CommandResult.Failed failed(Failure failure) {

@@ -1,5 +1,7 @@
 package io.althing.store;
 
+import io.althing.store.auth.AuthState;
+import io.althing.store.auth.StoredAccessKeys;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
@@ -8,6 +10,7 @@ import io.althing.store.command.KeyOperation;
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.keyspace.IndexRanges;
@@ -60,6 +63,19 @@ final class KeyApplier {
         boolean isSucceeded = path.decisions.getFirst();
         var commandResults = execute(transaction, path.decisions);
         return new CommandResult.Transaction(pendingState.readRevision(), isSucceeded, commandResults);
+    }
+
+    /// Deletes the stored secrets of the users that were just deleted. They would otherwise be valid
+    /// for later users of the same names.
+    CommandResult deleteAccessKeys(AuthState before) {
+        var stored = clients().entries(KeyRange.prefix(Bytes.utf8(StoredAccessKeys.PREFIX)));
+        if (!stored.isEmpty()) {
+            stored.stream()
+                    .map(entry -> Bytes.wrap(entry.key()))
+                    .filter(StoredAccessKeys.orphanedBy(before, pendingState.auth()))
+                    .forEach(key -> apply(new Command.DeleteRange(KeyRange.single(key), false)));
+        }
+        return new CommandResult.Done(pendingState.readRevision());
     }
 
     /// The branches chosen in a transaction and those nested in it.

@@ -10,6 +10,7 @@ import io.althing.store.auth.Team;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.RequestOrigin;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
@@ -17,6 +18,7 @@ import io.althing.store.command.CommandCodec;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.MembershipChange;
+import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.engine.MemoryDirectory;
@@ -351,5 +353,54 @@ class TeamsTest {
                         "user.add shop-app",
                         "user.grant shop-app",
                         "user.delete shop-app");
+    }
+
+    @Test
+    void storedAccessKeysAreDeletedWithTheirUserFromTheSecondLevelOn() {
+        String prefix = "apollo-access-key/";
+        var kept = List.of("a/bank-app/1", "a/bank-boss/1", "a/shop-apple/1", "shop-app", "shop-app/x/1");
+        Stream.concat(kept.stream(), Stream.of("a/shop-app/1", "b/shop-app/1/2", "a/shop-boss/1"))
+                .forEach(key -> done("root", put(prefix + key, 1, 0)));
+        done("root", new AuthChange.DeleteUser("bank-app"));
+        done("", new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+
+        done("shop-boss", new AuthChange.DeleteUser("shop-app"));
+        done("root", new AuthChange.DeleteTeam("shop"));
+        done("root", new AuthChange.AddUser("Bank-Boss", ""), new AuthChange.DeleteUser("Bank-Boss"));
+
+        assertThat(store.rangeUnchecked(RangeQuery.of(KeyRange.prefix(Bytes.utf8(prefix))))
+                        .pairs())
+                .map(pair -> pair.key().toString().substring(prefix.length()))
+                .isEqualTo(kept);
+    }
+
+    /// Both users would have the same stored access keys.
+    @Test
+    void anAdministratorCannotAddAnotherSpellingOfAUserFromTheSecondLevelOn() {
+        done("root", new AuthChange.GrantRole("shop-app", "bank:reader"));
+        done("shop-boss", new AuthChange.AddUser("shop-BOSS", ""));
+        done("", new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+
+        assertThat(as("shop-boss", new AuthChange.AddUser("shop-APP", ""))).isEqualTo(Failure.USER_EXISTS);
+    }
+
+    @Test
+    void aTeamKeepsItsIdUntilItIsDeleted() {
+        assertThat(store.auth().role(SHOP.ownRole()).teamId()).isZero();
+        done("", new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        done(
+                "root",
+                new AuthChange.DeleteTeam("shop"),
+                new AuthChange.PutTeam("shop", true, List.of(), List.of(), List.of()));
+        long id = store.auth().role(SHOP.ownRole()).teamId();
+
+        done("root", new AuthChange.PutTeam("shop", false, List.of(), List.of(), List.of()));
+        done("root", new AuthChange.LimitRole(SHOP.ownRole(), UserLimits.of(UserLimit.WATCHES, 5)));
+        grant("shop:writer", "more/");
+        store.flush();
+        store.close();
+        store = Store.open(home.open(), StateMachineModules.NONE, StoreOptions.TINY);
+
+        assertThat(store.auth().role(SHOP.ownRole()).teamId()).isPositive().isEqualTo(id);
     }
 }

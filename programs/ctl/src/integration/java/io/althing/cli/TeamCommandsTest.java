@@ -79,5 +79,6 @@ class TeamCommandsTest {
         assertThat(ok(root, "team show shop -o json")).contains("\"isOutdated\":false");
         ok(root, "team delete shop --yes");
         assertThat(ok(root, "user list").lines()).containsExactly("bob", "root");
+        assertThat(root.run("team", "add", "shop", "--admin", "bob").err()).contains("this user existed");
     }
 }

@@ -61,7 +61,11 @@ class EndOfAccessTest {
         TOKEN_AND_PASSWORD,
         SESSION,
         ID_TOKEN,
-        CONSUL_TOKEN
+        CONSUL_TOKEN,
+        /// Root has stored it for the user.
+        STORED_KEY,
+        /// Root has requested it for a service account of the team.
+        TEAM
     }
 
     private enum Event {
@@ -168,8 +172,8 @@ class EndOfAccessTest {
         String[] parts = token.split("\\.", -1);
         var base64 = Base64.getUrlEncoder().withoutPadding();
         String claims = new String(Base64.getUrlDecoder().decode(parts[1]), UTF_8)
-                .replaceAll("\"(userId|generation)\":-?\\d+,", "");
-        assertThat(claims).doesNotContain("userId", "generation");
+                .replaceAll("\"(userId|generation|teamId)\":-?\\d+,", "");
+        assertThat(claims).doesNotContain("userId", "generation", "teamId");
         String signed = parts[0] + "." + base64.encodeToString(claims.getBytes(UTF_8));
         String key = "kubernetes."
                 + base64.encodeToString(cluster.store().auth().tokenKey().array());
@@ -224,6 +228,20 @@ class EndOfAccessTest {
         hold(Origin.PASSWORD, "secret key", SigningSecrets.secretOf(cluster.user(OTHER_TEAM)), Form.ROCKETMQ);
         String account = "POST /api/v1/namespaces/other/serviceaccounts/job/token {'spec':{}}";
         hold(Origin.PASSWORD, "service account", uses.field("token", "kubernetes", account, login), Form.KUBERNETES);
+        String ofPod = account.replace("{}", "{'boundObjectRef':{'apiVersion':'v1','kind':'Pod','name':'job'}}");
+        hold(Origin.PASSWORD, "pod", uses.field("token", "kubernetes", ofPod, login), Form.KUBERNETES);
+        for (String request : List.of(account, ofPod)) {
+            hold(
+                    Origin.TEAM,
+                    request,
+                    uses.field("token", "kubernetes", request, cluster.token(VICTIM)),
+                    Form.KUBERNETES);
+        }
+        uses.asRoot("etcd", "KV/Put {key:<apollo-access-key/default/other/1>,value:<stored>}");
+        held.add(new Held(
+                Origin.STORED_KEY,
+                "itself",
+                uses.request("apollo", "GET /configs/other/default/application", "stored")));
 
         holdPassword(Origin.TOKEN, token);
         hold(Origin.TOKEN, "itself", token, Form.BEARER, Form.APOLLO, Form.ROCKETMQ);
@@ -297,7 +315,7 @@ class EndOfAccessTest {
                 uses.asRoot("consul", "DELETE /v1/acl/token/" + accessor);
                 uses.asRoot(
                         "consul", "PUT /v1/acl/token {'AccessorID':'" + accessor + "','Policies':[{'Name':'all'}]}");
-                yield EnumSet.complementOf(EnumSet.of(Origin.PASSWORD));
+                yield EnumSet.complementOf(EnumSet.of(Origin.PASSWORD, Origin.STORED_KEY, Origin.TEAM));
             }
             case TOKEN_ROTATED -> {
                 uses.asRoot("native", "Logins/RotateToken {user:other,name:t" + round + "}");
@@ -318,7 +336,7 @@ class EndOfAccessTest {
                 cluster.change(new AuthChange.GrantRole(ofToken, "root"));
                 issuer.advance();
                 uses.field("", "etcd", "KV/Range {key:<other>}", issuer.token("new"));
-                yield EnumSet.allOf(Origin.class);
+                yield EnumSet.complementOf(EnumSet.of(Origin.TEAM));
             }
             case TEAM_CREATED_AGAIN -> {
                 cluster.change(new AuthChange.DeleteTeam("other"));

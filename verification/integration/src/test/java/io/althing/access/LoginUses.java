@@ -99,6 +99,10 @@ final class LoginUses {
         asRoot("kubernetes", "POST /api/v1/namespaces/other/serviceaccounts {'metadata':{'name':'job'}}");
         asRoot(
                 "kubernetes",
+                "POST /api/v1/namespaces/other/pods {'metadata':{'name':'job'},"
+                        + "'spec':{'serviceAccountName':'job','containers':[{'name':'a','image':'a'}]}}");
+        asRoot(
+                "kubernetes",
                 "POST /apis/rbac.authorization.k8s.io/v1/namespaces/other/rolebindings {'metadata':{'name':'job'},"
                         + "'roleRef':{'kind':'ClusterRole','name':'view'},"
                         + "'subjects':[{'kind':'ServiceAccount','name':'job'}]}");

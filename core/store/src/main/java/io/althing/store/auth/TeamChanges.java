@@ -10,9 +10,12 @@ public final class TeamChanges {
     private TeamChanges() {}
 
     /// Returns the state in which the team has its four roles, with at least these permissions.
-    public static AuthState put(AuthState auth, Team team, Function<Team.Rank, List<RangePermission>> permissions) {
+    ///
+    /// @param id the [UserRole#teamId] that the team gets if it is new
+    public static AuthState put(
+            AuthState auth, Team team, long id, Function<Team.Rank, List<RangePermission>> permissions) {
         var roles = new TreeMap<>(auth.roles());
-        roles.computeIfAbsent(team.ownRole(), name -> new UserRole(name, List.of()));
+        roles.computeIfAbsent(team.ownRole(), name -> new UserRole(name, List.of(), UserLimits.NONE, null, id));
         for (Team.Rank rank : Team.Rank.values()) {
             UserRole role = roles.getOrDefault(team.role(rank), new UserRole(team.role(rank), List.of()));
             roles.put(role.name(), role.withMissing(permissions.apply(rank)));
@@ -57,7 +60,7 @@ public final class TeamChanges {
             List<RangePermission> kept = role.rangePermissions().stream()
                     .filter(each -> has.includes(each) || !had.includes(each))
                     .toList();
-            roles.put(role.name(), new UserRole(role.name(), kept, role.limits(), role.derivation()));
+            roles.put(role.name(), new UserRole(role.name(), kept, role.limits(), role.derivation(), role.teamId()));
         }
         return roles.equals(after.roles()) ? after : after.changed(after.users(), roles);
     }

@@ -182,7 +182,7 @@ public final class TeamRules {
             return;
         }
         Team named = ofId(id);
-        // Nacos puts the namespace before "@@", and an application can have parts after a slash.
+        // Nacos puts the namespace before "@@", and a Kubernetes Service has it before a slash.
         Team team = ofName(owner.split("@@|/", 2)[0]);
         if (Objects.equals(named, team)
                 || named == null && RANDOM_ID.matcher(id).find()) {

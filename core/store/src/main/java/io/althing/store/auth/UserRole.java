@@ -13,11 +13,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param limits the limits that apply separately to each user with this role
 /// @param derivation says where further permissions of this role are stored; null if it has none
+/// @param teamId in a [Team#ownRole], tells the team apart from earlier teams of its name. It is 0 in
+///     other roles, and for a team that was created at feature level 1 or imported from a snapshot file
 public record UserRole(
         String name,
         List<RangePermission> rangePermissions,
         UserLimits limits,
-        @Nullable Derivation derivation) {
+        @Nullable Derivation derivation,
+        long teamId) {
     /// The name of the role that allows everything. It can be granted even if no role of this name
     /// has been created.
     public static final String ROOT = "root";
@@ -46,7 +49,7 @@ public record UserRole(
 
     /// Creates a role that is not derived.
     public UserRole(String name, List<RangePermission> rangePermissions, UserLimits limits) {
-        this(name, rangePermissions, limits, null);
+        this(name, rangePermissions, limits, null, 0);
     }
 
     /// Creates a role without limits.
@@ -55,7 +58,7 @@ public record UserRole(
     }
 
     public UserRole withLimits(UserLimits next) {
-        return new UserRole(name, rangePermissions, next, derivation);
+        return new UserRole(name, rangePermissions, next, derivation, teamId);
     }
 
     /// Returns the role with this permission, which replaces the one for the same range.
@@ -63,7 +66,7 @@ public record UserRole(
         List<RangePermission> next = new ArrayList<>(without(rangePermission.range()).rangePermissions);
         next.add(rangePermission);
         next.sort(RangePermission.BY_RANGE);
-        return new UserRole(name, next, limits, derivation);
+        return new UserRole(name, next, limits, derivation, teamId);
     }
 
     /// Returns the role with those of these permissions for whose ranges it has none yet.
@@ -71,7 +74,7 @@ public record UserRole(
         var next = new TreeSet<>(RangePermission.BY_RANGE);
         next.addAll(rangePermissions);
         next.addAll(permissions);
-        return new UserRole(name, List.copyOf(next), limits, derivation);
+        return new UserRole(name, List.copyOf(next), limits, derivation, teamId);
     }
 
     public UserRole without(KeyRange range) {
@@ -81,7 +84,8 @@ public record UserRole(
                         .filter(each -> !each.range().equals(range))
                         .toList(),
                 limits,
-                derivation);
+                derivation,
+                teamId);
     }
 
     public boolean has(KeyRange range) {

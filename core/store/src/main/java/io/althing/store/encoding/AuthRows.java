@@ -133,12 +133,6 @@ public final class AuthRows {
         return (limits.isEmpty() ? out : limits.write(out)).toByteArray();
     }
 
-    private static UserLimits limitsAtEnd(ByteReader in) {
-        var limits = in.remaining() == 0 ? UserLimits.NONE : UserLimits.read(in);
-        in.requireEnd();
-        return limits;
-    }
-
     private static User decodeUser(String name, ByteReader in) {
         String hash = in.readText();
         long revision = in.readVarint();
@@ -165,7 +159,9 @@ public final class AuthRows {
         } else {
             out.writeVarint(0);
         }
-        return withLimits(out, userRole.limits());
+        return userRole.teamId() == 0
+                ? withLimits(out, userRole.limits())
+                : userRole.limits().write(out).writeLong(userRole.teamId()).toByteArray();
     }
 
     private static UserRole decodeRole(String name, ByteReader in) {
@@ -176,6 +172,9 @@ public final class AuthRows {
         }
         int module = (int) in.readVarint();
         var derivation = module == 0 ? null : new UserRole.Derivation(module, in.readLong());
-        return new UserRole(name, rangePermissions, limitsAtEnd(in), derivation);
+        var limits = in.remaining() == 0 ? UserLimits.NONE : UserLimits.read(in);
+        long teamId = in.remaining() == 0 ? 0 : in.readLong();
+        in.requireEnd();
+        return new UserRole(name, rangePermissions, limits, derivation, teamId);
     }
 }

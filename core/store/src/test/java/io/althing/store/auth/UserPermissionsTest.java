@@ -14,7 +14,7 @@ class UserPermissionsTest {
         KeyRange orders = KeyRange.single(Bytes.utf8("topic/orders"));
         UserPermissions user = AuthState.OFF
                 .with(new UserRole("sender", List.of(new RangePermission(RangePermission.Access.WRITE, orders))))
-                .with(new UserRole("policy", List.of(), UserLimits.NONE, new UserRole.Derivation(1, 1)))
+                .with(new UserRole("policy", List.of(), UserLimits.NONE, new UserRole.Derivation(1, 1), 0))
                 .with(new User("shop", "", 1, new TreeSet<>(List.of("sender", "policy"))))
                 .permissions("shop");
 

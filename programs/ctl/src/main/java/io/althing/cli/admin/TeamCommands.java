@@ -77,6 +77,9 @@ public final class TeamCommands {
                 commonOptions.print("Its administrator is " + EscapedText.cell(admin.get())
                         + (password.isEmpty() ? "" : ", with the password " + password));
             }
+            if (!admin.get().isEmpty() && password.isEmpty()) {
+                commonOptions.printNote("this user existed: if others may know its password or tokens, replace them");
+            }
             if (values.isEmpty()) {
                 commonOptions.printNote(
                         "the team has default limits: change them with `ctl limit set team " + name + "`");

@@ -18,6 +18,7 @@ import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.StoredAccessKeys;
 import io.althing.store.auth.Team;
 import io.althing.store.auth.User;
 import io.althing.store.command.RangeQuery;
@@ -78,7 +79,7 @@ public final class AccessKeys {
         if (!NamespaceId.isName(environment) || !NamespaceId.isName(application)) {
             return List.of();
         }
-        String prefix = ("apollo-access-key/" + environment + "/" + application + "/").toLowerCase(Locale.ROOT);
+        String prefix = (StoredAccessKeys.PREFIX + environment + "/" + application + "/").toLowerCase(Locale.ROOT);
         var names = RangeQuery.withoutValues(KeyRange.prefix(Bytes.utf8(prefix)), STORED_MAX);
         return OwnState.read(() -> member.store().rangeUnchecked(names).pairs().stream()
                 .flatMap(pair ->

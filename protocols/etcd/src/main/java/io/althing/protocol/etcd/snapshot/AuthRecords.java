@@ -142,7 +142,8 @@ final class AuthRecords {
                 role.getName().toStringUtf8(),
                 List.of(),
                 limits(role.getUnknownFields()),
-                derived.size() == 2 ? new UserRole.Derivation(derived.getFirst().intValue(), derived.getLast()) : null);
+                derived.size() == 2 ? new UserRole.Derivation(derived.getFirst().intValue(), derived.getLast()) : null,
+                0);
         for (RangePermission rangePermission : rangePermissions) {
             sorted = sorted.with(rangePermission);
         }

@@ -16,7 +16,9 @@ import io.althing.protocol.kubernetes.http.StatusResponses;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.LoginProof;
+import io.althing.store.auth.Team;
 import io.althing.store.auth.User;
+import io.althing.store.auth.UserRole;
 import io.althing.store.data.Limit;
 import io.althing.store.module.ClusterTime;
 import java.security.GeneralSecurityException;
@@ -48,6 +50,8 @@ public final class SignedTokens {
             encode("{\"alg\":\"HS256\",\"kid\":\"althing-kubernetes\"}".getBytes(UTF_8)) + ".";
     private static final String ACCESS_TOKEN = "accessToken";
     private static final String USER_ID = "userId";
+    private static final String TEAM_ID = "teamId";
+    private static final long NO_TEAM = -1;
     private static final String GENERATION = "generation";
     private static final String PASSWORD_REVISION = "passwordRevision";
     private static final String ACCOUNT = "kubernetes.io";
@@ -108,7 +112,8 @@ public final class SignedTokens {
     }
 
     /// Issues a token for a service account. Requests with the token count against the limits of
-    /// the issuer. The token ends when the issuer is deleted or gets a new password.
+    /// the issuer. The token ends when the issuer is deleted or gets a new password, and with the
+    /// team of its namespace.
     ///
     /// @param bound the service account, followed by any other objects whose deletion revokes the
     ///     token
@@ -124,13 +129,34 @@ public final class SignedTokens {
                     .put("name", Metadata.name(each))
                     .put("uid", Metadata.uid(each));
         }
-        if (account.has("pod")) {
+        long teamId = teamIdOf(state, account);
+        if (teamId != NO_TEAM) {
+            claims.put(TEAM_ID, teamId);
+        }
+        if (account.has("pod") && state.teams().ofCaller(issuer) == null) {
             // The token ends with its pod. A new password of a node's agent must not break all its pods.
             claims.remove(GENERATION);
         }
         String subject = Authorization.SERVICE_ACCOUNT_PREFIX + Metadata.namespace(bound.getFirst()) + ":"
                 + Metadata.name(bound.getFirst());
         return sign(claims, subject, Objects.requireNonNullElse(issuer.user(), ""), audiences, lifeSeconds);
+    }
+
+    private static long teamIdOf(AuthState state, JsonNode account) {
+        return state.teams().ofName(account.path("namespace").asText()) instanceof Team team
+                        && state.role(team.ownRole()) instanceof UserRole role
+                ? role.teamId()
+                : NO_TEAM;
+    }
+
+    /// Returns whether a token's namespace still has the same team. A token without a team may be
+    /// from version 1.0, whose teams have the id 0. Running pods outlast the first team's creation.
+    private boolean hasSameTeam(JsonNode claims) {
+        JsonNode account = claims.path(ACCOUNT);
+        long current = teamIdOf(auth.get(), account);
+        return claims.has(TEAM_ID)
+                ? claims.path(TEAM_ID).asLong() == current
+                : current == NO_TEAM || current == 0 || account.has("pod");
     }
 
     private static ObjectNode identityOf(User user) {
@@ -201,7 +227,6 @@ public final class SignedTokens {
 
     void requireUnrevoked(TokenClaims claims) {
         JsonNode account = claims.all().path(ACCOUNT);
-
         if (claims.isForTests()) {
             if (auth.get().isEnabled()) {
                 throw StatusResponses.unauthorized(
@@ -210,6 +235,9 @@ public final class SignedTokens {
         } else if (!auth.get().knows(claims.caller())) {
             throw StatusResponses.unauthorized(
                     "the token is revoked: its user was deleted or has a new password, or its login has ended");
+        } else if (!hasSameTeam(claims.all())) {
+            throw StatusResponses.unauthorized(
+                    "the token is revoked: the team of its namespace was deleted or is newer than the token");
         }
         BOUND.forEach((claim, type) -> {
             JsonNode bound = account.path(claim);

@@ -274,6 +274,6 @@ public final class AclWriter {
         if (old == null || !derivation.equals(old.derivation()) || !PERMISSIONS.contains(keys, role)) {
             PERMISSIONS.put(keys, role, RolePermissions.of(permissions));
         }
-        roles.put(role, new UserRole(role, List.of(), old == null ? UserLimits.NONE : old.limits(), derivation));
+        roles.put(role, new UserRole(role, List.of(), old == null ? UserLimits.NONE : old.limits(), derivation, 0));
     }
 }
