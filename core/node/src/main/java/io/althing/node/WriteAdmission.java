@@ -1,6 +1,6 @@
 package io.althing.node;
 
-import io.althing.node.request.DiskReserveUse;
+import io.althing.node.condition.DiskReserveUse;
 import io.althing.store.StoreView;
 import io.althing.store.account.StoredBytesLimit;
 import io.althing.store.auth.UserLimit;

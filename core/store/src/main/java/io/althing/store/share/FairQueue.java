@@ -1,6 +1,6 @@
 package io.althing.store.share;
 
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.PriorityQueue;
 
@@ -18,7 +18,7 @@ public final class FairQueue<T> {
 
     /// For each owner, the virtual finish time of its last item. Virtual time counts the cost that
     /// has been served, not real time.
-    private final Map<Object, Long> ends = new HashMap<>();
+    private final Map<Object, Long> ends = new LinkedHashMap<>();
 
     private long virtualTime;
     private long sequence;

@@ -1,9 +1,9 @@
 package io.althing.cli.admin;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommonOptions;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.InstantFormat;
 import io.althing.cli.terminal.Json;
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 
 /// The command `audit`. It shows the audit log, which records administrative changes to the
 /// cluster.
-public final class AuditCommand extends Command {
+public final class AuditCommand extends CtlCommand {
     private static final int PAGE = 1000;
     private static final long LOOK_MILLIS = 500;
 

@@ -1,8 +1,8 @@
 package io.althing.cli.admin;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandGroup;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.ByteSize;
 import io.althing.cli.terminal.Json;
@@ -41,7 +41,7 @@ public final class EndpointCommands {
                                 + " at the same revision. The hash does not cover the data of other features."));
     }
 
-    private static final class Health extends Command {
+    private static final class Health extends CtlCommand {
         private final MemberQuery members = include(new MemberQuery());
 
         @Override
@@ -84,7 +84,7 @@ public final class EndpointCommands {
         }
     }
 
-    private static final class Status extends Command {
+    private static final class Status extends CtlCommand {
         private final MemberQuery members = include(new MemberQuery());
 
         @Override
@@ -156,7 +156,7 @@ public final class EndpointCommands {
         }
     }
 
-    private static final class HashKv extends Command {
+    private static final class HashKv extends CtlCommand {
         private final MemberQuery members = include(new MemberQuery());
         private final Argument<Long> revision = option("--rev", "N", "up to this revision; the latest by default", 0L);
 

@@ -3,8 +3,8 @@ package io.althing.cli.admin;
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.ConfirmOption;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.DurationText;
 import io.althing.cli.terminal.Json;
@@ -118,7 +118,7 @@ public final class MaintenanceCommands {
         }
     }
 
-    private static final class Defrag extends Command {
+    private static final class Defrag extends CtlCommand {
         private static final Duration AT_MOST = Duration.ofMinutes(10);
 
         private final MemberQuery members = include(new MemberQuery());
@@ -149,7 +149,7 @@ public final class MaintenanceCommands {
         }
     }
 
-    private static final class MoveLeader extends Command {
+    private static final class MoveLeader extends CtlCommand {
         private final Argument<String> member = parameter("ID|NAME", "the new leader");
 
         /// Finds the current leader and sends the request to it, because only the leader can

@@ -1,8 +1,8 @@
 package io.althing.cli.admin;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.client.Althing;
 import io.althing.client.coordination.Grant;
 import io.althing.client.error.AlthingException;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The command `rolling-restart`. It runs the operator's shell command for one member after the
 /// other, in the order of [RollingRestart].
-final class RollingRestartCommand extends Command {
+final class RollingRestartCommand extends CtlCommand {
     private static final String LOCK = "althing/rolling-restart";
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(name|host|id)}");
 

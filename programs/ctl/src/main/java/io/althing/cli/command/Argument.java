@@ -3,7 +3,7 @@ package io.althing.cli.command;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The value of an option or a positional parameter of a [Command].
+/// The value of an option or a positional parameter of a [CtlCommand].
 public final class Argument<T> {
     private @Nullable T value;
 

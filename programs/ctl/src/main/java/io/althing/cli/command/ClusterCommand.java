@@ -4,7 +4,7 @@ import io.althing.client.Althing;
 
 /// The base class of commands that need a connection to the cluster. It declares the common
 /// options, connects, calls `execute`, and closes the connection.
-public abstract class ClusterCommand extends Command {
+public abstract class ClusterCommand extends CtlCommand {
     protected abstract void execute(Althing althing) throws Exception;
 
     protected Althing connect() {

@@ -66,7 +66,7 @@ public final class CommonOptions implements HasArguments {
         attached = terminal;
     }
 
-    /// Creates the options of a [Command], to which a terminal is attached later.
+    /// Creates the options of a [CtlCommand], to which a terminal is attached later.
     CommonOptions() {}
 
     void attach(Terminal terminal) {

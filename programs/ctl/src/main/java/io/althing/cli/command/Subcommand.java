@@ -28,7 +28,7 @@ public record Subcommand(String name, List<String> description, Supplier<Object>
     }
 
     private static void attach(Terminal terminal, CommandLine line) {
-        if (line.getCommandSpec().userObject() instanceof Command created) {
+        if (line.getCommandSpec().userObject() instanceof CtlCommand created) {
             created.commonOptions.attach(terminal);
         }
         line.getSubcommands().values().forEach(each -> attach(terminal, each));

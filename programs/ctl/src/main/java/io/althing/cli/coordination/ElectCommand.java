@@ -1,8 +1,8 @@
 package io.althing.cli.coordination;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.command.LeaseId;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// The command `elect`. It campaigns in an election and leads it, or with `--listen` shows its
 /// leaders.
-public final class ElectCommand extends Command {
+public final class ElectCommand extends CtlCommand {
     private final Argument<List<String>> words = parameters(
             "NAME [VALUE] [-- COMMAND...]", "the election, the value to publish, and the command to run while leading");
     private final Argument<Boolean> isFollowing = flag("-l,--listen,--observe", "show the leader, and each new one");

@@ -3,10 +3,10 @@ package io.althing.cli.coordination;
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.CommonOptions;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.command.HasArguments;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.Json;
@@ -126,7 +126,7 @@ public final class IdCommands {
         }
     }
 
-    private static final class Uuid extends Command {
+    private static final class Uuid extends CtlCommand {
         private final Count count = include(new Count());
 
         @Override
@@ -136,7 +136,7 @@ public final class IdCommands {
         }
     }
 
-    private static final class Ulid extends Command {
+    private static final class Ulid extends CtlCommand {
         private final Count count = include(new Count());
 
         @Override
@@ -146,7 +146,7 @@ public final class IdCommands {
         }
     }
 
-    private static final class Decode extends Command {
+    private static final class Decode extends CtlCommand {
         private final Argument<String> id = parameter("ID");
 
         @Override

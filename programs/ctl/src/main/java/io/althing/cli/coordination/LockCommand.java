@@ -1,9 +1,9 @@
 package io.althing.cli.coordination;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.command.LeaseId;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.Json;
@@ -22,7 +22,7 @@ import picocli.CommandLine;
 /// The lock is released after the other command has exited. If this process receives a signal to
 /// stop, or loses the lock, it terminates the other command. Writes that the command makes after
 /// the lock is lost are harmless only if their target checks the fencing token.
-public final class LockCommand extends Command {
+public final class LockCommand extends CtlCommand {
     private static final int FOREVER = -1;
 
     private final Argument<List<String>> words =

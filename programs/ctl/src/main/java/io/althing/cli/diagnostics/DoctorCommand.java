@@ -1,7 +1,7 @@
 package io.althing.cli.diagnostics;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.TextTable;
@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /// The command `doctor`. It checks every member, and shows the problems and what to do about them.
-public final class DoctorCommand extends Command {
+public final class DoctorCommand extends CtlCommand {
     private static final int WARNINGS = 3;
 
     private final Argument<Boolean> isAll = flag("-a,--all", "also show checks without problems");

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.Yaml;
 import java.io.ByteArrayInputStream;
@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 
 /// The command `kubeconfig`. It prints a kubeconfig file with which `kubectl` and other Kubernetes
 /// clients can connect to the cluster. The file has one context for each member that responds.
-public final class KubeconfigCommand extends Command {
+public final class KubeconfigCommand extends CtlCommand {
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
 

@@ -3,8 +3,8 @@ package io.althing.cli.diagnostics;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.Json;
 import java.io.IOException;
 import java.time.Instant;
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /// The command `protocols`. It shows the traffic of each protocol, or its clients, summed over all
 /// members, like the first page of the console.
-public final class ProtocolsCommand extends Command {
+public final class ProtocolsCommand extends CtlCommand {
     private final Argument<Boolean> showsClients = flag("--clients", "show who is connected; needs the role root");
 
     @Override

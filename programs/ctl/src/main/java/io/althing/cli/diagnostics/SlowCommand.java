@@ -1,8 +1,8 @@
 package io.althing.cli.diagnostics;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.client.admin.MemberActivity;
@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Shows the slow requests of all members.
-public final class SlowCommand extends Command {
+public final class SlowCommand extends CtlCommand {
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final Argument<Integer> limit =

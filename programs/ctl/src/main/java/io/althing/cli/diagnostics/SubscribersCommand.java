@@ -1,8 +1,8 @@
 package io.althing.cli.diagnostics;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.Json;
 import io.althing.client.admin.MemberActivity.Subscriber;
 import java.util.ArrayList;
@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /// Shows which clients subscribe to services, at all members.
-public final class SubscribersCommand extends Command {
+public final class SubscribersCommand extends CtlCommand {
     private final Argument<String> service = optionalParameter("SERVICE", "all services by default", "");
 
     private record Row(String member, Subscriber subscriber) {}

@@ -1,8 +1,8 @@
 package io.althing.cli.diagnostics;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.ByteSize;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 
 /// The command `top`. It shows the current state of the cluster, and refreshes the screen
 /// periodically.
-public final class TopCommand extends Command {
+public final class TopCommand extends CtlCommand {
     private static final int HOT_SHOWN = 10;
     private static final String FROM_THE_TOP = "\u001b[H\u001b[J";
     private static final String OTHER_SCREEN = "\u001b[?1049h";

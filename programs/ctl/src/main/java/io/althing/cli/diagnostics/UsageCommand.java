@@ -1,7 +1,7 @@
 package io.althing.cli.diagnostics;
 
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.ByteSize;
 import io.althing.client.limits.LimitKind;
 import io.althing.client.limits.Limits;
@@ -16,7 +16,7 @@ import java.util.TreeMap;
 
 /// The command `limit usage`. It shows each user's resource usage, summed over all members, and the
 /// limits that have delayed or rejected the user's requests.
-public final class UsageCommand extends Command {
+public final class UsageCommand extends CtlCommand {
     private static final Use UNUSED = new Use(0, 0, 0, 0);
 
     @Override

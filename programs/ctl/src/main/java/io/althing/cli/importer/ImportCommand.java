@@ -1,8 +1,8 @@
 package io.althing.cli.importer;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.command.PermanenceOption;
 import io.althing.cli.terminal.ByteSize;
 import io.althing.cli.terminal.EscapedText;
@@ -24,7 +24,7 @@ import java.util.List;
 /// The command `import`, which imports keys from a file. The whole file is validated before the
 /// first key is written, so an invalid file changes nothing. A pipe cannot be read twice, so its
 /// keys are written as they are read.
-public final class ImportCommand extends Command {
+public final class ImportCommand extends CtlCommand {
     private static final String PIPE = "-";
 
     private long leftOut;

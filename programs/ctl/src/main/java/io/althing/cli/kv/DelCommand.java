@@ -1,8 +1,8 @@
 package io.althing.cli.kv;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
@@ -11,7 +11,7 @@ import io.althing.client.kv.Keys;
 import io.althing.client.kv.Result;
 
 /// Deletes one key, or all keys with a prefix after a confirmation.
-public final class DelCommand extends Command {
+public final class DelCommand extends CtlCommand {
     private final Argument<String> key = parameter("KEY", "the key, or with --prefix the prefix");
     private final Argument<Boolean> isPrefix =
             flag("--prefix", "all keys that begin with KEY; all keys if it is empty");

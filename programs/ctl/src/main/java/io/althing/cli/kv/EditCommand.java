@@ -1,8 +1,8 @@
 package io.althing.cli.kv;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.command.Editor;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.client.Althing;
@@ -21,7 +21,7 @@ import java.util.Optional;
 /// The command `edit`, which opens a value in the user's editor. The new value is written only if
 /// no other client has changed the key meanwhile. If the write fails, the edited text is kept in a
 /// temporary file.
-public final class EditCommand extends Command {
+public final class EditCommand extends CtlCommand {
     private final Argument<String> key = parameter("KEY");
 
     @Override

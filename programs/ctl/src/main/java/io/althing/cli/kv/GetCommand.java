@@ -1,8 +1,8 @@
 package io.althing.cli.kv;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.TextTable;
@@ -17,7 +17,7 @@ import java.util.Iterator;
 import java.util.stream.Stream;
 
 /// Reads one key, or all keys with a prefix, page by page.
-public final class GetCommand extends Command {
+public final class GetCommand extends CtlCommand {
     private static final int PAGE = 500;
 
     private final Argument<String> key = parameter("KEY", "the key, or with --prefix the prefix");

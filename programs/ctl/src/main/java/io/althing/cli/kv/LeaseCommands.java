@@ -3,9 +3,9 @@ package io.althing.cli.kv;
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.command.LeaseId;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.EscapedText;
@@ -42,7 +42,7 @@ public final class LeaseCommands {
                 Subcommand.of("revoke", RevokeCommand::new, "End a lease now, and delete its keys."));
     }
 
-    private static final class GrantCommand extends Command {
+    private static final class GrantCommand extends CtlCommand {
         private final Argument<Long> seconds = parameter("SECONDS", "time to live, from 1 on", long.class);
 
         @Override
@@ -62,7 +62,7 @@ public final class LeaseCommands {
         }
     }
 
-    private static final class ShowCommand extends Command {
+    private static final class ShowCommand extends CtlCommand {
         private final Argument<String> id = parameter("ID");
 
         @Override
@@ -108,7 +108,7 @@ public final class LeaseCommands {
         }
     }
 
-    private static final class RevokeCommand extends Command {
+    private static final class RevokeCommand extends CtlCommand {
         private final Argument<String> id = parameter("ID");
 
         @Override

@@ -1,8 +1,8 @@
 package io.althing.cli.kv;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.command.LeaseId;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Shows the history of a key.
-public final class LogCommand extends Command {
+public final class LogCommand extends CtlCommand {
     private final Argument<String> key = parameter("KEY");
     private final Argument<Long> limit =
             option("--limit", "N", "number of revisions, the newest first; 1000 by default", 1000L);

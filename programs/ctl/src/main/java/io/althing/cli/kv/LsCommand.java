@@ -1,9 +1,9 @@
 package io.althing.cli.kv;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommonOptions;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.TextTable;
@@ -14,7 +14,7 @@ import io.althing.client.kv.Keys;
 import io.althing.client.kv.Result;
 
 /// The command `ls`. It shows the keys and folders directly below a prefix.
-public final class LsCommand extends Command {
+public final class LsCommand extends CtlCommand {
     private final Argument<String> prefix = optionalParameter("PREFIX", "such as orders/; all keys by default", "");
     private final Argument<Long> revision = option("--rev", "N", "read at this revision", 0L);
 

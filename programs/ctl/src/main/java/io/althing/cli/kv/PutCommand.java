@@ -1,8 +1,8 @@
 package io.althing.cli.kv;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.command.LeaseId;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
@@ -11,7 +11,7 @@ import io.althing.client.kv.Put;
 import java.io.IOException;
 
 /// Writes one key.
-public final class PutCommand extends Command {
+public final class PutCommand extends CtlCommand {
     /// The maximum number of bytes read from standard input. It is more than any member accepts.
     private static final int VALUE_BYTES_MAX = 64 * 1024 * 1024;
 

@@ -1,8 +1,8 @@
 package io.althing.cli.kv;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.client.Althing;
 import io.althing.client.kv.Bytes;
@@ -13,7 +13,7 @@ import java.util.Deque;
 import java.util.function.Consumer;
 
 /// Shows all levels of keys as a tree.
-public final class TreeCommand extends Command {
+public final class TreeCommand extends CtlCommand {
     private final Argument<String> prefix = optionalParameter("PREFIX", "such as orders/; all keys by default", "");
     private final Argument<Integer> depth =
             option("--depth", "N", "number of levels, all by default", Integer.MAX_VALUE);

@@ -1,8 +1,8 @@
 package io.althing.cli.kv;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
@@ -18,7 +18,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /// Runs a transaction in etcdctl's format, and prints the result as etcdctl does.
-public final class TxnCommand extends Command {
+public final class TxnCommand extends CtlCommand {
     private final Argument<String> file =
             optionalParameter("FILE", "the transaction; standard input by default, or for -", "-");
     private final Argument<Boolean> isInteractive = flag("-i,--interactive", "print a prompt before each part");

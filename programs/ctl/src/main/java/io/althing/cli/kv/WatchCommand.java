@@ -1,8 +1,8 @@
 package io.althing.cli.kv;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
@@ -13,7 +13,7 @@ import io.althing.client.watch.WatchReader;
 import java.util.Locale;
 
 /// Shows changes of keys live.
-public final class WatchCommand extends Command {
+public final class WatchCommand extends CtlCommand {
     private final Argument<String> key = parameter("KEY", "the key, or with --prefix the prefix");
     private final Argument<Boolean> isPrefix =
             flag("--prefix", "all keys that begin with KEY; all keys if it is empty");

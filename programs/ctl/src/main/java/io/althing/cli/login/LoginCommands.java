@@ -1,8 +1,8 @@
 package io.althing.cli.login;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.command.SavedLogin;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.InstantFormat;
@@ -34,7 +34,7 @@ public final class LoginCommands {
                         "logout", () -> new SignOut(), "End the session of `login`, and delete it from this machine."));
     }
 
-    private static final class SignIn extends Command {
+    private static final class SignIn extends CtlCommand {
         private final Argument<Boolean> isWithoutBrowser =
                 flag("--no-browser", "only print the address at which to sign in");
         private final Argument<Integer> port = option(
@@ -85,7 +85,7 @@ public final class LoginCommands {
         }
     }
 
-    private static final class SignOut extends Command {
+    private static final class SignOut extends CtlCommand {
         @Override
         public Integer call() throws IOException {
             Map<String, String> environment = commonOptions.terminal().environment();

@@ -1,8 +1,8 @@
 package io.althing.cli.stack;
 
 import io.althing.cli.command.Arguments;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.Json;
 import io.althing.stacks.plugin.AlthingProvider;
 import io.althing.stacks.plugin.PluginInstaller;
@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /// Installs Althing's provider for OpenTofu and Terraform. It needs no cluster.
-final class InstallProviderCommand extends Command {
+final class InstallProviderCommand extends CtlCommand {
     private Path directory = ProviderFinder.userDirectory();
 
     @Override

@@ -1,8 +1,8 @@
 package io.althing.server.ctl;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Command;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.ByteSize;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.ProgressLine;
@@ -24,7 +24,7 @@ import java.util.Set;
 
 /// The command `snapshot save`. It downloads a snapshot from one member into a temporary file, and
 /// renames the file once it is complete and its hash is correct.
-final class SnapshotSaveCommand extends Command {
+final class SnapshotSaveCommand extends CtlCommand {
     private final Argument<Path> file = parameter("FILE", "", Path.class);
 
     @Override

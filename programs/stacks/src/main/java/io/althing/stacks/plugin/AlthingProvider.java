@@ -78,7 +78,7 @@ public final class AlthingProvider implements Provider {
         KINDS.forEach((type, kind) -> {
             Map<String, Field> fields =
                     new TreeMap<>(Map.of("id", Field.of(Type.STRING, "The id for import.", Flag.COMPUTED)));
-            for (Argument argument : kind.arguments()) {
+            for (ResourceArgument argument : kind.arguments()) {
                 Field field = argument.field();
                 fields.put(
                         argument.name(),
@@ -170,7 +170,7 @@ public final class AlthingProvider implements Provider {
     /// Fills in the defaults and the id.
     private static Value complete(ManagedKind kind, Value configuration, boolean validate) {
         Value value = configuration.unmarked();
-        for (Argument argument : kind.arguments()) {
+        for (ResourceArgument argument : kind.arguments()) {
             value = value.get(argument.name()).isNull() ? value.with(argument.name(), argument.fallback()) : value;
         }
         List<Value> identity = kind.identity().stream().map(value::get).toList();

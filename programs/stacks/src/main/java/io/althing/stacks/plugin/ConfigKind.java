@@ -17,19 +17,19 @@ final class ConfigKind implements ManagedKind {
     private static final String REASON = "Applied by the Terraform provider";
 
     @Override
-    public List<Argument> arguments() {
+    public List<ResourceArgument> arguments() {
         ConfigName standard = ConfigName.of("application", "name");
         return List.of(
-                Argument.optional("organisation", Value.of(standard.organisation()), "The organisation.")
+                ResourceArgument.optional("organisation", Value.of(standard.organisation()), "The organisation.")
                         .asFixed(),
-                Argument.identity("application", "The application."),
-                Argument.optional("environment", Value.of(standard.environment()), "The environment.")
+                ResourceArgument.identity("application", "The application."),
+                ResourceArgument.optional("environment", Value.of(standard.environment()), "The environment.")
                         .asFixed(),
-                Argument.optional("cluster", Value.of(standard.cluster()), "The application's cluster.")
+                ResourceArgument.optional("cluster", Value.of(standard.cluster()), "The application's cluster.")
                         .asFixed(),
-                Argument.identity("name", "The name of the file."),
-                Argument.required("format", Type.STRING, "properties, yaml, json, toml, xml, html or text."),
-                Argument.required("content", Type.STRING, "The text of the file."));
+                ResourceArgument.identity("name", "The name of the file."),
+                ResourceArgument.required("format", Type.STRING, "properties, yaml, json, toml, xml, html or text."),
+                ResourceArgument.required("content", Type.STRING, "The text of the file."));
     }
 
     @Override

@@ -13,16 +13,17 @@ import java.util.Optional;
 /// settings.
 final class GroupKind implements ManagedKind {
     @Override
-    public List<Argument> arguments() {
+    public List<ResourceArgument> arguments() {
         GroupSettings standard = GroupSettings.of("name");
         return List.of(
-                Argument.identity("name", "The group's name."),
-                Argument.optional(
+                ResourceArgument.identity("name", "The group's name."),
+                ResourceArgument.optional(
                         "ordered", Value.FALSE, "Whether messages with one order key are delivered in order."),
-                Argument.optional("max_attempts", Value.of(standard.maxAttempts()), "Deliveries of a message at most."),
-                Argument.optional(
+                ResourceArgument.optional(
+                        "max_attempts", Value.of(standard.maxAttempts()), "Deliveries of a message at most."),
+                ResourceArgument.optional(
                         "first_delay_millis", Value.of(standard.firstDelay().toMillis()), "The first retry's delay."),
-                Argument.optional(
+                ResourceArgument.optional(
                         "max_delay_millis", Value.of(standard.maxDelay().toMillis()), "The longest delay."));
     }
 

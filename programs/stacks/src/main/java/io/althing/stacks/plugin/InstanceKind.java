@@ -18,15 +18,16 @@ final class InstanceKind implements ManagedKind {
     private static final int MAX_PORT = 65_535;
 
     @Override
-    public List<Argument> arguments() {
+    public List<ResourceArgument> arguments() {
         return List.of(
-                Argument.identity("service", "The name of the service."),
-                Argument.identity("name", "The id of the instance in its service."),
-                Argument.required("host", Type.STRING, "The address or host name."),
-                Argument.required("port", Type.NUMBER, "The port; 0 for none."),
-                Argument.optional("weight", Value.of(1), "The share of the calls, from 0 to 65535."),
-                Argument.optional("tags", Value.set(Type.STRING, List.of()), "The tags."),
-                Argument.optional("labels", Value.map(Type.STRING, Map.of()), "The labels, such as zone and version."));
+                ResourceArgument.identity("service", "The name of the service."),
+                ResourceArgument.identity("name", "The id of the instance in its service."),
+                ResourceArgument.required("host", Type.STRING, "The address or host name."),
+                ResourceArgument.required("port", Type.NUMBER, "The port; 0 for none."),
+                ResourceArgument.optional("weight", Value.of(1), "The share of the calls, from 0 to 65535."),
+                ResourceArgument.optional("tags", Value.set(Type.STRING, List.of()), "The tags."),
+                ResourceArgument.optional(
+                        "labels", Value.map(Type.STRING, Map.of()), "The labels, such as zone and version."));
     }
 
     @Override

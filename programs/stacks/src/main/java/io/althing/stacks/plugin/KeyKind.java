@@ -15,9 +15,10 @@ import java.util.Optional;
 /// The resource type `althing_key`, which manages one key and its value.
 final class KeyKind implements ManagedKind {
     @Override
-    public List<Argument> arguments() {
+    public List<ResourceArgument> arguments() {
         return List.of(
-                Argument.identity("key", "The key."), Argument.required("value", Type.STRING, "The value, as UTF-8."));
+                ResourceArgument.identity("key", "The key."),
+                ResourceArgument.required("value", Type.STRING, "The value, as UTF-8."));
     }
 
     @Override

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /// Reads, creates, updates and deletes one type of resource in the cluster. Each [Value] is an
 /// object of the resource's arguments, with the defaults filled in.
 interface ManagedKind {
-    List<Argument> arguments();
+    List<ResourceArgument> arguments();
 
     /// Returns the names of the arguments that identify an object, in the order in which they
     /// appear in its id.

@@ -31,14 +31,15 @@ final class RoleKind implements ManagedKind {
     private static final Value NONE = Value.set(PERMISSION.type(), List.of());
 
     @Override
-    public List<Argument> arguments() {
+    public List<ResourceArgument> arguments() {
         var permissions = new Field(
                 NONE.type(),
                 Set.of(Flag.OPTIONAL, Flag.COMPUTED),
                 new BlockSchema.Nested(BlockSchema.Nesting.SET, PERMISSION, 0, 0),
                 "All permissions of the role.");
         return List.of(
-                Argument.identity("name", "The role's name."), new Argument("permissions", permissions, NONE, false));
+                ResourceArgument.identity("name", "The role's name."),
+                new ResourceArgument("permissions", permissions, NONE, false));
     }
 
     @Override

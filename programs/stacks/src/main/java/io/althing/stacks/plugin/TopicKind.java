@@ -12,23 +12,24 @@ import java.util.Optional;
 /// The resource type `althing_topic`, which manages a message topic and its settings.
 final class TopicKind implements ManagedKind {
     @Override
-    public List<Argument> arguments() {
+    public List<ResourceArgument> arguments() {
         TopicSettings standard = TopicSettings.of("name");
         return List.of(
-                Argument.identity("name", "The topic's name."),
-                Argument.optional(
+                ResourceArgument.identity("name", "The topic's name."),
+                ResourceArgument.optional(
                                 "type",
                                 ManagedKind.word(standard.type()),
                                 "any, normal, ordered, delayed or transactional.")
                         .asFixed(),
-                Argument.optional("queues", Value.of(standard.queues()), "From 1 to 64. A change deletes the messages.")
+                ResourceArgument.optional(
+                                "queues", Value.of(standard.queues()), "From 1 to 64. A change deletes the messages.")
                         .asFixed(),
-                Argument.optional(
+                ResourceArgument.optional(
                         "retention_millis", Value.of(standard.retention().toMillis()), "When messages are deleted."),
-                Argument.optional(
+                ResourceArgument.optional(
                         "retention_bytes", Value.of(standard.retentionBytes()), "Above it, the oldest are deleted."),
-                Argument.optional("quota_messages", Value.of(0), "Above it, publishing fails; 0 for no limit."),
-                Argument.optional("quota_bytes", Value.of(0), "Above it, publishing fails; 0 for no limit."));
+                ResourceArgument.optional("quota_messages", Value.of(0), "Above it, publishing fails; 0 for no limit."),
+                ResourceArgument.optional("quota_bytes", Value.of(0), "Above it, publishing fails; 0 for no limit."));
     }
 
     @Override

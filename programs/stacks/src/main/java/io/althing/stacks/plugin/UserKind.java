@@ -17,13 +17,13 @@ final class UserKind implements ManagedKind {
     private static final Value NO_ROLES = Value.set(Type.STRING, List.of());
 
     @Override
-    public List<Argument> arguments() {
+    public List<ResourceArgument> arguments() {
         var password = Field.of(
                 Type.STRING, "Without one, the user logs in with a certificate.", Flag.OPTIONAL, Flag.SENSITIVE);
         return List.of(
-                Argument.identity("name", "The user's name."),
-                new Argument("password", password, Value.nullOf(Type.STRING), false),
-                Argument.optional("roles", NO_ROLES, "All roles of the user."));
+                ResourceArgument.identity("name", "The user's name."),
+                new ResourceArgument("password", password, Value.nullOf(Type.STRING), false),
+                ResourceArgument.optional("roles", NO_ROLES, "All roles of the user."));
     }
 
     @Override

@@ -116,12 +116,12 @@ public record Message(
     ///
     /// @param topic the topic that the message was originally sent to
     public Message asDeadLetter(String topic) {
-        return withProperties(Map.of(ORIGINAL_TOPIC, topic));
+        return withProperties(Collections.singletonMap(ORIGINAL_TOPIC, topic));
     }
 
     /// Returns this message with a value for [#RETRIES].
     public Message withRetries(int retries) {
-        return withProperties(Map.of(RETRIES, Integer.toString(retries)));
+        return withProperties(Collections.singletonMap(RETRIES, Integer.toString(retries)));
     }
 
     /// Returns this message with some properties added or replaced.

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A command overrides [#declare] only for arguments that depend on a condition, or that need
 /// rarely used properties of picocli.
-public abstract class Command implements Callable<Integer>, HasArguments {
+public abstract class CtlCommand implements Callable<Integer>, HasArguments {
     protected final CommonOptions commonOptions = new CommonOptions();
     private final List<HasArguments> parts = new ArrayList<>(List.of(commonOptions));
 

@@ -1,4 +1,4 @@
-package io.althing.node.request;
+package io.althing.node.condition;
 
 import io.althing.store.StoreView;
 import io.althing.store.data.Limit;

@@ -10,22 +10,22 @@ import io.althing.stacks.provider.BlockSchema.Flag;
 /// @param fallback the default that applies if the configuration omits the argument; a null value
 ///     if there is no default
 /// @param fixed whether changing the argument forces the replacement of the resource
-record Argument(String name, Field field, Value fallback, boolean fixed) {
+record ResourceArgument(String name, Field field, Value fallback, boolean fixed) {
     /// Returns a required string argument whose change forces a replacement.
-    static Argument identity(String name, String description) {
+    static ResourceArgument identity(String name, String description) {
         return required(name, Type.STRING, description).asFixed();
     }
 
-    static Argument required(String name, Type type, String description) {
-        return new Argument(name, Field.of(type, description, Flag.REQUIRED), Value.nullOf(type), false);
+    static ResourceArgument required(String name, Type type, String description) {
+        return new ResourceArgument(name, Field.of(type, description, Flag.REQUIRED), Value.nullOf(type), false);
     }
 
-    static Argument optional(String name, Value fallback, String description) {
-        return new Argument(
+    static ResourceArgument optional(String name, Value fallback, String description) {
+        return new ResourceArgument(
                 name, Field.of(fallback.type(), description, Flag.OPTIONAL, Flag.COMPUTED), fallback, false);
     }
 
-    Argument asFixed() {
-        return new Argument(name, field, fallback, true);
+    ResourceArgument asFixed() {
+        return new ResourceArgument(name, field, fallback, true);
     }
 }
