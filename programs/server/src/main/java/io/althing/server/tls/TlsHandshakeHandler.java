@@ -57,12 +57,14 @@ final class TlsHandshakeHandler extends AbstractSniHandler<TlsContexts> {
     @Override
     protected Future<TlsContexts> lookup(ChannelHandlerContext context, String hostname) {
         Promise<TlsContexts> found = context.executor().newPromise();
+        // Netty releases the client's message only when the lookup ends, and a stop discards queued lookups.
+        context.channel().closeFuture().addListener(_ -> found.cancel(false));
         try {
             resources
                     .tasks()
-                    .execute(() -> found.setSuccess(resources.reloader().reloadIfChanged()));
+                    .execute(() -> found.trySuccess(resources.reloader().reloadIfChanged()));
         } catch (RejectedExecutionException e) {
-            found.setFailure(e);
+            found.tryFailure(e);
         }
         return found;
     }
@@ -70,7 +72,7 @@ final class TlsHandshakeHandler extends AbstractSniHandler<TlsContexts> {
     @Override
     protected void onLookupComplete(ChannelHandlerContext context, String hostname, Future<TlsContexts> found) {
         InetSocketAddress remote = NettyChannels.remoteAddress(context.channel());
-        if (context.isRemoved() || remote == null) {
+        if (found.isCancelled() || context.isRemoved() || remote == null) {
             return;
         }
         if (!found.isSuccess()) {
