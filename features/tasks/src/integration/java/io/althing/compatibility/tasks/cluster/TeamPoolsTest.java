@@ -101,12 +101,12 @@ class TeamPoolsTest {
             bank.actorStarted("shop-actor", incarnation, "192.0.2.9:1/forged");
             bank.actorStopped("shop-actor", 0, false, "forged");
             bank.removeGroup("shop-group");
-            assertThatThrownBy(() -> bank.createActor(actor("spy", shopJob, "", ""), new byte[0]))
+            assertThatThrownBy(() -> bank.createActor(actor("bank-spy", shopJob, "", ""), new byte[0]))
                     .hasMessageContaining("has ended");
             assertThatThrownBy(() -> bank.createActor(actor("shop-actor", bankJob, "", ""), new byte[0]))
-                    .hasMessageContaining("the id is taken");
-            bank.createActor(actor("guest", bankJob, "", "shop-group"), new byte[0]);
-            assertThat(await(bank, "guest", Phase.DEAD).incarnation()).isZero();
+                    .hasMessageContaining("could be that of another team");
+            bank.createActor(actor("bank-guest", bankJob, "", "shop-group"), new byte[0]);
+            assertThat(await(bank, "bank-guest", Phase.DEAD).incarnation()).isZero();
             assertThat(shop.view(0, 0).actor("shop-actor").orElseThrow().phase())
                     .isEqualTo(Phase.STARTING);
             assertThat(ctl("root", "tasks groups --pool shop")).containsPattern("PLACED +shop-node");
@@ -141,9 +141,9 @@ class TeamPoolsTest {
 
         try (ControlStore bank = join("bank", "bank-gpu");
                 ControlStore shop = join("shop", "bank-gpu")) {
-            offer(bank, "gpu-node");
-            startJob(shop, "shared");
-            assertThat(await(shop, "shared-actor", Phase.STARTING).node()).isEqualTo("gpu-node");
+            offer(bank, "bank-gpu-node");
+            startJob(shop, "bank-shared");
+            assertThat(await(shop, "bank-shared-actor", Phase.STARTING).node()).isEqualTo("bank-gpu-node");
             assertThat(shop.secret()).isEqualTo(bank.secret());
         }
     }
