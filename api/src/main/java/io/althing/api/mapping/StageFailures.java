@@ -1,0 +1,42 @@
+package io.althing.api.mapping;
+
+import java.util.Arrays;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/// Observes and classifies the failures of futures whose result no caller waits for.
+public final class StageFailures {
+    private static final Set<String> PACKAGES_OF_BUGS = Set.of("java.lang", "java.util");
+
+    private StageFailures() {}
+
+    /// Passes the failure of the last stage of a chain to `log`.
+    @SuppressWarnings("FutureReturnValueIgnored") // The failure of the returned stage has been logged.
+    public static void watch(CompletionStage<?> stage, Consumer<Throwable> log) {
+        stage.whenComplete((result, failure) -> {
+            if (failure != null) {
+                log.accept(failure);
+            }
+        });
+    }
+
+    /// Returns whether a failure indicates a bug. Suppressed exceptions count too: if the callback
+    /// of a failed stage throws, its exception is attached to the stage's failure as one.
+    ///
+    /// @param isExpected selects the runtime exceptions of the JDK that are normal for the caller
+    public static boolean isBug(Throwable failure, Predicate<Throwable> isExpected) {
+        if (Arrays.stream(failure.getSuppressed()).anyMatch(each -> isBug(each, isExpected))) {
+            return true;
+        }
+        if (failure instanceof CompletionException && failure.getCause() != null) {
+            return isBug(failure.getCause(), isExpected);
+        }
+        return failure instanceof Error
+                || (failure instanceof RuntimeException
+                        && !isExpected.test(failure)
+                        && PACKAGES_OF_BUGS.contains(failure.getClass().getPackageName()));
+    }
+}
