@@ -682,11 +682,18 @@ class ArchitectureRulesTest {
                 .haveNameMatching(".*\\.Https?URLConnection|(okhttp3|org\\.apache\\.(hc|http))\\..*"));
         check(noClasses()
                 .that()
-                .haveNameNotMatching(".*\\.(UnixSocketRequest|CheckRunner|HttpsTransport|HttpConnections)(\\$.*)?")
+                .haveNameNotMatching(".*\\.(UnixSocketRequest|OutboundConnections)(\\$.*)?")
                 .should()
                 .dependOnClassesThat()
                 .haveSimpleName("HttpClientCodec")
                 .because("java.net.http is the client for outbound HTTP"));
+        check(noClasses()
+                .that()
+                .resideInAnyPackage("io.althing.feature..", "io.althing.protocol..", "io.althing.agent..")
+                .should()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName("io.netty.bootstrap.Bootstrap")
+                .because("OutboundConnections connects to checked addresses"));
     }
 
     /// The platform opens a scope for each task of its threads, and for each message on an event

@@ -3,24 +3,21 @@ package io.althing.feature.kubernetes.webhook;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.althing.node.transport.Channels;
+import io.althing.platform.OutboundConnections;
 import io.althing.platform.OutboundThreads;
 import io.althing.platform.TargetNetworks;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.store.data.Limit;
 import io.althing.store.share.FairSlots;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
-import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpUtil;
@@ -37,6 +34,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,6 +67,7 @@ public final class HttpsTransport implements WebhookTransport {
     private static final int CALLS_MAX = 256;
 
     private static final int IDLE_SECONDS = 40;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
     private final OutboundThreads threads;
     private final TargetNetworks networks;
@@ -161,25 +160,19 @@ public final class HttpsTransport implements WebhookTransport {
 
     private void connect(
             Link link, InetAddress address, SslContext tls, Post request, CompletableFuture<byte[]> response) {
-        ChannelFuture connecting = new Bootstrap()
-                .group(threads.eventLoop())
-                .channel(NioSocketChannel.class)
-                .handler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        link.channel = channel;
-                        var handshake = tls.newHandler(channel.alloc(), link.target.serverName(), link.target.port());
-                        handshake.setHandshakeTimeoutMillis(0);
-                        channel.pipeline()
-                                .addLast(
-                                        handshake,
-                                        new IdleStateHandler(0, 0, IDLE_SECONDS),
-                                        new HttpClientCodec(),
-                                        new HttpObjectAggregator(RESPONSE_BYTES_MAX),
-                                        link);
-                    }
-                })
-                .connect(address, link.target.port());
+        var peer = new InetSocketAddress(address, link.target.port());
+        ChannelFuture connecting = OutboundConnections.connect(threads.eventLoop(), peer, CONNECT_TIMEOUT, channel -> {
+            link.channel = channel;
+            var handshake = tls.newHandler(channel.alloc(), link.target.serverName(), link.target.port());
+            handshake.setHandshakeTimeoutMillis(0);
+            channel.pipeline()
+                    .addLast(
+                            handshake,
+                            new IdleStateHandler(0, 0, IDLE_SECONDS),
+                            OutboundConnections.httpCodec(),
+                            new HttpObjectAggregator(RESPONSE_BYTES_MAX),
+                            link);
+        });
         Background.logFailure(response.whenComplete((_, _) -> connecting.cancel(true)));
         connecting.addListener(_ -> {
             if (connecting.isSuccess()) {

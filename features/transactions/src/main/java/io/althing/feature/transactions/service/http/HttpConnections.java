@@ -2,23 +2,19 @@ package io.althing.feature.transactions.service.http;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.transactions.service.ParticipantAddresses;
+import io.althing.platform.OutboundConnections;
 import io.althing.platform.OutboundThreads;
 import io.althing.platform.concurrent.Background;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -29,11 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A pool of HTTP/1.1 connections to participants. Connections stay open for a few seconds, because
 /// the next call often goes to the same participant. Thread-safe.
-///
-/// The JDK's HTTP client is not used, because it would resolve the host again and could connect to
-/// an address that is not allowed.
 public final class HttpConnections {
-    private static final int CONNECT_MILLIS_MAX = 10_000;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;
 
@@ -104,28 +97,17 @@ public final class HttpConnections {
     }
 
     private ChannelFuture connect(Peer peer) {
-        return new Bootstrap()
-                .group(threads.eventLoop())
-                .channel(NioSocketChannel.class)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
-                .option(ChannelOption.TCP_NODELAY, true)
-                .handler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        if (peer.tls() != null) {
-                            channel.pipeline()
-                                    .addLast(peer.tls()
-                                            .newHandler(
-                                                    ByteBufAllocator.DEFAULT,
-                                                    peer.host(),
-                                                    peer.address().getPort()));
-                        }
-                        channel.pipeline()
-                                .addLast(
-                                        new HttpClientCodec(), new HttpConnection(channel, peer, HttpConnections.this));
-                    }
-                })
-                .connect(peer.address());
+        return OutboundConnections.connect(threads.eventLoop(), peer.address(), CONNECT_TIMEOUT, channel -> {
+            if (peer.tls() != null) {
+                channel.pipeline()
+                        .addLast(peer.tls()
+                                .newHandler(
+                                        ByteBufAllocator.DEFAULT,
+                                        peer.host(),
+                                        peer.address().getPort()));
+            }
+            channel.pipeline().addLast(OutboundConnections.httpCodec(), new HttpConnection(channel, peer, this));
+        });
     }
 
     /// Returns a connection to the pool. Call this on the event loop.

@@ -3,12 +3,12 @@ package io.althing.feature.registry.service.healthcheck.probe;
 import io.althing.feature.registry.state.model.CheckDefinition;
 import io.althing.feature.registry.state.model.CheckKind;
 import io.althing.feature.registry.state.model.Loopback;
+import io.althing.platform.OutboundConnections;
 import io.althing.platform.OutboundThreads;
 import io.althing.platform.TargetNetworks;
 import io.althing.store.data.Limit;
 import io.althing.store.share.FairExecutor;
 import io.netty.channel.ChannelHandler;
-import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import java.io.IOException;
@@ -240,7 +240,7 @@ public final class CheckRunner {
         if (isHttp2) {
             handlers.add(Http2FrameCodecBuilder.forClient().build());
         } else if (definition.kind() == CheckKind.HTTP) {
-            handlers.add(new HttpClientCodec(HEAD_BYTES_MAX, HEAD_BYTES_MAX, CheckResult.OUTPUT_BYTES_MAX));
+            handlers.add(OutboundConnections.httpCodec(HEAD_BYTES_MAX, CheckResult.OUTPUT_BYTES_MAX));
         }
         return handlers;
     }

@@ -1,16 +1,12 @@
 package io.althing.feature.registry.service.healthcheck.probe;
 
 import io.althing.node.transport.Channels;
-import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.Channel;
+import io.althing.platform.OutboundConnections;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -37,19 +33,10 @@ final class ProbeConnections {
             CompletableFuture<CheckResult> result,
             List<ChannelHandler> handlers)
             throws IOException, InterruptedException, TimeoutException {
-        ChannelFuture connecting = new Bootstrap()
-                .group(loops)
-                .channel(NioSocketChannel.class)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.min(Integer.MAX_VALUE, timeout.toMillis()))
-                .option(ChannelOption.TCP_NODELAY, true)
-                .handler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        handlers.forEach(channel.pipeline()::addLast);
-                        channel.pipeline().addLast(new Failures(result));
-                    }
-                })
-                .connect(address);
+        ChannelFuture connecting = OutboundConnections.connect(loops, address, timeout, channel -> {
+            handlers.forEach(channel.pipeline()::addLast);
+            channel.pipeline().addLast(new Failures(result));
+        });
         connecting.addListener(_ -> {
             if (!connecting.isSuccess()) {
                 result.completeExceptionally(connecting.cause());
