@@ -1,13 +1,11 @@
 package io.althing.platform;
 
-import io.althing.node.transport.Channels;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.ChannelOutboundInvoker;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http.HttpClientCodec;
@@ -37,11 +35,6 @@ public final class OutboundConnections {
                     }
                 })
                 .connect(address);
-    }
-
-    /// Closes a connection, and logs a failure to do so.
-    public static void close(ChannelOutboundInvoker connection) {
-        Channels.close(connection);
     }
 
     /// Returns an HTTP/1.1 codec with Netty's default limits.

@@ -3,23 +3,26 @@ package io.althing.agent.node.pod;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.agent.node.runtime.RunningContainer;
 import io.althing.feature.kubernetes.object.ObjectJson;
-import io.althing.platform.OutboundConnections;
-import io.althing.platform.OutboundThreads;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 
 /// Executes the actions of probes and lifecycle hooks (`exec`, `httpGet`, `tcpSocket` and `sleep`)
 /// for one run of a container.
 record ContainerActions(PodSetup setup, JsonNode container, RunningContainer running) {
-    /// All pods share one event loop, a daemon thread that starts with the first connection.
-    private static final OutboundThreads THREADS = new OutboundThreads();
+    private static final int RESPONSE_BYTES_MAX = 10 << 10;
+    private static final int STATUS_LINE_LENGTH = "HTTP/1.1 200".length();
 
     /// Executes an action. Returns the reason if it fails, and an empty result if it succeeds.
     Optional<String> run(JsonNode handler, Duration timeout) {
@@ -41,18 +44,25 @@ record ContainerActions(PodSetup setup, JsonNode container, RunningContainer run
                             handler.path(handler.has("httpGet") ? "httpGet" : "tcpSocket"),
                             timeout)
                     : Optional.of("this node supports only exec, httpGet and tcpSocket");
-        } catch (IOException | IllegalArgumentException | InterruptedException e) {
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException | InterruptedException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 
     private Optional<String> connect(boolean isHttp, JsonNode action, Duration timeout)
-            throws IOException, InterruptedException {
+            throws IOException, GeneralSecurityException {
         int declared = declaredPort(action.path("port"));
         String host = action.path("host").asText(setup.host().address().getHostAddress());
         int port = action.has("host") ? declared : setup.actualPort(declared);
+        var socket = new Socket();
+        // Close the socket at the deadline. A timeout for each read would not limit the total time of a slow
+        // response.
+        CompletableFuture<Boolean> done =
+                new CompletableFuture<Boolean>().completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = done.thenRun(() -> close(socket));
         try {
-            int status = exchange(isHttp, action, host, port, timeout);
+            socket.connect(new InetSocketAddress(host, port));
+            int status = isHttp ? get(action, socket, host + ":" + port) : 200;
             return status >= 200 && status < 400
                     ? Optional.empty()
                     : Optional.of("HTTP probe failed with statuscode: " + status);
@@ -62,43 +72,18 @@ record ContainerActions(PodSetup setup, JsonNode container, RunningContainer run
                             ? ""
                             : " (the program must listen on $PORT_" + declared + ", not on " + declared + ")"));
         } catch (IOException e) {
-            return Optional.of(host + ":" + port + ": " + e.getMessage());
+            return Optional.of(host + ":" + port + ": "
+                    + (done.isDone() ? "no response within " + timeout.toSeconds() + "s" : e.getMessage()));
+        } finally {
+            done.complete(true);
         }
     }
 
-    /// Returns the status code, which is 200 for a `tcpSocket` action that could connect.
-    private static int exchange(boolean isHttp, JsonNode action, String host, int port, Duration timeout)
-            throws IOException, InterruptedException {
-        var status = new CompletableFuture<Integer>();
-        long startNanos = System.nanoTime();
-        var address = new InetSocketAddress(host, port);
-        if (address.isUnresolved()) {
-            throw new UnknownHostException(host);
-        }
-        // The wait below limits the total time, so connecting needs no timeout of its own.
-        var connecting = OutboundConnections.connect(THREADS.eventLoop(), address, Duration.ZERO, channel -> {
-            if (isHttp) {
-                channel.pipeline().addLast(new HttpGet(action, host + ":" + port, status));
-            }
-        });
-        connecting.addListener(_ -> {
-            if (!connecting.isSuccess()) {
-                status.completeExceptionally(connecting.cause());
-            } else if (!isHttp) {
-                status.complete(200);
-                OutboundConnections.close(connecting.channel());
-            }
-        });
+    private static void close(Socket socket) {
         try {
-            long leftNanos = timeout.toNanos() - (System.nanoTime() - startNanos);
-            if (!connecting.channel().closeFuture().await(leftNanos, TimeUnit.NANOSECONDS)) {
-                status.completeExceptionally(new IOException("no response within " + timeout.toSeconds() + "s"));
-            }
-            return status.get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
-        } finally {
-            OutboundConnections.close(connecting.channel());
+            socket.close();
+        } catch (IOException _) {
+            // Ignore it: the result of the action is already known.
         }
     }
 
@@ -112,5 +97,39 @@ record ContainerActions(PodSetup setup, JsonNode container, RunningContainer run
             throw new IOException("the container has no port " + port);
         }
         return port.asInt();
+    }
+
+    /// Sends an HTTP GET request and returns the status code. The request is written by hand,
+    /// because the JDK's clients reject the header `Host` and keep connections open.
+    private static int get(JsonNode action, Socket plain, String authority)
+            throws IOException, GeneralSecurityException {
+        Socket socket = plain;
+        if (action.path("scheme").asText().equals("HTTPS")) {
+            // As in Kubernetes, the certificate is not verified, because it rarely names the address of a pod.
+            SSLContext tls = SSLContext.getInstance("TLS");
+            tls.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
+            socket = tls.getSocketFactory().createSocket(plain, null, plain.getPort(), true);
+        }
+        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        headers.putAll(
+                Map.of("Host", authority, "User-Agent", "kube-probe/1.34", "Accept", "*/*", "Connection", "close"));
+        action.path("httpHeaders")
+                .forEach(each -> headers.put(
+                        each.path("name").asText(), each.path("value").asText()));
+        var request =
+                new StringBuilder("GET /" + action.path("path").asText("").replaceFirst("^/", "") + " HTTP/1.1\r\n");
+        headers.forEach(
+                (name, value) -> request.append(name).append(": ").append(value).append("\r\n"));
+        socket.getOutputStream().write((request + "\r\n").getBytes(StandardCharsets.UTF_8));
+        String start = new String(socket.getInputStream().readNBytes(STATUS_LINE_LENGTH), StandardCharsets.ISO_8859_1);
+        if (!start.matches("HTTP/1\\.[01] \\d{3}")) {
+            throw new IOException("the response is not HTTP");
+        }
+        try {
+            var _ = socket.getInputStream().readNBytes(RESPONSE_BYTES_MAX);
+        } catch (IOException _) {
+            // Ignore it: the rest of the response is read only so that the program sees no connection reset.
+        }
+        return Integer.parseInt(start.substring(STATUS_LINE_LENGTH - 3));
     }
 }
