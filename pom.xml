@@ -801,6 +801,12 @@
         <artifactId>gson</artifactId>
         <version>2.15.0</version>
       </dependency>
+      <!-- Guava and protobuf ask for different versions, and all programs share one folder of libraries. -->
+      <dependency>
+        <groupId>com.google.j2objc</groupId>
+        <artifactId>j2objc-annotations</artifactId>
+        <version>3.1</version>
+      </dependency>
       <dependency>
         <groupId>io.github.java-diff-utils</groupId>
         <artifactId>java-diff-utils</artifactId>
