@@ -195,6 +195,11 @@ public final class StateAccess<O> {
         return readers.member.store().auth().teams();
     }
 
+    /// Returns whether a lease of another team must look to the caller as if it did not exist.
+    public boolean isLeaseHidden(Caller caller, long lease) {
+        return readers.member.store().authorizer().isLeaseHidden(caller, lease);
+    }
+
     /// Returns whether a caller has a permission now.
     public boolean mayRead(Caller caller, ReadPermission permission) {
         return permission.check(readers.member.store().authorizer(), caller) == null;

@@ -25,13 +25,14 @@ import io.althing.store.module.KeyspaceView;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Builds pages of the lists of resources, counters and sessions from one state of the store.
 final class ListResponses {
     private final Member member;
-    private final Caller caller;
+    private final LongPredicate isSessionHidden;
     private final KeyspaceView keys;
     private final ResourceListing listing;
     private final ResourceMessages messages;
@@ -40,7 +41,7 @@ final class ListResponses {
     private ListResponses(ProtocolContext context, Caller caller, KeyspaceView keys) {
         var access = context.access(CoordinationModule.MACHINE);
         this.member = context.member();
-        this.caller = caller;
+        this.isSessionHidden = id -> access.isLeaseHidden(caller, id);
         this.keys = keys;
         this.listing = new ResourceListing(keys, name -> access.mayRead(caller, ReadPermission.of(name)));
         this.messages = new ResourceMessages(keys, context.revisionTimes());
@@ -109,10 +110,7 @@ final class ListResponses {
     }
 
     ListSessionsResponse sessions(ListSessionsRequest request) {
-        var page = listing.sessions(
-                request.getPage(),
-                PageLimit.of(request.getLimit()),
-                id -> member.store().authorizer().isLeaseHidden(caller, id));
+        var page = listing.sessions(request.getPage(), PageLimit.of(request.getLimit()), isSessionHidden);
         var response = ListSessionsResponse.newBuilder().setRevision(keys.revision());
         for (var row : page.rows()) {
             var description = row.value();
