@@ -43,7 +43,7 @@ public final class MaintenanceCommands {
                         "skip-command",
                         () -> new SkipCommand(),
                         "Make all members skip a command of the log that kills or hangs them."),
-                Subcommand.of("api", () -> new ApiCommand(), "Make any call of the native API, with JSON."));
+                Subcommand.of("api", () -> new ApiCommand(), "Make a unary call of the native API, with JSON."));
     }
 
     private static final class SkipCommand extends ClusterCommand {
