@@ -12,7 +12,6 @@ import io.althing.platform.scope.WorkCancelledException;
 import io.althing.platform.scope.WorkScope;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.StoreView;
-import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.command.ModuleResponse;
@@ -80,7 +79,7 @@ public final class ControllerContext implements Executor {
         return environment.member();
     }
 
-    /// Returns the owner whose share pays for the work on a name; see [AuthState#ownerOfName].
+    /// Returns the owner whose share pays for the work on a name; see `AuthState.ownerOfName`.
     public String ownerOf(String name) {
         return member().store().auth().ownerOfName(name);
     }

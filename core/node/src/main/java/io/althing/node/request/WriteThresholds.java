@@ -1,7 +1,6 @@
 package io.althing.node.request;
 
 import io.althing.store.data.Limit;
-import io.althing.store.module.WorkClass;
 
 /// The numbers in the rules of [WritePolicy], in the order of its steps.
 final class WriteThresholds {
@@ -71,7 +70,7 @@ final class WriteThresholds {
     static final int BATCH_BYTES_MAX = 256 << 10;
     static final int BATCH_COMMANDS_MAX = 2048;
 
-    /// The number of additional batches that only the most urgent commands ([WorkClass#LIVENESS])
+    /// The number of additional batches that only the most urgent commands (`LIVENESS`)
     /// may use. These batches are small, so a flood of lock requests gains little from them.
     static final int LIVENESS_BATCHES_MAX = 2;
 

@@ -7,7 +7,6 @@ import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.authentication.CheckedPassword;
 import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.authentication.DiagnosisLogins;
-import io.althing.platform.authentication.PasswordHasher;
 import io.althing.platform.authentication.TokenProvider;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.UnaryResponses;
@@ -129,7 +128,7 @@ final class EtcdLogins {
                 .build();
     }
 
-    /// Runs a task that queues work at the [PasswordHasher], and reports a full queue as overload.
+    /// Runs a task that queues work at the `PasswordHasher`, and reports a full queue as overload.
     static void submit(Runnable task) {
         try {
             task.run();
