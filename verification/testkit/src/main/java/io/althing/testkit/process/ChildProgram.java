@@ -1,7 +1,9 @@
 package io.althing.testkit.process;
 
+import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -272,10 +274,31 @@ public final class ChildProgram {
         process.onExit().join();
     }
 
-    /// Sends a signal to a process.
+    /// Sends a signal to a process. The threads of a process run on until the kernel schedules the
+    /// one that handles `STOP`, so on Linux this method waits until all of them have stopped.
     ///
     /// @param signal such as `STOP`, `CONT` or `INT`
     public static void signal(long pid, String signal) throws IOException {
         of("sh", "-c", "kill -" + signal + " " + pid).run().orThrow();
+        if (signal.equals("STOP") && pid != ProcessHandle.current().pid()) {
+            Polling.await("the pause of process " + pid, () -> isStopped(pid));
+        }
+    }
+
+    private static boolean isStopped(long pid) {
+        File[] threads = new File("/proc/" + pid + "/task").listFiles();
+        try {
+            for (File thread : threads == null ? new File[0] : threads) {
+                String status = Files.readString(thread.toPath().resolve("stat"), StandardCharsets.ISO_8859_1);
+                // The state follows the name in parentheses. These are the states of stopped and ended threads.
+                if ("TtZX".indexOf(status.charAt(status.lastIndexOf(')') + 2)) < 0) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException _) {
+            // A thread has ended since the listing, so look again.
+            return false;
+        }
     }
 }
