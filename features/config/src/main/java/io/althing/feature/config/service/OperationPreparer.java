@@ -47,15 +47,7 @@ final class OperationPreparer {
                 new ConfigOperation.Publish(id, other, ifRelease, checked);
             case ConfigOperation.SaveDraft(var id, var _, var base, var ifDraft) ->
                 new ConfigOperation.SaveDraft(id, other, base, ifDraft);
-            case ConfigOperation.StartCanary(
-                    var id,
-                    var name,
-                    var _,
-                    var rule,
-                    var failures,
-                    var promoteAfterMillis,
-                    var checked) ->
-                new ConfigOperation.StartCanary(id, name, other, rule, failures, promoteAfterMillis, checked);
+            case ConfigOperation.StartCanary start -> start.withFile(other, start.checkedSettings());
             default -> operation;
         };
     }
@@ -120,18 +112,9 @@ final class OperationPreparer {
                         }
                         case ConfigOperation.SaveDraft(var id, var file, var base, var ifDraft) ->
                             new ConfigOperation.SaveDraft(id, encrypt(reader, id, file), base, ifDraft);
-                        case ConfigOperation.StartCanary(
-                                var id,
-                                var name,
-                                var file,
-                                var rule,
-                                var failures,
-                                var promoteAfterMillis,
-                                var _) -> {
-                            var encrypted = encrypt(reader, id, file);
-                            long checked = check(reader, id, encrypted);
-                            yield new ConfigOperation.StartCanary(
-                                    id, name, encrypted, rule, failures, promoteAfterMillis, checked);
+                        case ConfigOperation.StartCanary start -> {
+                            var encrypted = encrypt(reader, start.namespace(), start.file());
+                            yield start.withFile(encrypted, check(reader, start.namespace(), encrypted));
                         }
                         case ConfigOperation.ReleaseDraft(var id, var revision, var atMillis, var _) -> {
                             var draft = reader.draft(id);

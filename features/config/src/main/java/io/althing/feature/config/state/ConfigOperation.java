@@ -69,6 +69,15 @@ public sealed interface ConfigOperation {
             long promoteAfterMillis,
             long checkedSettings)
             implements ConfigOperation, Validated {
+        /// Starts a canary that only a request halts or promotes.
+        public static StartCanary manual(NamespaceId namespace, String name, NamespaceFile file, CanaryRule rule) {
+            return new StartCanary(namespace, name, file, rule, 0, 0, 0);
+        }
+
+        public StartCanary withFile(NamespaceFile other, long checked) {
+            return new StartCanary(namespace, name, other, rule, haltAfterFailures, promoteAfterMillis, checked);
+        }
+
         @Override
         public void validate() {
             if (!NamespaceId.isName(name) || haltAfterFailures < 0 || promoteAfterMillis < 0) {

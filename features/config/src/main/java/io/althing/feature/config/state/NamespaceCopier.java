@@ -115,7 +115,7 @@ final class NamespaceCopier {
             } else {
                 releases.checkSyntax(id, wanted.file());
                 long release = releases.add(id, ReleaseKind.CANARY, 0, wanted.file(), List.of(), note);
-                var started = new Canary(wanted.name(), release, current.release(), wanted.rule(), 0, 0, "");
+                var started = Canary.manual(wanted.name(), release, current.release(), wanted.rule());
                 CURRENT.put(keys, id, current.with(started));
                 new EmptyNamespaces(keys).update(id);
             }

@@ -253,8 +253,7 @@ final class BranchRoutes {
     }
 
     private CompletableFuture<ApolloResponse> release(Call call, State state, Set<String> withoutKeys) {
-        var start =
-                new ConfigOperation.StartCanary(call.id(), CANARY, state.merged(withoutKeys), state.rule(), 0, 0, 0);
+        var start = ConfigOperation.StartCanary.manual(call.id(), CANARY, state.merged(withoutKeys), state.rule());
         return write(call, ReleaseJson.reason(call.request()), start)
                 .thenCompose(revision -> ReleaseRoutes.released(api, call, revision));
     }

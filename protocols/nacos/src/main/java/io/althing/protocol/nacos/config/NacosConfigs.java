@@ -199,8 +199,8 @@ public final class NacosConfigs {
                     Collections.emptySortedSet(),
                     0);
             String name = isBeta ? BETA : TAG + publication.tag();
-            operation = CompletableFuture.completedFuture(
-                    new ConfigOperation.StartCanary(namespace, name, file, rule, 0, 0, 0));
+            operation =
+                    CompletableFuture.completedFuture(ConfigOperation.StartCanary.manual(namespace, name, file, rule));
         } else {
             CompletableFuture<Long> replaced = publication.casMd5().isEmpty()
                     ? CompletableFuture.completedFuture(ConfigOperation.ANY)

@@ -22,6 +22,11 @@ public record Canary(
         int haltAfterFailures,
         long promoteAtMillis,
         String haltReason) {
+    /// Returns a canary that only a request halts or promotes.
+    public static Canary manual(String name, long release, long base, CanaryRule rule) {
+        return new Canary(name, release, base, rule, 0, 0, "");
+    }
+
     public boolean isHalted() {
         return !haltReason.isEmpty();
     }
