@@ -1,11 +1,9 @@
 package io.althing.platform.concurrent;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.althing.api.mapping.StageFailures;
 import io.althing.node.metrics.LogThrottle;
 import java.lang.System.Logger.Level;
-import java.util.Arrays;
-import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -18,20 +16,14 @@ import java.util.concurrent.TimeUnit;
 /// failures, such as a rejected or cancelled request, are normal, and are logged at level DEBUG.
 public final class Background {
     private static final System.Logger LOG = System.getLogger(Background.class.getName());
-    private static final Set<String> PACKAGES_OF_BUGS = Set.of("java.lang", "java.util");
 
     private static final LogThrottle THROTTLE = new LogThrottle();
 
     private Background() {}
 
     /// Logs the failure of the last stage of a chain.
-    @SuppressWarnings("FutureReturnValueIgnored") // The failure of the returned stage has been logged.
     public static void logFailure(CompletionStage<?> stage) {
-        stage.whenComplete((_, failure) -> {
-            if (failure != null) {
-                log(failure);
-            }
-        });
+        StageFailures.watch(stage, Background::log);
     }
 
     /// Runs a task once after a delay, and logs its failure.
@@ -77,18 +69,8 @@ public final class Background {
     }
 
     /// Returns whether a failure indicates a bug. An `IllegalArgumentException` does not, because
-    /// it reports an invalid request. Suppressed exceptions count too: if the callback of a failed
-    /// stage throws, its exception is attached to the stage's failure as a suppressed one.
+    /// it reports an invalid request.
     static boolean isBug(Throwable failure) {
-        if (Arrays.stream(failure.getSuppressed()).anyMatch(Background::isBug)) {
-            return true;
-        }
-        if (failure instanceof CompletionException && failure.getCause() != null) {
-            return isBug(failure.getCause());
-        }
-        return failure instanceof Error
-                || (failure instanceof RuntimeException
-                        && !(failure instanceof IllegalArgumentException)
-                        && PACKAGES_OF_BUGS.contains(failure.getClass().getPackageName()));
+        return StageFailures.isBug(failure, IllegalArgumentException.class::isInstance);
     }
 }

@@ -1,7 +1,7 @@
 package io.althing.stacks.plugin;
 
 import com.google.protobuf.ByteString;
-import io.althing.client.concurrent.Background;
+import io.althing.api.mapping.StageFailures;
 import io.althing.stacks.provider.PluginProcess;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
@@ -63,7 +63,7 @@ public final class PluginMain {
         var end = new CompletableFuture<Boolean>();
         ProcessHandle.current()
                 .parent()
-                .ifPresent(host -> Background.logFailure(host.onExit().thenRun(() -> end.complete(true))));
+                .ifPresent(host -> StageFailures.logFailure(host.onExit().thenRun(() -> end.complete(true))));
         Server server = serve(socket, credentials, () -> end.complete(true));
         System.out.println("1|6|unix|" + socket + "|grpc|" + announced);
         end.join();

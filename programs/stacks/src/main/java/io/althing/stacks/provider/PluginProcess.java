@@ -2,7 +2,7 @@ package io.althing.stacks.provider;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.althing.client.concurrent.Background;
+import io.althing.api.mapping.StageFailures;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -119,7 +119,7 @@ public final class PluginProcess implements AutoCloseable {
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         // Stop the watchdog when the provider exits, because the provider's pid may be reused by another process.
-        Background.logFailure(process.onExit().thenRun(watchdog::destroyForcibly));
+        StageFailures.logFailure(process.onExit().thenRun(watchdog::destroyForcibly));
         String line = firstLine
                 .copy()
                 .completeOnTimeout("\n", limit.toMillis(), TimeUnit.MILLISECONDS)

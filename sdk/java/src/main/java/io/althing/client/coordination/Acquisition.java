@@ -1,9 +1,9 @@
 package io.althing.client.coordination;
 
+import io.althing.api.mapping.StageFailures;
 import io.althing.api.v1.AcquireRequest;
 import io.althing.api.v1.Claimant;
 import io.althing.api.v1.LocksGrpc;
-import io.althing.client.concurrent.Background;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.RefusedException;
 import io.althing.client.error.SessionLostException;
@@ -96,7 +96,7 @@ public final class Acquisition {
         if (result.completeExceptionally(new CancellationException("the claim was withdrawn"))) {
             current.claimCancellation.begin();
         } else {
-            Background.logFailure(result.thenAccept(granted -> granted.ifPresent(Grant::release)));
+            StageFailures.logFailure(result.thenAccept(granted -> granted.ifPresent(Grant::release)));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.althing.client.coordination;
 
+import io.althing.api.mapping.StageFailures;
 import io.althing.api.v1.AcquireRequest;
 import io.althing.api.v1.Claimant;
 import io.althing.api.v1.HeldResource;
@@ -10,7 +11,6 @@ import io.althing.api.v1.ReleaseRequest;
 import io.althing.api.v1.Resource;
 import io.althing.api.v1.ResourceKind;
 import io.althing.api.v1.SessionClaim;
-import io.althing.client.concurrent.Background;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.NotHeldException;
 import io.althing.client.error.SessionLostException;
@@ -175,8 +175,8 @@ public final class Grant implements AutoCloseable {
     /// Calls a listener with the reason when the grant is lost, or at once if it is already. The
     /// listener may block. A forced release is reported within a third of the session's TTL.
     public Grant whenLost(Consumer<? super Loss> listener) {
-        Background.logFailure(
-                loss.thenAcceptAsync(reason -> Background.runListener(() -> listener.accept(reason)), rpc.callbacks()));
+        StageFailures.logFailure(loss.thenAcceptAsync(
+                reason -> StageFailures.runListener(() -> listener.accept(reason)), rpc.callbacks()));
         return this;
     }
 

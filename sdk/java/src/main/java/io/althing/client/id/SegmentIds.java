@@ -1,6 +1,6 @@
 package io.althing.client.id;
 
-import io.althing.client.concurrent.Background;
+import io.althing.api.mapping.StageFailures;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.CallInterruptedException;
 import io.althing.client.error.UnavailableException;
@@ -93,7 +93,7 @@ public final class SegmentIds {
             }
             CompletableFuture<SegmentSource.Segment> own = new CompletableFuture<>();
             if (next.compareAndSet(under, own)) {
-                Background.logFailure(source.take(nextStep()).whenComplete((segment, failure) -> {
+                StageFailures.logFailure(source.take(nextStep()).whenComplete((segment, failure) -> {
                     if (failure == null) {
                         own.complete(segment);
                     } else {
@@ -115,7 +115,7 @@ public final class SegmentIds {
             long id = buffer.cursor.getAndIncrement();
             if (id < buffer.end) {
                 if (id == buffer.fetchAt) {
-                    Background.logFailure(buffer.fetch());
+                    StageFailures.logFailure(buffer.fetch());
                 }
                 return id;
             }

@@ -1,8 +1,8 @@
 package io.althing.client.messaging;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.althing.api.mapping.StageFailures;
 import io.althing.api.v1.TopicMessage;
-import io.althing.client.concurrent.Background;
 import io.althing.client.error.InvalidRequestException;
 import io.althing.client.error.QuotaExceededException;
 import io.althing.client.error.RefusedException;
@@ -155,7 +155,7 @@ final class PublishBatches {
             lane.open = new Batch();
             CompletableFuture<List<Long>> response = sender.send(topic, batch.messages, () -> batch.isRepeated = true);
             lane.underWay++;
-            afterwards.add(() -> Background.logFailure(response.whenComplete((offsets, failure) -> {
+            afterwards.add(() -> StageFailures.logFailure(response.whenComplete((offsets, failure) -> {
                 if (failure == null) {
                     succeeded(batch, offsets);
                 } else {

@@ -1,6 +1,6 @@
 package io.althing.client.reconcile;
 
-import io.althing.client.concurrent.Background;
+import io.althing.api.mapping.StageFailures;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.ClientClosedException;
 import io.althing.client.kv.Bytes;
@@ -81,10 +81,10 @@ public final class ReconcileLoop implements AutoCloseable {
                 throw new IllegalArgumentException("a loop needs at least one thread, not " + threads);
             }
             ReconcileLoop loop = new ReconcileLoop(List.copyOf(informers), reconciler, threads);
-            Background.logFailure(loop.ended.whenComplete((any, failure) -> loop.stop(failure)));
+            StageFailures.logFailure(loop.ended.whenComplete((any, failure) -> loop.stop(failure)));
             for (Function<ReconcileLoop, Runnable> subscription : subscriptions) {
                 Runnable removal = subscription.apply(loop);
-                Background.logFailure(loop.ended.whenComplete((any, failure) -> removal.run()));
+                StageFailures.logFailure(loop.ended.whenComplete((any, failure) -> removal.run()));
             }
             loop.workers.forEach(Thread::start);
             return loop;

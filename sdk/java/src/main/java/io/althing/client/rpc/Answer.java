@@ -1,6 +1,6 @@
 package io.althing.client.rpc;
 
-import io.althing.client.concurrent.Background;
+import io.althing.api.mapping.StageFailures;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.CallInterruptedException;
 import io.althing.client.error.ClientClosedException;
@@ -115,7 +115,7 @@ public final class Answer<T> {
     /// future does not cancel the request.
     public CompletableFuture<T> future() {
         CompletableFuture<T> own = new CompletableFuture<>();
-        Background.logFailure(result.whenCompleteAsync(
+        StageFailures.logFailure(result.whenCompleteAsync(
                 (value, failure) -> {
                     if (failure == null) {
                         own.complete(value);
@@ -129,12 +129,12 @@ public final class Answer<T> {
 
     /// Calls one of the two listeners once, on the callback executor.
     public void onAnswer(Consumer<? super T> then, Consumer<? super AlthingException> otherwise) {
-        Background.logFailure(result.whenCompleteAsync(
+        StageFailures.logFailure(result.whenCompleteAsync(
                 (value, failure) -> {
                     if (failure == null) {
-                        Background.runListener(() -> then.accept(value));
+                        StageFailures.runListener(() -> then.accept(value));
                     } else {
-                        Background.runListener(() -> otherwise.accept(failure(failure)));
+                        StageFailures.runListener(() -> otherwise.accept(failure(failure)));
                     }
                 },
                 callbacks));
@@ -167,7 +167,7 @@ public final class Answer<T> {
         });
         return new Answer<>(both, callbacks, () -> {
             withdraw.run();
-            Background.logFailure(second.thenAccept(following -> following.withdraw.run()));
+            StageFailures.logFailure(second.thenAccept(following -> following.withdraw.run()));
         });
     }
 
@@ -190,7 +190,7 @@ public final class Answer<T> {
     /// Calls `then` with either the result or the failure, bypassing the callback executor. It may
     /// run on a network thread and must not block. Applications normally use [#onAnswer] instead.
     public void directly(BiConsumer<? super @Nullable T, ? super @Nullable AlthingException> then) {
-        Background.logFailure(result.whenComplete((value, failure) -> {
+        StageFailures.logFailure(result.whenComplete((value, failure) -> {
             if (failure == null) {
                 then.accept(value, null);
             } else {

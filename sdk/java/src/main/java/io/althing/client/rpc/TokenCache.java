@@ -1,6 +1,6 @@
 package io.althing.client.rpc;
 
-import io.althing.client.concurrent.Background;
+import io.althing.api.mapping.StageFailures;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.AuthenticateResponse;
 import io.grpc.Metadata;
@@ -62,7 +62,7 @@ final class TokenCache {
         if (held == null) {
             throw new IllegalStateException("a token is never removed");
         }
-        Background.logFailure(held.whenComplete((token, failure) -> then.accept(token, failure)));
+        StageFailures.logFailure(held.whenComplete((token, failure) -> then.accept(token, failure)));
     }
 
     private void fetch(CompletableFuture<String> fresh) {
@@ -79,7 +79,7 @@ final class TokenCache {
                 .setName(login.user())
                 .setPassword(login.password())
                 .build();
-        Background.logFailure(authenticate.apply(request).whenComplete((response, failure) -> {
+        StageFailures.logFailure(authenticate.apply(request).whenComplete((response, failure) -> {
             if (failure == null) {
                 fresh.complete(response.getToken());
             } else if (isAuthOff(failure)) {

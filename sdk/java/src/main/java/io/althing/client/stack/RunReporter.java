@@ -1,10 +1,10 @@
 package io.althing.client.stack;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.althing.api.mapping.StageFailures;
 import io.althing.api.v1.ReportRunRequest;
 import io.althing.api.v1.RunStep;
 import io.althing.api.v1.StacksGrpc;
-import io.althing.client.concurrent.Background;
 import io.althing.client.rpc.RetryMode;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -61,7 +61,7 @@ public final class RunReporter {
                     .addAllDependencies(dependencies.subList(0, Math.min(dependencies.size(), DEPENDENCIES_MAX)))
                     .build());
         }
-        Background.logFailure(send());
+        StageFailures.logFailure(send());
     }
 
     /// Returns the number of the run.
@@ -80,7 +80,7 @@ public final class RunReporter {
                     .setStatus(RunStep.Status.valueOf(status.name()))
                     .setDetail(StackFields.cut(detail, DETAIL_CHARS_MAX))
                     .build());
-            Background.logFailure(send());
+            StageFailures.logFailure(send());
         }
     }
 

@@ -1,6 +1,6 @@
 package io.althing.tasks.node;
 
-import io.althing.client.concurrent.Background;
+import io.althing.api.mapping.StageFailures;
 import io.althing.tasks.control.ControlStore;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.wire.Endpoint;
@@ -125,7 +125,7 @@ final class ActorHost {
     private void construct(Hosted one, WireMessage.Creation creation, WorkerPool.Worker worker) {
         one.worker = worker;
         worker.onEnd = reason -> report(one, reason);
-        Background.logFailure(endpoint.ask(worker.address, new WireMessage.Construct(one.actor, creation))
+        StageFailures.logFailure(endpoint.ask(worker.address, new WireMessage.Construct(one.actor, creation))
                 .thenAccept(answer -> {
                     if (answer instanceof WireMessage.Done) {
                         untilStored(() ->

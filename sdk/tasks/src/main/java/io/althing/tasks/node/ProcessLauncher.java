@@ -23,7 +23,7 @@ public final class ProcessLauncher implements WorkerLauncher {
     /// other jar.
     private static final List<String> LIBRARIES = List.of(
             "io.althing.tasks.node.WorkerNode",
-            "io.althing.client.concurrent.Background",
+            "io.althing.api.mapping.StageFailures",
             "io.ray.api.Ray",
             "com.esotericsoftware.kryo.Kryo",
             "com.esotericsoftware.minlog.Log",

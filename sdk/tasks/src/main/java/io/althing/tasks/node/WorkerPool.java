@@ -1,6 +1,6 @@
 package io.althing.tasks.node;
 
-import io.althing.client.concurrent.Background;
+import io.althing.api.mapping.StageFailures;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.wire.Endpoint;
 import io.althing.tasks.wire.Threads;
@@ -151,7 +151,7 @@ final class WorkerPool {
         long token = ++lastToken;
         Worker worker = new Worker(job.id(), jvmOptions, launcher.launch(setups.apply(token, job), jvmOptions));
         workers.put(token, worker);
-        Background.logFailure(worker.launched
+        StageFailures.logFailure(worker.launched
                 .ended()
                 .thenAcceptAsync(
                         reason -> ended(token, worker, reason),
@@ -221,7 +221,7 @@ final class WorkerPool {
                     && ++kept > 1
                     && now - worker.sinceNanos > IDLE_NANOS) {
                 worker.taken = true;
-                Background.logFailure(
+                StageFailures.logFailure(
                         endpoint.ask(worker.address, new WireMessage.Retire()).thenAccept(answer -> {
                             if (answer instanceof WireMessage.Done) {
                                 worker.kill();

@@ -2,7 +2,7 @@ package io.althing.tasks.runtime;
 
 import static java.util.Objects.requireNonNull;
 
-import io.althing.client.concurrent.Background;
+import io.althing.api.mapping.StageFailures;
 import io.althing.tasks.ownership.OwnedKey;
 import io.althing.tasks.ownership.ReferenceCounter;
 import io.althing.tasks.wire.Endpoint;
@@ -214,7 +214,7 @@ final class ObjectTable implements ReferenceCounter.Effects {
             return;
         }
         slot.asked = true;
-        Background.logFailure(endpoint.ask(slot.key.owner(), new WireMessage.Locate(slot.key, lostFile))
+        StageFailures.logFailure(endpoint.ask(slot.key.owner(), new WireMessage.Locate(slot.key, lostFile))
                 .thenAccept(answer -> {
                     slot.asked = false;
                     fill(

@@ -2,7 +2,7 @@ package io.althing.tasks.runtime;
 
 import static java.util.Objects.requireNonNull;
 
-import io.althing.client.concurrent.Background;
+import io.althing.api.mapping.StageFailures;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.ownership.OwnedKey;
 import io.althing.tasks.wire.Endpoint;
@@ -270,7 +270,7 @@ final class Worker {
         unanswered--;
         ranSinceCollection = true;
         if (!lent.isEmpty()) {
-            Background.logFailure(
+            StageFailures.logFailure(
                     endpoint.ask(caller, result).thenRun(() -> lent.forEach(core.objects.counter::release)));
         } else if (actor != null && unanswered > 0) {
             endpoint.sendLater(caller, result);
