@@ -117,6 +117,12 @@ public interface Member {
                 Outcome.Reason.NOT_PRIMARY, true, store().sites().refusal());
     }
 
+    /// Returns the streams between followers and the leader; empty for a member without peers. Open a
+    /// stream only at feature level 2, because older members do not know them.
+    default Optional<LeaderStreams> leaderStreams() {
+        return Optional.empty();
+    }
+
     /// Returns the means to follow, promote and serve standbys; empty for a member without a log.
     default Optional<StandbyControl> standbyControl() {
         return Optional.empty();

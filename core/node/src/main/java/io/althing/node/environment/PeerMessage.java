@@ -104,6 +104,19 @@ public sealed interface PeerMessage {
     /// receiver.
     record SkipReport(ApplyStep step, SkipState state) implements PeerMessage {}
 
+    /// Carries one message of [io.althing.node.LeaderStreams]. It needs feature level 2.
+    ///
+    /// @param module the module that serves the stream; [#NO_MODULE] in a response
+    /// @param sequence the number of the message in its direction, counted from 0, or [#CLOSE]
+    record StreamFrame(long stream, int module, long sequence, byte[] payload) implements PeerMessage {
+        public static final int NO_MODULE = -1;
+        public static final long CLOSE = -1;
+
+        public static StreamFrame closing(long stream) {
+            return new StreamFrame(stream, NO_MODULE, CLOSE, new byte[0]);
+        }
+    }
+
     /// A message of a snapshot transfer.
     sealed interface SnapshotTransfer extends PeerMessage {}
 
@@ -159,6 +172,7 @@ public sealed interface PeerMessage {
             case SnapshotBegin begin -> true;
             case SnapshotChunk chunk -> true;
             case SnapshotEnd end -> true;
+            case StreamFrame _ -> true;
             case SnapshotAck ack -> false;
             case SnapshotRequest order -> false;
             case SnapshotProgress news -> false;

@@ -59,6 +59,7 @@ final class MemberComponents {
     final SteadyClock steadyClock;
     final RaftLoop core;
     final LeaseManager leases;
+    final PeerStreams streams;
     final ClusterMembership clusterMembership;
     final PeriodicTasks periodicTasks;
     final MemberReplacements memberReplacements;
@@ -109,6 +110,7 @@ final class MemberComponents {
                 readIndexQueue,
                 payload -> stamps.stamp(payload, store().membership().featureLevel()),
                 steadyClock::refused);
+        this.streams = new PeerStreams(core::post, environment.peerNetwork()::send, incarnation);
         JournalSyncTimes syncs = new JournalSyncTimes();
         this.journalWriter = new JournalWriter(
                 journal, environment, syncs, sequence -> core.postInput(new RaftInput.Persisted(sequence)));
@@ -252,6 +254,7 @@ final class MemberComponents {
                 memberReplacements,
                 periodicTasks,
                 clockMonitor,
+                streams,
                 environment,
                 this::sendToLeader,
                 removalShutdown);
@@ -369,6 +372,7 @@ final class MemberComponents {
                     clockMonitor.ask(leader);
                 }
             }
+            streams.leaderIs(leaderInfo.isSelf() ? null : leaderInfo.leader());
             clusterMembership.roleChanged(leaderInfo);
             if (!leaderInfo.isSelf()) {
                 leases.demoted();
@@ -408,6 +412,7 @@ final class MemberComponents {
             periodicTasks.tick(nowNanos);
             applyMonitor.tick(nowNanos);
             clockMonitor.tick(nowNanos);
+            streams.tick(nowNanos);
         }
     }
 }

@@ -37,6 +37,7 @@ final class PeerEventHandler implements PeerListener {
     private final SkipAgreement skips;
     private final WarmUpMonitor warmUp;
     private final ClockMonitor clocks;
+    private final PeerStreams streams;
     private final Environment environment;
     private final WriteQueue.BatchSender batchSender;
     private final Runnable removalShutdown;
@@ -52,6 +53,7 @@ final class PeerEventHandler implements PeerListener {
             MemberReplacements memberReplacements,
             PeriodicTasks periodicTasks,
             ClockMonitor clocks,
+            PeerStreams streams,
             Environment environment,
             WriteQueue.BatchSender batchSender,
             Runnable removalShutdown) {
@@ -66,6 +68,7 @@ final class PeerEventHandler implements PeerListener {
         this.skips = periodicTasks.skips;
         this.warmUp = periodicTasks.warmUp;
         this.clocks = clocks;
+        this.streams = streams;
         this.environment = environment;
         this.batchSender = batchSender;
         this.removalShutdown = removalShutdown;
@@ -100,6 +103,7 @@ final class PeerEventHandler implements PeerListener {
             case PeerMessage.SkipQuery(var step) -> core.post(() -> skips.onQuery(from, step));
             case PeerMessage.SkipReport(var step, var state) -> core.post(() -> skips.onReport(from, step, state));
             case PeerMessage.WarmthReport report -> core.post(() -> warmUp.onReport(from, report));
+            case PeerMessage.StreamFrame frame -> core.post(() -> streams.received(from, frame));
             case PeerMessage.ClockQuery query -> clocks.answer(from, query);
             case PeerMessage.ClockReport report -> clocks.received(from, report);
             case PeerMessage.SnapshotTransfer snapshotTransfer -> snapshotManager.on(from, snapshotTransfer);
@@ -136,6 +140,7 @@ final class PeerEventHandler implements PeerListener {
         }
         core.postInput(new RaftInput.Unreachable(peer));
         snapshotManager.disconnected(peer);
+        streams.disconnected(peer);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.althing.node.ClusterHealth;
 import io.althing.node.CommittedLog;
 import io.althing.node.CrashNotes;
 import io.althing.node.DiskBudget;
+import io.althing.node.LeaderStreams;
 import io.althing.node.Member;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
@@ -254,6 +255,11 @@ public final class RunningMember implements Member, AutoCloseable {
     @Override
     public Optional<StandbyControl> standbyControl() {
         return Optional.of(standby);
+    }
+
+    @Override
+    public Optional<LeaderStreams> leaderStreams() {
+        return Optional.of(components.streams);
     }
 
     public MemberStandby standby() {

@@ -47,6 +47,7 @@ public final class PeerMessageCodec {
     private static final int SKIP_QUERY = 41;
     private static final int SKIP_REPORT = 42;
     private static final int WARMTH_REPORT = 43;
+    private static final int STREAM_FRAME = 44;
 
     /// The position in this list is the code of a state.
     private static final List<Warmth.State> WARMTH_STATES =
@@ -106,6 +107,13 @@ public final class PeerMessageCodec {
                 out.writeByte(HEALTH_QUERY).writeLong(requestId);
             case PeerMessage.HealthReply(var requestId, var health) ->
                 writeHealth(out.writeByte(HEALTH_REPLY).writeLong(requestId), health);
+            case PeerMessage.StreamFrame(var stream, var module, var sequence, var payload) ->
+                writeBytes(
+                        out.writeByte(STREAM_FRAME)
+                                .writeLong(stream)
+                                .writeInt(module)
+                                .writeLong(sequence),
+                        payload);
             case PeerMessage.SnapshotTransfer transfer -> encodeTransfer(transfer, out);
         }
     }
@@ -209,6 +217,7 @@ public final class PeerMessageCodec {
             case SKIP_REPORT -> new PeerMessage.SkipReport(readStep(in), SKIP_STATES.get(in.readUnsignedByte()));
             case WARMTH_REPORT ->
                 new PeerMessage.WarmthReport(WARMTH_STATES.get(in.readUnsignedByte()), in.readBoolean());
+            case STREAM_FRAME -> new PeerMessage.StreamFrame(in.readLong(), in.readInt(), in.readLong(), readBytes(in));
             case CLOCK_QUERY -> readQuery(in);
             case CLOCK_REPORT ->
                 new PeerMessage.ClockReport(

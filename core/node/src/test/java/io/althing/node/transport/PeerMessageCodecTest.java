@@ -112,6 +112,7 @@ class PeerMessageCodecTest {
                 new PeerMessage.SkipQuery(new ApplyStep(5, 1, -7, 0, 0)),
                 new PeerMessage.SkipReport(new ApplyStep(5, 1, 7, 200, -3), SkipState.SKIPS_AFTER_RESTART),
                 new PeerMessage.DiskReport(3),
+                new PeerMessage.StreamFrame(1, 2, 3, new byte[] {4}),
                 new PeerMessage.WarmthReport(Warmth.State.STOPPING, true),
                 new PeerMessage.ClockQuery(1, -2),
                 new PeerMessage.ClockReport(new PeerMessage.ClockQuery(1, -2), 3, true, 1_700_000_000_000L, 5, 6),

@@ -71,7 +71,7 @@ public final class ReconnectingStream<Q, A> {
         this.isForLeader = isForLeader;
     }
 
-    /// Creates a stream that only the leader serves. The stream follows leader changes.
+    /// Creates a stream that seeks the leader if its member refuses or ends it.
     public static <Q, A> ReconnectingStream<Q, A> toLeader(
             Rpc rpc, MethodDescriptor<Q, A> method, Receiver<Q, A> receiver) {
         return new ReconnectingStream<>(rpc, method, receiver, true);
@@ -92,7 +92,8 @@ public final class ReconnectingStream<Q, A> {
                         opened.end("closed");
                     }
                 },
-                isForLeader);
+                // The first attempt goes to the member that the client has chosen, which is usually the leader.
+                isForLeader && failuresInRow > 0);
     }
 
     /// Sends a further request if a stream is open. One thread at a time may call this.

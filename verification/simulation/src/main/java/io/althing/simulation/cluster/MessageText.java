@@ -23,6 +23,7 @@ final class MessageText {
             case PeerMessage.ClockReport report -> "says that its wall clock shows " + report.wallMillis();
             case PeerMessage.DiskQuery _ -> "asks how slow your disk is";
             case PeerMessage.DiskReport(var nanos) -> "says that its slowest write took " + nanos + " ns";
+            case PeerMessage.StreamFrame frame -> "stream frame " + frame.sequence();
             case PeerMessage.WarmthReport(var state, var isBusy) ->
                 "says that it is " + state + (isBusy ? ", and busy" : "");
             case PeerMessage.SkipQuery(var step) -> "asks whether the command " + step + " blocks you";

@@ -7,6 +7,7 @@ import io.althing.api.v1.ParticipateRequest;
 import io.althing.api.v1.ParticipateResponse;
 import io.althing.feature.transactions.service.CallOutcomes;
 import io.althing.feature.transactions.service.nativeapi.Workers.WorkerCall;
+import io.althing.node.LeaderStreams;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Subscription;
@@ -17,6 +18,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Serves one `Transactions.Participate` stream, on which a connected program (a worker) executes
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// timeout, because the worker is still busy.
 ///
 /// Lock order: [Workers] calls this class while holding its own lock, so this class must never call
-/// [Workers] while holding this object's lock.
+/// a method of [Workers] that locks while holding this object's lock.
 final class WorkerStream implements StreamObserver<ParticipateRequest> {
     private static final int CONCURRENCY = 16;
 
@@ -36,8 +39,13 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
     private static final int UNSENT_BYTES_MAX = 64 << 10;
 
     private final Workers workers;
-    private final Caller caller;
-    private final ServerCallStreamObserver<ParticipateResponse> out;
+    private final @Nullable Caller caller;
+    private final Consumer<ParticipateResponse> responses;
+    private final Consumer<Optional<RequestException>> onEnd;
+
+    /// The connection to the leader; null if this member makes the calls.
+    private volatile @Nullable WorkerRelay relay;
+
     private volatile String name = "";
 
     @GuardedBy("this")
@@ -64,13 +72,23 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
     @GuardedBy("this")
     private boolean isOver;
 
+    /// Serves a worker that is connected to this member.
     WorkerStream(Workers workers, Caller caller, ServerCallStreamObserver<ParticipateResponse> out) {
         this.workers = workers;
         this.caller = caller;
-        this.out = out;
+        this.responses = out::onNext;
+        this.onEnd = error -> error.ifPresentOrElse(out::onError, out::onCompleted);
         out.setOnCancelHandler(this::end);
         // Clean up on close too, because an interceptor ends the call when this member loses its leader.
         out.setOnCloseHandler(this::end);
+    }
+
+    /// Serves a worker that a follower has authorised, and whose stream it relays.
+    WorkerStream(Workers workers, LeaderStreams.Sink follower) {
+        this.workers = workers;
+        this.caller = null;
+        this.responses = response -> follower.send(response.toByteArray());
+        this.onEnd = _ -> follower.close();
     }
 
     String name() {
@@ -78,7 +96,7 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
     }
 
     boolean isNamed(String wanted) {
-        return name.equals(wanted);
+        return relay == null && name.equals(wanted);
     }
 
     synchronized boolean hasCapacity() {
@@ -114,7 +132,8 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
     synchronized void flush() {
         if (!unsent.isEmpty() && !isOver) {
             isIdle = false;
-            out.onNext(ParticipateResponse.newBuilder().addAllCalls(unsent).build());
+            responses.accept(
+                    ParticipateResponse.newBuilder().addAllCalls(unsent).build());
         }
         unsent.clear();
         unsentBytes = 0;
@@ -123,8 +142,10 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
     /// Sends an empty response as a sign of life, if no call was sent since the previous invocation
     /// of this method.
     synchronized void sendProgress() {
-        if (isIdle && !isOver) {
-            out.onNext(ParticipateResponse.getDefaultInstance());
+        if (relay != null) {
+            relay.sendHeartbeat();
+        } else if (isIdle && !isOver) {
+            responses.accept(ParticipateResponse.getDefaultInstance());
         }
         isIdle = true;
     }
@@ -133,12 +154,19 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
     public void onNext(ParticipateRequest request) {
         try {
             if (name.isEmpty()) {
-                var admitted = workers.admit(caller, request.getParticipant(), this::fail);
+                if (caller != null) {
+                    keep(workers.admit(caller, request.getParticipant(), this::fail));
+                }
                 name = request.getParticipant();
-                confirm(admitted);
+                start(request);
             }
         } catch (IllegalArgumentException | RequestException e) {
             fail(RequestErrors.of(e));
+            return;
+        }
+        if (relay != null) {
+            relay.forward(request);
+            workers.add(this);
             return;
         }
         if (request.getConcurrency() != 0) {
@@ -150,12 +178,27 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
         workers.ready(this);
     }
 
-    private synchronized void confirm(Subscription admitted) {
+    private synchronized void keep(Subscription admitted) {
         admission = admitted;
         if (isOver) {
             admitted.close();
+        }
+    }
+
+    /// Confirms the connection, or lets the leader confirm it.
+    private synchronized void start(ParticipateRequest first) {
+        if (workers.isCoordinating()) {
+            respond(ParticipateResponse.getDefaultInstance());
+        } else if (caller == null || isOver) {
+            throw workers.notLeader();
         } else {
-            out.onNext(ParticipateResponse.getDefaultInstance());
+            relay = workers.relay(first, this::respond, this::fail);
+        }
+    }
+
+    private synchronized void respond(ParticipateResponse response) {
+        if (!isOver) {
+            responses.accept(response);
         }
     }
 
@@ -177,13 +220,13 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
     @Override
     public void onCompleted() {
         if (end()) {
-            out.onCompleted();
+            onEnd.accept(Optional.empty());
         }
     }
 
     void fail(RequestException error) {
         if (end()) {
-            out.onError(error);
+            onEnd.accept(Optional.of(error));
         }
     }
 
@@ -197,6 +240,9 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
             isOver = true;
             lost = List.copyOf(running.values());
             running.clear();
+            if (relay != null) {
+                relay.close();
+            }
             if (admission != null) {
                 admission.close();
             }

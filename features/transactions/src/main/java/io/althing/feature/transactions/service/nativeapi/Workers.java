@@ -11,6 +11,7 @@ import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.Names;
+import io.althing.node.LeaderStreams;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
@@ -22,6 +23,7 @@ import io.althing.platform.read.Observer;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.Subscription;
 import io.althing.store.auth.Caller;
+import io.althing.store.cluster.FeatureLevel;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayDeque;
@@ -30,6 +32,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -82,6 +85,38 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
                         PROGRESS_SECONDS,
                         PROGRESS_SECONDS,
                         TimeUnit.SECONDS);
+        context.member().leaderStreams().ifPresent(each -> each.serve(TransactionsModule.NUMBER, this::accept));
+    }
+
+    private LeaderStreams.Sink accept(LeaderStreams.Sink follower) {
+        var stream = new WorkerStream(this, follower);
+        return WorkerRelay.receiver(this::execute, ParticipateRequest.parser(), stream::onNext, stream::onCompleted);
+    }
+
+    /// Connects a worker to the leader.
+    ///
+    /// @throws RequestException if the cluster cannot relay streams yet
+    WorkerRelay relay(
+            ParticipateRequest first, Consumer<ParticipateResponse> responses, Consumer<RequestException> onEnd) {
+        var leader = leaderStreams().orElseThrow(this::notLeader);
+        return new WorkerRelay(leader, this::execute, first, responses, () -> onEnd.accept(notLeader()));
+    }
+
+    private Optional<LeaderStreams> leaderStreams() {
+        int level = context.member().store().membership().featureLevel();
+        return level >= FeatureLevel.SECOND ? context.member().leaderStreams() : Optional.empty();
+    }
+
+    private void execute(Runnable task) {
+        try {
+            Background.schedule(context.timers(), task, 0, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException _) {
+            // The member is stopping.
+        }
+    }
+
+    boolean isCoordinating() {
+        return isCoordinating;
     }
 
     @Override
@@ -121,7 +156,7 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
         call.outcome()
                 .complete(CallOutcomes.failed(
                         connected == 0
-                                ? "no program with the name " + name + " is connected to the leader"
+                                ? "no program with the name " + name + " is connected"
                                 : "the programs with the name " + name + " are busy: " + connected + " are connected"));
     }
 
@@ -165,15 +200,11 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
     /// Checks that a worker may connect to this member, and keeps watching its permission.
     ///
     /// @param onEnd called when the worker loses the permission, and before this member stops
-    /// @throws RequestException if the caller lacks the permission, or this member is not the
-    ///     leader
+    /// @throws RequestException if the caller lacks the permission
     Subscription admit(Caller caller, String name, Consumer<RequestException> onEnd) {
         var permission = ReadPermission.toWrite(TransactionReader.workerKey(Names.check("participant", name)));
         var access = context.access(TransactionsModule.MACHINE);
         access.require(caller, permission);
-        if (!isCoordinating) {
-            throw notLeader();
-        }
         return access.observe(
                 caller, permission, Consistency.SERIALIZABLE, _ -> Observed.of(name), Observer.of(_ -> {}, onEnd));
     }
@@ -191,7 +222,13 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
         }
     }
 
-    private static RequestException notLeader() {
+    RequestException notLeader() {
+        if (leaderStreams().isPresent()) {
+            return RequestErrors.withReason(
+                    ErrorKind.UNAVAILABLE,
+                    "this member has no contact with a leader that makes calls: connect again",
+                    "NOT_LEADER");
+        }
         return RequestErrors.withReason(
                 ErrorKind.FAILED_PRECONDITION,
                 "only the leader makes calls: connect to the member that the trailer althing-leader names",
@@ -213,6 +250,13 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
         stream.fail(notLeader());
     }
 
+    /// Registers a relayed stream, so that it sends heartbeats.
+    synchronized void add(WorkerStream stream) {
+        if (!stream.isOver()) {
+            streams.add(stream);
+        }
+    }
+
     synchronized void remove(WorkerStream stream) {
         streams.remove(stream);
     }
@@ -221,7 +265,7 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
         return List.copyOf(streams);
     }
 
-    /// Returns how many programs are connected to this member.
+    /// Returns how many programs are connected to this member, directly or through a follower.
     public synchronized int count() {
         return streams.size();
     }
