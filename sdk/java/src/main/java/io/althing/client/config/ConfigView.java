@@ -324,6 +324,7 @@ public final class ConfigView<T> implements AutoCloseable {
         public WatchConfigRequest first() {
             return WatchConfigRequest.newBuilder()
                     .setClient(options.toWire())
+                    .setReportsItself(true)
                     .addAdd(WatchedConfig.newBuilder()
                             .setNamespace(name.toWire())
                             .setKnownVersion(received.getVersion())

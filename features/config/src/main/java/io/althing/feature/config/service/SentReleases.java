@@ -41,13 +41,17 @@ public final class SentReleases {
     }
 
     /// Records the release that a client receives, or already has. Call this for every read.
-    public synchronized void add(ConfigClient client, EffectiveConfig config) {
-        var release = config.release();
-        var recipient = new Recipient(release.namespace(), client.id());
+    public void add(ConfigClient client, EffectiveConfig config) {
+        add(client, config.release().namespace(), config.release().revision());
+    }
+
+    /// Records the release that a client has. Call this regularly for a client that watches.
+    public synchronized void add(ConfigClient client, NamespaceId namespace, long release) {
+        var recipient = new Recipient(namespace, client.id());
         boolean isFull = Math.max(known.size(), waiting.size()) >= CLIENTS_MAX;
-        if (!isFull && !client.isTooLong() && known.getOrDefault(recipient, 0L) != release.revision()) {
-            known.put(recipient, release.revision());
-            waiting.put(recipient, new Sent(client, release.revision()));
+        if (!isFull && !client.isTooLong() && known.getOrDefault(recipient, 0L) != release) {
+            known.put(recipient, release);
+            waiting.put(recipient, new Sent(client, release));
             wake.run();
         }
     }

@@ -6,6 +6,7 @@ import static io.althing.feature.config.state.ConfigTables.REPORT_ADDRESSES;
 import io.althing.feature.config.state.ConfigTables.ReportAddress;
 import io.althing.feature.config.state.ConfigTables.ReportKey;
 import io.althing.feature.config.state.model.ClientReport;
+import io.althing.feature.config.state.model.ReportStatus;
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Row;
 import io.althing.platform.state.Slice;
@@ -41,6 +42,14 @@ final class ClientReportWriter {
     void put(ConfigOperation.Report report) {
         var id = report.namespace();
         var client = report.client();
+        // A client that watches may also report. Its report can halt a canary, so the record of the watch must not
+        // replace it.
+        if (report.status() == ReportStatus.SENT
+                && keys.featureLevel() >= FeatureLevel.SECOND
+                && REPORTS.get(keys, new ReportKey(id, client.id())) instanceof ClientReport own
+                && own.status() != ReportStatus.SENT) {
+            return;
+        }
         if (!REPORT_ADDRESSES.contains(keys, new ReportAddress(id, client.ip(), client.id()))) {
             deleteOldest(REPORT_ADDRESSES.where(id, client.ip()), CLIENTS_AT_ADDRESS_MAX);
             deleteOldest(REPORT_ADDRESSES.where(id), CLIENTS_MAX);

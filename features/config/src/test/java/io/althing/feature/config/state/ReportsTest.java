@@ -48,6 +48,19 @@ class ReportsTest {
     }
 
     @Test
+    void fromLevelTwoOnTheRecordOfAWatchDoesNotReplaceTheClientsOwnReport() {
+        var sent = new ConfigOperation.Report(ORDERS, client("a", "10.0.0.1"), release, ReportStatus.SENT, "", lease);
+        config.done(report("a", "10.0.0.1"));
+        config.done(sent);
+        assertThat(config.reader().reports(ORDERS).getFirst().status()).isEqualTo(ReportStatus.SENT);
+
+        config.apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        config.done(report("a", "10.0.0.1"));
+        config.done(sent);
+        assertThat(config.reader().reports(ORDERS).getFirst().status()).isEqualTo(ReportStatus.APPLIED);
+    }
+
+    @Test
     void newReportsReplaceTheOldestOnesFromTheSameAddress() {
         config.done(report("other", "10.0.0.2"));
         config.done(report("first", "10.0.0.1"));

@@ -2,10 +2,12 @@ package io.althing.feature.config.service.nativeapi;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.ClientConfig;
+import io.althing.api.v1.ConfigSource;
 import io.althing.api.v1.WatchConfigRequest;
 import io.althing.api.v1.WatchConfigResponse;
 import io.althing.api.v1.WatchedConfig;
 import io.althing.feature.config.service.ConfigAccess;
+import io.althing.feature.config.service.SentReleases;
 import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.EffectiveConfig;
 import io.althing.feature.config.state.model.ConfigClient;
@@ -48,6 +50,9 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
     private boolean isDescribed;
 
     @GuardedBy("this")
+    private boolean isListed;
+
+    @GuardedBy("this")
     private boolean isReading;
 
     @GuardedBy("this")
@@ -67,6 +72,10 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
         boolean isKnown;
 
         boolean isDue = true;
+
+        /// The release that the client has; null if there is no file, or if it is not read yet.
+        @Nullable
+        ConfigSource release;
 
         @Nullable
         Subscription subscription;
@@ -119,6 +128,7 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
         if (!isDescribed) {
             client = ConfigMessages.client(request.getClient(), caller);
             isDescribed = true;
+            isListed = !request.getReportsItself() && !client.id().isEmpty();
         }
         request.getRemoveList().forEach(each -> remove(ConfigMessages.namespace(each)));
         for (WatchedConfig each : request.getAddList()) {
@@ -150,6 +160,7 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
             // A read that found no file has no revision, and may have seen a later state than this response.
             boolean hasFile = !watched.version.isEmpty();
             if (response != null && hasFile && !isReading && out.isReady() && watched.equals(all.get(watched.id))) {
+                watched.release = response.getConfigs(0).getSources(0);
                 send(watched, response.getConfigs(0).getVersion(), () -> response);
                 return;
             }
@@ -214,6 +225,12 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
             // The read may have seen later changes than the reported one. Their responses must not follow it.
             watched.revision = Math.max(watched.revision, config.revision());
         }
+        watched.release = config == null
+                ? null
+                : ConfigSource.newBuilder()
+                        .setNamespace(ConfigMessages.message(config.release().namespace()))
+                        .setRelease(config.release().revision())
+                        .build();
         send(
                 watched,
                 config == null ? "" : config.version(),
@@ -237,6 +254,15 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
         watched.version = version;
         isIdle = false;
         out.onNext(response.get());
+    }
+
+    /// Lists the client among the clients of each watched namespace.
+    synchronized void recordReleases(SentReleases sent) {
+        for (Watched each : all.values()) {
+            if (isListed && each.release != null) {
+                sent.add(client, ConfigMessages.namespace(each.release.getNamespace()), each.release.getRelease());
+            }
+        }
     }
 
     /// Sends an empty response as a heartbeat, if nothing was sent since the previous call of this

@@ -33,6 +33,7 @@ import io.althing.api.v1.StartCanaryRequest;
 import io.althing.api.v1.WatchConfigRequest;
 import io.althing.api.v1.WatchConfigResponse;
 import io.althing.feature.config.service.ConfigAccess;
+import io.althing.feature.config.service.SentReleases;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.model.ConfigClient;
@@ -43,6 +44,7 @@ import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.store.auth.Caller;
+import io.althing.store.cluster.FeatureLevel;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -70,11 +72,16 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
         this.access = access;
         this.common = new CommonResponses(access);
         this.ticks = context.timers()
-                .scheduleAtFixedRate(
-                        () -> watches.forEach(ConfigWatch::sendProgress),
-                        PROGRESS_SECONDS,
-                        PROGRESS_SECONDS,
-                        TimeUnit.SECONDS);
+                .scheduleAtFixedRate(() -> tick(context), PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void tick(ProtocolContext context) {
+        watches.forEach(ConfigWatch::sendProgress);
+        // At level 1, these records would replace the reports that the SDK of version 1.0 sends.
+        if (context.member().store().membership().featureLevel() >= FeatureLevel.SECOND) {
+            var sent = SentReleases.of(context);
+            watches.forEach(watch -> watch.recordReleases(sent));
+        }
     }
 
     private static <T> void respond(StreamObserver<T> call, Function<Caller, CompletableFuture<T>> request) {
