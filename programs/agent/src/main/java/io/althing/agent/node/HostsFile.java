@@ -33,10 +33,6 @@ final class HostsFile {
         this.size = start.length;
     }
 
-    Path path() {
-        return file;
-    }
-
     /// Makes the changing lines equal to the given ones, which must be ASCII.
     void update(Set<String> lines) throws IOException {
         if (lines.equals(positions.keySet())) {

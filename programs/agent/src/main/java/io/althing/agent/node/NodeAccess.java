@@ -7,6 +7,7 @@ import io.althing.agent.node.pod.ClusterAccess;
 import io.althing.agent.node.proxy.ApiTunnel;
 import io.althing.agent.node.proxy.ServiceNames;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 record NodeAccess(String obstacleToViews, NodeApi api, ApiTunnel tunnel, PodNames names, NodeVolumes volumes)
         implements ClusterAccess {
     @Override
-    public Path hostsOf(JsonNode pod) throws IOException {
-        return names.add(pod);
+    public Path hostsOf(JsonNode pod, InetAddress address) throws IOException {
+        return names.add(pod, address);
     }
 
     @Override

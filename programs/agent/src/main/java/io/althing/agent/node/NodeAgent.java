@@ -5,10 +5,13 @@ import io.althing.agent.node.api.NodeEventWriter;
 import io.althing.agent.node.api.RepeatedFailure;
 import io.althing.agent.node.api.Wakeups;
 import io.althing.agent.node.api.WatchedObjects;
+import io.althing.agent.node.oci.OciRuntime;
+import io.althing.agent.node.oci.OciSettings;
 import io.althing.agent.node.pod.PodHost;
 import io.althing.agent.node.pod.PortPool;
 import io.althing.agent.node.proxy.ApiTunnel;
 import io.althing.agent.node.proxy.ServiceProxy;
+import io.althing.agent.node.runtime.ContainerRuntime;
 import io.althing.agent.node.runtime.ProcessRuntime;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.LocalVolumes;
@@ -43,6 +46,7 @@ public final class NodeAgent implements AutoCloseable {
     private final NodeOptions options;
     private final NodeDirectory directory;
     private final NodeApi api;
+    private final ContainerRuntime runtime;
     private final NodeEventWriter events;
     private final NodeLogServer logs;
     private final ServiceProxy proxy;
@@ -58,7 +62,7 @@ public final class NodeAgent implements AutoCloseable {
     private final NodeAccess access;
     private final AtomicBoolean areVolumesStale = new AtomicBoolean();
     private final Thread cleaning =
-            Thread.ofPlatform().name("volume-cleaner").daemon().unstarted(this::cleanVolumes);
+            Thread.ofPlatform().name("node-cleaner").daemon().unstarted(this::clean);
     private final Thread beats = Thread.ofVirtual().unstarted(this::beat);
     private final Thread routing = Thread.ofVirtual().unstarted(this::route);
     private volatile boolean isStopping;
@@ -77,7 +81,10 @@ public final class NodeAgent implements AutoCloseable {
         Duration timeout = Duration.ofMillis(Math.clamp(options.lease().toMillis() / BEATS_PER_LEASE, 3_000, 10_000));
         this.api = new NodeApi(options.servers(), tokens, trusting(options.authorityFile()), timeout);
         this.events = new NodeEventWriter(api, options.name());
-        this.proxy = new ServiceProxy(options.name(), options.address(), events);
+        this.runtime = options.containers() instanceof OciSettings settings
+                ? new OciRuntime(directory.path().resolve("containers"), options.searchPath(), settings)
+                : new ProcessRuntime(directory.path().resolve("processes"), options.searchPath());
+        this.proxy = new ServiceProxy(options.name(), options.address(), events, runtime.network());
         this.services = new WatchedObjects(api, ApiResource.SERVICES, "", this::routesChanged);
         this.slices = new WatchedObjects(api, ApiResource.ENDPOINT_SLICES, "", this::routesChanged);
         this.policies = new WatchedObjects(api, ApiResource.NETWORK_POLICIES, "", this::podsChanged);
@@ -87,8 +94,7 @@ public final class NodeAgent implements AutoCloseable {
                 ApiResource.VOLUMES,
                 LocalVolumes.NODE_LABEL + "=" + LocalVolumes.nodeLabel(options.name()),
                 this::volumesChanged);
-        var runtime = new ProcessRuntime(directory.path().resolve("processes"), options.searchPath());
-        this.access = accessOf(runtime);
+        this.access = newAccess();
         var host = new PodHost(
                 options.runsCommands(),
                 options.address(),
@@ -110,16 +116,23 @@ public final class NodeAgent implements AutoCloseable {
                 api, new NodeDescription(options, directory.id(), runtime.name(), logs.port()), logs.key(), events);
     }
 
-    private NodeAccess accessOf(ProcessRuntime runtime) throws IOException {
+    private String obstacleToViews() {
+        if (!(runtime instanceof ProcessRuntime processes)) {
+            return "";
+        }
+        return options.usesNamespaces() && options.runsCommands()
+                ? processes.obstacleToViews(directory.path().resolve("view-test"))
+                : "the agent was started with --no-pod-namespaces";
+    }
+
+    private NodeAccess newAccess() throws IOException {
         Path path = directory.path();
         return new NodeAccess(
-                options.runsCommands() && options.usesNamespaces()
-                        ? runtime.obstacleToViews(path.resolve("view-test"))
-                        : "the agent was started with --no-pod-namespaces",
+                obstacleToViews(),
                 api,
-                new ApiTunnel(directory.id()),
-                new PodNames(path.resolve("hosts"), options.address(), this::routesChanged),
-                new NodeVolumes(api, options.name(), path.resolve("volumes"), events));
+                new ApiTunnel(directory.id(), runtime.network()),
+                new PodNames(path.resolve("pods"), options.address(), this::routesChanged),
+                new NodeVolumes(api, options.name(), path.resolve("volumes"), runtime.isolates(), events));
     }
 
     /// Starts an agent. The agent registers its node in the background, as soon as a member is
@@ -127,7 +140,7 @@ public final class NodeAgent implements AutoCloseable {
     ///
     /// @throws IOException if a port or a file cannot be used
     public static NodeAgent start(NodeOptions options) throws IOException {
-        NodeDirectory directory = NodeDirectory.open(options.dataDirectory());
+        NodeDirectory directory = NodeDirectory.open(options.dataDirectory(), options.containers() != null);
         try {
             var agent = new NodeAgent(options, directory);
             agent.events.start();
@@ -202,9 +215,11 @@ public final class NodeAgent implements AutoCloseable {
                 "event=node_registered name={0} address={1} note=\"{2}\"",
                 options.name(),
                 options.address().getHostAddress(),
-                options.runsCommands()
-                        ? "users who may create pods can run commands as " + System.getProperty("user.name")
-                        : "it runs no pods without --enable-commands");
+                runtime.isolates()
+                        ? "it runs pods in containers"
+                        : options.runsCommands()
+                                ? "users who may create pods can run commands as " + System.getProperty("user.name")
+                                : "it runs no pods without --enable-commands");
     }
 
     /// Passes the current pods to [NodePods]. It does nothing until the NetworkPolicies are known,
@@ -226,12 +241,12 @@ public final class NodeAgent implements AutoCloseable {
         wakeups.signal();
     }
 
-    private void cleanVolumes() {
+    private void clean() {
         while (!isClosed) {
             areVolumesStale.set(false);
-            boolean isDone =
-                    access.volumes().deleteDiscarded(ownVolumes.current().values());
-            wakeups.await(() -> isClosed || areVolumesStale.get(), isDone ? Wakeups.FOREVER : BACK_OFF);
+            access.volumes().deleteDiscarded(ownVolumes.current().values());
+            runtime.maintain();
+            wakeups.await(() -> isClosed || areVolumesStale.get(), BACK_OFF);
         }
     }
 
@@ -267,6 +282,7 @@ public final class NodeAgent implements AutoCloseable {
             ownPods.close();
             ownVolumes.close();
             access.tunnel().close();
+            runtime.shutDown();
             services.close();
             slices.close();
             policies.close();

@@ -1,6 +1,7 @@
 package io.althing.agent.node;
 
 import io.althing.agent.flags.AgentFlags;
+import io.althing.agent.node.oci.OciSettings;
 import io.althing.agent.node.pod.MissingProtections;
 import io.althing.feature.kubernetes.object.Quantity;
 import java.net.InetAddress;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// The settings of an agent that runs as a Kubernetes node.
 ///
 /// @param token the bearer token; empty for none
+/// @param containers null if pods are plain processes
 /// @param taints the parsed taints; the groups 1 to 3 of each match are key, value and effect
 /// @param capacity resource amounts that override the detected capacity of the machine
 /// @param logPort the port at which members fetch logs; 0 for any free port
@@ -32,6 +34,7 @@ public record NodeOptions(
         @Nullable Path authorityFile,
         boolean runsCommands,
         boolean usesNamespaces,
+        @Nullable OciSettings containers,
         Set<String> ignoredProtections,
         InetAddress address,
         Map<String, String> labels,
@@ -50,10 +53,18 @@ public record NodeOptions(
                                      https://10.0.0.1:6443
               --enable-commands      run the commands of pods: each user who may create a pod can then run any
                                      command as the user of the agent. Without it, the node only serves Services
+              --containers           run pods from their images in containers, instead of as plain processes;
+                                     needs root, runc, skopeo, umoci, slirp4netns and the CNI plug-ins
+              --image-dir DIR        a folder with OCI archives (*.tar), which take precedence over registries
+              --image-keep-seconds N how long an unused image stays; default: 86400
+              --insecure-registries HOST:PORT,...
+                                     registries that need no TLS or no valid certificate
+              --privileged-namespaces NAME,...
+                                     namespaces whose containers may be privileged or use host paths
               --ignore-protections NAME,...
                                      run pods although they ask for these protections, which the node cannot
                                      enforce, for example limits,seccompProfile; default: such pods do not start
-              --no-pod-namespaces    give pods no own /etc/hosts, host name and /var/run/secrets
+              --no-pod-namespaces    give pods no own /etc/hosts, host name, process ids and /var/run/secrets
               --name NAME            the name of the Node; by default the host name
               --address IP           where other machines reach pods, node ports and logs; default: 127.0.0.1
               --labels KEY=VALUE,... labels of the Node
@@ -85,18 +96,20 @@ public record NodeOptions(
     ///
     /// @throws IllegalArgumentException if the arguments are invalid; the message names the flag
     public static NodeOptions parse(List<String> arguments, Map<String, String> environment) {
-        var flags = new AgentFlags(arguments, Set.of("node", COMMANDS, NO_NAMESPACES));
+        var flags = new AgentFlags(arguments, Set.of("node", "containers", COMMANDS, NO_NAMESPACES));
         flags.isSet("node");
         String[] ports = flags.value("pod-ports", "23000-25999").split("-", 2);
         int firstPort = number("--pod-ports", ports[0], 1, PORT_MAX);
+        OciSettings containers = containers(flags);
         var options = new NodeOptions(
                 flags.value("name", AgentFlags.hostName().toLowerCase(Locale.ROOT)),
                 flags.servers("https://10.0.0.1:6443"),
                 environment.getOrDefault("ALTHING_AGENT_TOKEN", ""),
                 flags.file("token-file"),
                 flags.file("cacert"),
-                flags.isSet(COMMANDS),
+                flags.isSet(COMMANDS) || containers != null,
                 !flags.isSet(NO_NAMESPACES),
+                containers,
                 Set.copyOf(flags.words("ignore-protections")),
                 address(flags.value("address", "127.0.0.1")),
                 pairs(flags, "labels"),
@@ -119,6 +132,22 @@ public record NodeOptions(
             throw new IllegalArgumentException("--capacity needs amounts such as cpu=2,memory=4Gi,pods=20");
         }
         return options;
+    }
+
+    private static @Nullable OciSettings containers(AgentFlags flags) {
+        var settings = new OciSettings(
+                flags.file("image-dir"),
+                flags.words("insecure-registries"),
+                flags.words("privileged-namespaces"),
+                Duration.ofSeconds(
+                        number("--image-keep-seconds", flags.value("image-keep-seconds", "86400"), 0, 999_999_999)));
+        if (flags.isSet("containers")) {
+            return settings;
+        } else if (!settings.equals(new OciSettings(null, List.of(), List.of(), Duration.ofDays(1)))) {
+            throw new IllegalArgumentException(
+                    "the flags for images, registries and privileged namespaces need --containers");
+        }
+        return null;
     }
 
     private static int number(String flag, String text, int min, int max) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A folder is deleted only if its volume says so, never because the volume is missing. So an agent
 /// that is pointed to an empty or restored cluster loses no data.
-record NodeVolumes(NodeApi api, String node, Path directory, Consumer<NodeEvent> events) {
+record NodeVolumes(NodeApi api, String node, Path directory, boolean isIsolated, Consumer<NodeEvent> events) {
     /// See [ClusterAccess#folderOf].
     Path folderOf(String namespace, String name, @Nullable Integer group) throws IOException {
         ObjectNode claim = api.find(VOLUME_CLAIMS, namespace, name)
@@ -54,21 +54,20 @@ record NodeVolumes(NodeApi api, String node, Path directory, Consumer<NodeEvent>
         PodFiles.setMode(Files.createDirectories(directory), "rwx--x--x");
         Path folder = PodFiles.below(directory, Metadata.name(volume));
         if (Files.notExists(folder)) {
-            PodFiles.setMode(Files.createDirectories(folder), "rwx------");
+            // Any user of a container may write. The data directory keeps the users of the machine out.
+            PodFiles.setMode(Files.createDirectories(folder), isIsolated ? "rwxrwxrwx" : "rwx------");
             events.accept(NodeEvent.normal(
                     claim, "", "FolderCreated", "The node " + node + " has created the empty folder " + folder));
         }
         if (group != null) {
             Files.setAttribute(folder, "unix:gid", group);
-            Files.setAttribute(folder, "unix:mode", 02770);
+            Files.setAttribute(folder, "unix:mode", isIsolated ? 02777 : 02770);
         }
         return folder;
     }
 
-    /// Deletes the folders of the discarded volumes, and reports that. Returns whether all are
-    /// done.
-    boolean deleteDiscarded(Collection<ObjectNode> volumes) {
-        boolean isDone = true;
+    /// Deletes the folders of the discarded volumes, and reports that.
+    void deleteDiscarded(Collection<ObjectNode> volumes) {
         for (ObjectNode volume : volumes) {
             if (LocalVolumes.isDiscarded(volume)
                     && LocalVolumes.nodeOf(volume).equals(node)
@@ -84,11 +83,9 @@ record NodeVolumes(NodeApi api, String node, Path directory, Consumer<NodeEvent>
                         api.updateStatus(VOLUMES, latest);
                     }
                 } catch (IOException | ApiStatusException e) {
-                    isDone = false;
                     events.accept(NodeEvent.warning(volume, "", "VolumeFailedDelete", e.toString()));
                 }
             }
         }
-        return isDone;
     }
 }

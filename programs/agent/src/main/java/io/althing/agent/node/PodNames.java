@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Keeps one [HostsFile] for each namespace that has pods on this node. Thread-safe.
+/// Keeps one [HostsFile] for each pod of this node. Thread-safe.
 final class PodNames {
     @Limit(
             of = "Services of the type ExternalName that one node resolves for its pods",
@@ -34,7 +34,7 @@ final class PodNames {
 
     private static final Duration EXTERNAL_LIFE = Duration.ofSeconds(30);
 
-    private record Namespace(HostsFile file, Map<String, String> hostnamesByUid) {}
+    private record Pod(HostsFile file, String namespace, String hostname, String subdomain, InetAddress address) {}
 
     /// The addresses of an external name, as the machine's resolver has last returned them.
     private record External(List<InetAddress> addresses, long expiryNanos) {}
@@ -45,11 +45,12 @@ final class PodNames {
     private final Map<String, External> external = new ConcurrentHashMap<>();
 
     @GuardedBy("this")
-    private final Map<String, Namespace> namespaces = new HashMap<>();
+    private final Map<String, Pod> podsByUid = new HashMap<>();
 
     @GuardedBy("this")
     private List<ServiceNames.Entry> entries = List.of();
 
+    /// @param directory contains the directories of the pods
     /// @param onResolved must cause a call of [#update]
     PodNames(Path directory, InetAddress nodeAddress, Runnable onResolved) {
         this.directory = directory;
@@ -57,30 +58,25 @@ final class PodNames {
         this.onResolved = onResolved;
     }
 
-    synchronized Path add(JsonNode pod) throws IOException {
-        String name = Metadata.namespace(pod);
-        Namespace namespace = namespaces.get(name);
-        if (namespace == null) {
-            Files.createDirectories(directory);
-            String ofMachine = "\n" + Files.readString(Path.of("/etc/hosts"), StandardCharsets.ISO_8859_1) + "\n";
-            namespace = new Namespace(
-                    new HostsFile(directory.resolve(name), ofMachine.getBytes(StandardCharsets.ISO_8859_1)),
-                    new HashMap<>());
-            namespaces.put(name, namespace);
-        }
-        namespace.hostnamesByUid.put(Metadata.uid(pod), ServiceNames.hostnameOf(pod));
-        write(name, namespace);
-        return namespace.file.path();
+    synchronized Path add(JsonNode pod, InetAddress address) throws IOException {
+        String start = address.equals(nodeAddress)
+                ? "\n" + Files.readString(Path.of("/etc/hosts"), StandardCharsets.ISO_8859_1) + "\n"
+                : "127.0.0.1 localhost\n::1 localhost\n";
+        Path file =
+                Files.createDirectories(directory.resolve(Metadata.uid(pod))).resolve("hosts");
+        var added = new Pod(
+                new HostsFile(file, start.getBytes(StandardCharsets.ISO_8859_1)),
+                Metadata.namespace(pod),
+                ServiceNames.hostnameOf(pod),
+                pod.at("/spec/subdomain").asText(),
+                address);
+        podsByUid.put(Metadata.uid(pod), added);
+        write(added);
+        return file;
     }
 
     synchronized void remove(JsonNode pod) {
-        String name = Metadata.namespace(pod);
-        if (namespaces.get(name) instanceof Namespace namespace
-                && namespace.hostnamesByUid.remove(Metadata.uid(pod)) != null
-                && namespace.hostnamesByUid.isEmpty()) {
-            namespaces.remove(name);
-            var _ = namespace.file.path().toFile().delete();
-        }
+        podsByUid.remove(Metadata.uid(pod));
     }
 
     /// Writes the current names. It must also be called every few seconds, to renew external names.
@@ -104,8 +100,8 @@ final class PodNames {
         }
         external.keySet().retainAll(targets);
         entries = all;
-        for (Map.Entry<String, Namespace> each : namespaces.entrySet()) {
-            write(each.getKey(), each.getValue());
+        for (Pod each : podsByUid.values()) {
+            write(each);
         }
     }
 
@@ -128,19 +124,29 @@ final class PodNames {
     }
 
     @GuardedBy("this")
-    private void write(String name, Namespace namespace) throws IOException {
-        Set<String> lines = new LinkedHashSet<>();
-        Set<String> hostnames = new HashSet<>(namespace.hostnamesByUid.values());
+    private void write(Pod pod) throws IOException {
+        var lines = new LinkedHashSet<String>();
+        var own = new ServiceNames.Entry(pod.namespace, pod.hostname + "." + pod.subdomain, pod.address);
+        boolean isProcess = pod.address.equals(nodeAddress);
+        boolean isServiceName = false;
         for (ServiceNames.Entry each : entries) {
-            lines.add(each.lineIn(name));
-            if (each.namespace().equals(name)) {
-                hostnames.remove(each.name());
+            boolean isNear = each.namespace().equals(pod.namespace);
+            if (isNear && each.name().equals(own.name())) {
+                // A plain process has its declared ports only at its alias.
+                own = isProcess ? each : own;
+            } else {
+                // The pods of a namespace share these strings.
+                lines.add(each.lineIn(pod.namespace).intern());
+                isServiceName |= isNear && each.name().equals(pod.hostname);
             }
         }
-        // A host name with a dot could hide the name of a Service or of another machine.
-        hostnames.stream()
-                .filter(each -> !each.contains("."))
-                .forEach(each -> lines.add(nodeAddress.getHostAddress() + " " + each));
-        namespace.file.update(lines);
+        // The first name in the line is the one that `hostname -f` prints.
+        String start = pod.subdomain.isEmpty() ? pod.address.getHostAddress() : own.lineIn(pod.namespace);
+        if (!isServiceName || !isProcess) {
+            lines.addFirst(start + " " + pod.hostname);
+        } else if (!pod.subdomain.isEmpty()) {
+            lines.addFirst(start);
+        }
+        pod.file.update(lines);
     }
 }

@@ -1,6 +1,6 @@
 /// The node agent, `althing agent --node`. It makes a machine a Kubernetes node, and does the work
-/// of the kubelet and of kube-proxy. It runs the commands of pods as plain processes and uses no
-/// container images.
+/// of the kubelet and of kube-proxy. It runs pods as plain processes, or with `--containers` from
+/// their images.
 ///
 /// `NodeHeartbeat` registers the Node and renews its Lease. After the first registration,
 /// `NodeAgent` watches the pods of the node, and all Services, EndpointSlices and NetworkPolicies.

@@ -16,8 +16,8 @@ class HostsFileTest {
         file.update(Set.of("1 a"));
         file.update(Set.of("1 a", "2 b"));
         file.update(Set.of("2 b"));
-        assertThat(file.path()).hasContent("start\n# a\n2 b\n");
+        assertThat(folder.resolve("hosts")).hasContent("start\n# a\n2 b\n");
         file.update(Set.of("2 b", "3 c"));
-        assertThat(file.path()).hasContent("start\n3 c\n2 b\n");
+        assertThat(folder.resolve("hosts")).hasContent("start\n3 c\n2 b\n");
     }
 }

@@ -4,6 +4,7 @@ import io.althing.cli.terminal.Terminal;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,7 +69,8 @@ public final class LauncherCommands {
         Optional<Integer> wantedClusters = arguments.number("--clusters", LocalMember.COUNT_MAX);
         Optional<String> ignored = arguments.option("--ignore-protections", "names such as limits,seccompProfile");
         boolean isDetached = arguments.flag("--detach");
-        boolean hasNode = arguments.flag("--node");
+        boolean hasContainers = arguments.flag("--containers");
+        boolean hasNode = arguments.flag("--node") || hasContainers;
         boolean hasStandby = arguments.flag("--standby") || folder.hasStandby();
         arguments.end();
         if (ignored.isPresent() && !hasNode) {
@@ -93,15 +95,17 @@ public final class LauncherCommands {
                 LocalShards.createMap(supervisor.folder());
             }
             if (hasNode) {
-                supervisor.startNode(ignored.map(names -> List.of("--ignore-protections", names))
-                        .orElse(List.of()));
+                List<String> flags = new ArrayList<>(hasContainers ? List.of("--containers") : List.of());
+                ignored.ifPresent(names -> flags.addAll(List.of("--ignore-protections", names)));
+                supervisor.startNode(flags);
             }
             announce(supervisor.folder());
             if (hasNode) {
                 out.println("  " + launcher.name()
                         + " ctl kubeconfig > kubeconfig && kubectl --kubeconfig kubeconfig get nodes");
                 out.println("The node '" + LocalNode.NAME + "' runs pods: while authentication is off,"
-                        + " each program on this machine can run commands as you.");
+                        + " each program on this machine can run "
+                        + (hasContainers ? "containers." : "commands as you."));
             }
             out.println(isDetached ? "Stop it with: " + launcher.downCommand(supervisor.folder()) : "Ctrl-C stops it.");
             launcher.prepareCacheInBackground();

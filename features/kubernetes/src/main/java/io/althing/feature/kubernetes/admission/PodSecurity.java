@@ -81,10 +81,19 @@ public record PodSecurity(LocalObjects objects, ViolationLog log) implements Adm
 
     private static Optional<String> describe(Map<String, String> labels, String mode, ObjectField pod) {
         SecurityLevel level = SecurityLevel.of(labels, mode);
-        String violations = SecurityStandards.violations(level, pod).stream()
+        String violations = violations(level, pod);
+        return violations.isEmpty() ? Optional.empty() : Optional.of("PodSecurity \"" + level + "\": " + violations);
+    }
+
+    /// Returns what a pod requests beyond the level `baseline`, or the empty string.
+    public static String baselineViolations(ObjectNode pod) {
+        return violations(new SecurityLevel("baseline", "latest"), ObjectField.root(pod, null));
+    }
+
+    private static String violations(SecurityLevel level, ObjectField pod) {
+        return SecurityStandards.violations(level, pod).stream()
                 .map(Object::toString)
                 .collect(Collectors.joining(", "));
-        return violations.isEmpty() ? Optional.empty() : Optional.of("PodSecurity \"" + level + "\": " + violations);
     }
 
     private void checkNamespace(ObjectWrite write, Map<String, String> labels) {

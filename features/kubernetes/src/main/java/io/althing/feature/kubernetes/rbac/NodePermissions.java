@@ -115,7 +115,9 @@ final class NodePermissions {
                         ObjectJson.stream(container.path("envFrom")).map(each -> each.path(kind + "Ref")),
                         ObjectJson.stream(container.path("env"))
                                 .map(each -> each.path("valueFrom").path(kind + "KeyRef"))));
-        return Stream.concat(ofVolumes, ofVariables)
+        Stream<JsonNode> ofImages =
+                kind.equals("secret") ? ObjectJson.stream(pod.at("/spec/imagePullSecrets")) : Stream.empty();
+        return Stream.concat(ofImages, Stream.concat(ofVolumes, ofVariables))
                 .map(each -> each.path("secretName").asText(each.path("name").asText()));
     }
 }

@@ -2,6 +2,7 @@ package io.althing.agent.node.pod;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ public interface ClusterAccess {
     String obstacleToViews();
 
     /// Returns the file that a pod sees as `/etc/hosts`. It is kept up to date until [#release].
-    Path hostsOf(JsonNode pod) throws IOException;
+    Path hostsOf(JsonNode pod, InetAddress address) throws IOException;
 
     void release(JsonNode pod);
 

@@ -52,9 +52,9 @@ record ContainerActions(PodSetup setup, JsonNode container, RunningContainer run
     private Optional<String> connect(boolean isHttp, JsonNode action, Duration timeout)
             throws IOException, GeneralSecurityException {
         int declared = declaredPort(action.path("port"));
-        String host = action.path("host").asText(setup.host().address().getHostAddress());
+        String host = action.path("host").asText(setup.address().getHostAddress());
         int port = action.has("host") ? declared : setup.actualPort(declared);
-        var socket = new Socket();
+        Socket socket = setup.sandbox().newSocket();
         // Close the socket at the deadline. A timeout for each read would not limit the total time of a slow
         // response.
         CompletableFuture<Boolean> done =

@@ -40,16 +40,18 @@ final class ContainerEnvironment {
                     .forEach(this::addService);
         }
         variables.put("HOSTNAME", pod.at("/spec/hostname").asText(Metadata.name(pod)));
-        variables.put("POD_IP", setup.host().address().getHostAddress());
-        variables.put("CONTAINER_ROOT", root.toString());
         InetSocketAddress api = setup.host().cluster().apiAddress();
         variables.put("KUBERNETES_SERVICE_HOST", api.getAddress().getHostAddress());
         variables.put("KUBERNETES_SERVICE_PORT", Integer.toString(api.getPort()));
         variables.put("KUBERNETES_SERVICE_PORT_HTTPS", Integer.toString(api.getPort()));
-        if (setup.volumes().account() instanceof Path account) {
-            variables.put("SERVICE_ACCOUNT_DIR", account.toString());
+        if (!setup.isIsolated()) {
+            variables.put("POD_IP", setup.address().getHostAddress());
+            variables.put("CONTAINER_ROOT", root.toString());
+            if (setup.volumes().account() instanceof Path account) {
+                variables.put("SERVICE_ACCOUNT_DIR", account.toString());
+            }
+            addPorts();
         }
-        addPorts();
         for (JsonNode source : container.path("envFrom")) {
             addAll(source);
         }
@@ -58,7 +60,13 @@ final class ContainerEnvironment {
         }
     }
 
-    Map<String, String> variables() {
+    Map<String, String> variables() throws ContainerException {
+        for (Map.Entry<String, String> each : variables.entrySet()) {
+            // Check this here, because the error message of the JDK or of runc would contain the secret value.
+            if (each.getValue().indexOf(0) >= 0) {
+                throw ContainerException.ofConfiguration("the variable " + each.getKey() + " has a zero byte");
+            }
+        }
         return variables;
     }
 

@@ -35,7 +35,8 @@ final class ContainerState {
         ObjectNode first = earlier(file, reported);
         first.put("name", container.path("name").asText())
                 .put("image", container.path("image").asText());
-        first.put("imageID", "").put("restartCount", first.path("restartCount").asInt());
+        first.put("imageID", first.path("imageID").asText())
+                .put("restartCount", first.path("restartCount").asInt());
         first.withObjectProperty("lastState");
         if (first.at("/state/running").isObject()) {
             terminate(
@@ -106,10 +107,10 @@ final class ContainerState {
         });
     }
 
-    void running(int run, String id) {
+    void running(int run, String id, String imageId) {
         change(next -> {
             leaveRun(next);
-            next.put("restartCount", run).put("containerID", id);
+            next.put("restartCount", run).put("containerID", id).put("imageID", imageId);
             next.putObject("state").putObject("running").put("startedAt", now());
         });
     }

@@ -6,6 +6,8 @@ import io.althing.agent.node.api.NodeEvent;
 import io.althing.agent.node.runtime.ContainerException;
 import io.althing.agent.node.runtime.ContainerLog;
 import io.althing.agent.node.runtime.ContainerLogReader;
+import io.althing.agent.node.runtime.ContainerSpec;
+import io.althing.agent.node.runtime.ImageRequest;
 import io.althing.agent.node.runtime.RunningContainer;
 import io.althing.feature.kubernetes.logs.LogRequest;
 import io.althing.feature.kubernetes.object.Metadata;
@@ -15,6 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +43,7 @@ final class ContainerWorker {
     private volatile boolean isActive;
     private volatile @Nullable RunningContainer current;
     private Duration backOff = Duration.ZERO;
+    private Duration pullBackOff = Duration.ZERO;
     private boolean wasUnhealthy;
 
     /// @param graceLeft returns the time until the processes of the pod are killed
@@ -140,8 +144,7 @@ final class ContainerWorker {
                 setup.wakeups().await(this::isStopping, backOff);
             }
             if (state.hasRun()) {
-                Duration doubled = backOff.isZero() ? setup.host().backOff() : backOff.multipliedBy(2);
-                backOff = doubled.compareTo(BACK_OFF_MAX) < 0 ? doubled : BACK_OFF_MAX;
+                backOff = doubled(backOff);
             }
             boolean hasRun = false;
             while (!isStopping && !hasRun) {
@@ -149,6 +152,23 @@ final class ContainerWorker {
             }
         }
         state.cancelRestart();
+    }
+
+    private Duration doubled(Duration delay) {
+        Duration doubled = delay.isZero() ? setup.host().backOff() : delay.multipliedBy(2);
+        return doubled.compareTo(BACK_OFF_MAX) < 0 ? doubled : BACK_OFF_MAX;
+    }
+
+    private String pullImage() throws ContainerException {
+        return setup.sandbox()
+                .pull(new ImageRequest(
+                        container,
+                        setup.isIsolated()
+                                ? setup.references()
+                                        .registryLogins(why -> warning("FailedToRetrieveImagePullSecret", why))
+                                : List.of(),
+                        () -> normal("Pulling", "Pulling image " + container.path("image")),
+                        this::isStopping));
     }
 
     private boolean isRestarted() {
@@ -164,11 +184,13 @@ final class ContainerWorker {
         int number = state.nextRun();
         log.begin(number);
         try {
-            RunningContainer running =
-                    setup.host().runtime().start(setup.resolve(container), output -> log.write(number, output));
+            ContainerSpec spec = setup.resolve(container);
+            String imageId = pullImage();
+            pullBackOff = Duration.ZERO;
+            RunningContainer running = setup.sandbox().start(spec, output -> log.write(number, output));
             long startNanos = System.nanoTime();
             current = running;
-            state.running(number, running.id());
+            state.running(number, running.id(), imageId);
             normal("Started", "Started container " + name());
             var run = new ContainerRun(setup, this, container, running);
             int code = run.supervise();
@@ -176,7 +198,7 @@ final class ContainerWorker {
             state.terminated(
                     number,
                     code,
-                    code == 0 ? "Completed" : "Error",
+                    code == 0 ? "Completed" : running.wasOutOfMemory() ? "OOMKilled" : "Error",
                     code == 0 ? "" : lastLines(number),
                     code == 0 && !isLongRunning());
             backOff = System.nanoTime() - startNanos > STABLE_RUN.toNanos() ? Duration.ZERO : backOff;
@@ -193,6 +215,11 @@ final class ContainerWorker {
             }
             state.waiting(e.reason(), message);
             setup.wakeups().await(this::isStopping, setup.host().refreshInterval());
+            if (e.reason().equals(ContainerException.PULL_ERROR)) {
+                state.waiting("ImagePullBackOff", "Back-off pulling image: " + message);
+                pullBackOff = doubled(pullBackOff);
+                setup.wakeups().await(this::isStopping, pullBackOff);
+            }
             return false;
         } finally {
             log.end();

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Finds the protections that a pod requests but that plain processes cannot provide, such as
+/// Finds the protections that a pod requests but that its node cannot provide, such as
 /// resource limits or a seccomp profile. The node does not run such a pod, unless the operator
 /// lists the protection in `--ignore-protections`.
 public final class MissingProtections {
@@ -40,22 +40,30 @@ public final class MissingProtections {
     /// Maps each missing protection to the first field or NetworkPolicy that requests it.
     private final Map<String, String> places = new TreeMap<>();
 
-    private MissingProtections() {}
+    private final boolean isIsolated;
+
+    private MissingProtections(boolean isIsolated) {
+        this.isIsolated = isIsolated;
+    }
 
     /// Returns the reason why the pod must not run, or an empty result if it may run.
-    static Optional<String> refusal(ObjectNode pod, Collection<ObjectNode> networkPolicies, Set<String> ignored) {
+    static Optional<String> refusal(
+            ObjectNode pod, Collection<ObjectNode> networkPolicies, Set<String> ignored, boolean isIsolated) {
         // Refuse Windows pods. Pod Security admission exempts them from its rules for privileges, so running one
         // here would bypass those rules.
         if (pod.at("/spec/os/name").asText().equals("windows")) {
             return Optional.of("spec.os.name is windows, but this node runs no Windows. Remove spec.os");
         }
-        var missing = new MissingProtections();
+        var missing = new MissingProtections(isIsolated);
         missing.checkPod(ObjectField.root(pod, null));
         missing.checkNetwork(pod, networkPolicies);
         missing.places.keySet().removeAll(ignored);
+        if (isIsolated) {
+            missing.places.keySet().removeAll(List.of("readOnly", "readOnlyRootFilesystem"));
+        }
         return missing.places.isEmpty()
                 ? Optional.empty()
-                : Optional.of("this node runs plain processes, and cannot enforce "
+                : Optional.of((isIsolated ? "this node" : "this node runs plain processes, and") + " cannot enforce "
                         + String.join(", ", missing.places.values())
                         + ". Remove that, or accept the risk and start the agent with --ignore-protections "
                         + String.join(",", missing.places.keySet()));
@@ -74,7 +82,7 @@ public final class MissingProtections {
 
     private void checkPod(ObjectField pod) {
         ObjectField spec = pod.get("spec");
-        checkShared(spec);
+        checkShared(spec, Set.of());
         addIf(spec, "hostUsers", value -> !value.asBoolean());
         addIf(spec, "runtimeClassName", _ -> true);
         ObjectField annotations = pod.get("metadata").get("annotations");
@@ -101,7 +109,7 @@ public final class MissingProtections {
         Stream.of("initContainers", "containers")
                 .flatMap(each -> spec.get(each).items().stream())
                 .forEach(container -> {
-                    checkShared(container);
+                    checkShared(container, isIsolated ? Set.of("cpu", "memory") : Set.of());
                     for (ObjectField mount : container.get("volumeMounts").items()) {
                         addIf(
                                 mount,
@@ -117,10 +125,12 @@ public final class MissingProtections {
     }
 
     /// Checks the fields that both a pod and a container can have.
-    private void checkShared(ObjectField owner) {
+    private void checkShared(ObjectField owner, Set<String> enforcedLimits) {
         ObjectField context = owner.get("securityContext");
         for (String profile : List.of("seccompProfile", "appArmorProfile")) {
-            addIf(context, profile, value -> !value.path("type").asText().equals("Unconfined"));
+            String provided =
+                    isIsolated && profile.equals("seccompProfile") ? "Unconfined|RuntimeDefault" : "Unconfined";
+            addIf(context, profile, value -> !value.path("type").asText().matches(provided));
         }
         addIf(context, "seLinuxOptions", value -> !value.isEmpty());
         addIf(context, "sysctls", _ -> true);
@@ -130,7 +140,7 @@ public final class MissingProtections {
                 owner.get("resources"),
                 "limits",
                 value -> value.properties().stream()
-                        .anyMatch(each -> !each.getKey().contains("/")));
+                        .anyMatch(each -> !each.getKey().contains("/") && !enforcedLimits.contains(each.getKey())));
     }
 
     /// Reports a missing protection if NetworkPolicies restrict the pod. Policies are additive, so

@@ -21,8 +21,13 @@ final class PodAccess {
 
     /// Creates the directory and sets its permissions. Returns the gid of the group that can enter
     /// it, or null if only the agent can.
-    static @Nullable Integer prepare(Path directory, JsonNode spec) throws IOException {
+    static @Nullable Integer prepare(Path directory, JsonNode spec, boolean isIsolated) throws IOException {
         Files.createDirectories(directory);
+        if (isIsolated) {
+            // Containers reach their volumes through mounts, and not through this directory.
+            JsonNode fsGroup = spec.at("/securityContext/fsGroup");
+            return fsGroup.isNumber() ? fsGroup.asInt() : null;
+        }
         Integer group = PodFiles.ownerOf(directory) == 0 ? commonGroup(spec) : null;
         if (group != null) {
             Files.setAttribute(directory, "unix:gid", group);

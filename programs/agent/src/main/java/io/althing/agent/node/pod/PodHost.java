@@ -44,9 +44,9 @@ public record PodHost(
         Optional<ObjectNode> find(ApiResource type, String namespace, String name) throws IOException;
     }
 
-    /// Waits until Services no longer send clients to the given ports of this node, or until the
+    /// Waits until Services no longer send clients to the given ports of a pod, or until the
     /// timeout passes.
     public interface Draining {
-        void await(Collection<Integer> ports, Duration timeout);
+        void await(InetAddress address, Collection<Integer> ports, Duration timeout);
     }
 }

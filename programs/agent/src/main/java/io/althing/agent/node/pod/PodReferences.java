@@ -10,8 +10,10 @@ import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.ObjectKey;
 import io.althing.feature.kubernetes.object.Quantity;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,6 +37,7 @@ final class PodReferences {
     private static final long RENEWAL_SECONDS_MAX = 24 * 3_600;
 
     private final PodHost host;
+    private final Supplier<InetAddress> address;
     private final Supplier<ObjectNode> pod;
 
     /// The last version read of each ConfigMap and Secret. It lets containers restart while the
@@ -47,7 +51,8 @@ final class PodReferences {
 
     private record Token(String text, long renewalMillis) {}
 
-    PodReferences(PodHost host, Supplier<ObjectNode> pod) {
+    PodReferences(PodHost host, Supplier<ObjectNode> pod, Supplier<InetAddress> address) {
+        this.address = address;
         this.host = host;
         this.pod = pod;
     }
@@ -79,6 +84,26 @@ final class PodReferences {
                             .getBytes(StandardCharsets.UTF_8));
         }
         return entries;
+    }
+
+    /// Returns the logins to registries from each pull secret. As in Kubernetes, an unusable Secret is
+    /// skipped, because the image may be public.
+    List<JsonNode> registryLogins(Consumer<String> warnings) {
+        List<JsonNode> logins = new ArrayList<>();
+        for (String name : pod.get().at("/spec/imagePullSecrets").findValuesAsText("name")) {
+            try {
+                Map<String, byte[]> entries = entries(ApiResource.SECRETS, name, false);
+                logins.add(
+                        entries.get(".dockerconfigjson") instanceof byte[] file
+                                ? ObjectJson.parseObject(file).path("auths")
+                                : ObjectJson.parseObject(entries.getOrDefault(".dockercfg", new byte[0])));
+            } catch (ContainerException | ApiStatusException | IllegalArgumentException _) {
+                // The parser's message could quote the password.
+                warnings.accept("the pull secret " + name
+                        + " is missing or invalid. Create it with `kubectl create secret docker-registry`");
+            }
+        }
+        return logins;
     }
 
     private Optional<ObjectNode> read(ApiResource type, String name) throws ContainerException {
@@ -159,7 +184,7 @@ final class PodReferences {
         if (source.has("resourceFieldRef")) {
             return resource(source.path("resourceFieldRef"), container);
         }
-        throw ContainerException.ofConfiguration("a node of plain processes does not support the source " + source);
+        throw ContainerException.ofConfiguration("this node does not support the source " + source);
     }
 
     private String field(String path) throws ContainerException {
@@ -175,8 +200,8 @@ final class PodReferences {
         return switch (path) {
             case "metadata.name", "metadata.namespace", "metadata.uid", "spec.nodeName", "spec.serviceAccountName" ->
                 pod.get().at("/" + path.replace('.', '/')).asText("");
-            case "status.podIP", "status.podIPs", "status.hostIP", "status.hostIPs" ->
-                host.address().getHostAddress();
+            case "status.podIP", "status.podIPs" -> address.get().getHostAddress();
+            case "status.hostIP", "status.hostIPs" -> host.address().getHostAddress();
             default -> throw ContainerException.ofConfiguration("unsupported fieldPath: " + path);
         };
     }

@@ -7,13 +7,16 @@ import io.althing.agent.node.api.Wakeups;
 import io.althing.agent.node.proxy.ServiceNames;
 import io.althing.agent.node.runtime.ContainerException;
 import io.althing.agent.node.runtime.ContainerSpec;
-import io.althing.agent.node.runtime.PodFiles;
+import io.althing.agent.node.runtime.PodSandbox;
 import io.althing.agent.node.runtime.PrivateView;
 import io.althing.agent.node.runtime.Privileges;
 import io.althing.feature.kubernetes.object.Metadata;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -30,6 +33,7 @@ final class PodSetup {
     private final AtomicLong changes = new AtomicLong();
     private volatile ObjectNode pod;
     private volatile @Nullable Path hosts;
+    private volatile @Nullable PodSandbox sandbox;
     private volatile Optional<String> refusal = Optional.empty();
     private volatile Map<Integer, Integer> ports = Map.of();
 
@@ -37,8 +41,9 @@ final class PodSetup {
         this.host = host;
         this.pod = pod;
         this.directory = directory;
-        this.references = new PodReferences(host, this::pod);
-        this.volumes = new PodVolumes(directory.resolve("volumes"), references);
+        this.references = new PodReferences(host, this::pod, this::address);
+        this.volumes = new PodVolumes(
+                directory.resolve("volumes"), references, host.runtime().isolates());
     }
 
     PodHost host() {
@@ -75,23 +80,64 @@ final class PodSetup {
         return ports;
     }
 
-    void assignPorts() throws IOException {
-        ports = host.ports().assign(pod);
+    boolean isIsolated() {
+        return host.runtime().isolates();
+    }
+
+    /// Returns the sandbox, which exists after [#prepareNetwork].
+    PodSandbox sandbox() {
+        return Objects.requireNonNull(sandbox);
+    }
+
+    /// Returns whether [#address] is final.
+    boolean hasAddress() {
+        return sandbox != null || !isIsolated();
+    }
+
+    InetAddress address() {
+        return sandbox instanceof PodSandbox own ? own.address().orElse(host.address()) : host.address();
+    }
+
+    /// Creates the sandbox, the names and the ports. It can be repeated after a failure.
+    void prepareNetwork() throws IOException {
+        if (sandbox == null) {
+            sandbox = host.runtime().open(pod);
+        }
+        prepareNames();
+        if (!isIsolated()) {
+            ports = host.ports().assign(pod);
+        }
+    }
+
+    /// Returns the ports at which the pod's programs listen.
+    List<Integer> listeningPorts() {
+        return pod.path("spec").findValues("containerPort").stream()
+                .map(each -> actualPort(each.asInt()))
+                .toList();
+    }
+
+    void release() {
+        host.ports().release(ports.values());
+        host.cluster().release(pod);
+        if (sandbox instanceof PodSandbox own) {
+            own.close();
+        }
     }
 
     /// Creates the pod's `/etc/hosts`, or warns that this node cannot provide it.
-    void prepareNames() throws IOException {
+    private void prepareNames() throws IOException {
         String obstacle = host.cluster().obstacleToViews();
         if (obstacle.isEmpty()) {
-            hosts = host.cluster().hostsOf(pod);
+            hosts = host.cluster().hostsOf(pod, address());
         } else {
             host.events()
                     .accept(NodeEvent.warning(
                             pod,
                             "",
                             "NoPodNamespaces",
-                            "the names of Services do not resolve in this pod, and its "
-                                    + "token is only in $SERVICE_ACCOUNT_DIR, because "
+                            "the names of Services do not resolve in this pod, its token is only in"
+                                    + " $SERVICE_ACCOUNT_DIR, and a process that detaches can outlive the pod and"
+                                    + " keep writing to its volumes, because "
                                     + obstacle));
         }
     }
@@ -120,7 +166,7 @@ final class PodSetup {
     /// change at any time, because a NetworkPolicy can start or stop selecting the pod.
     synchronized void checkProtections() {
         Optional<String> current =
-                MissingProtections.refusal(pod, host.networkPolicies().get(), host.ignoredProtections());
+                MissingProtections.refusal(pod, host.networkPolicies().get(), host.ignoredProtections(), isIsolated());
         if (!current.equals(refusal)) {
             refusal = current;
             changed();
@@ -135,13 +181,12 @@ final class PodSetup {
         String name = container.path("name").asText();
         Path root = directory.resolve("roots").resolve(name);
         var environment = new ContainerEnvironment(this, container, root);
-        Map<String, Path> mounts = new TreeMap<>();
+        Map<String, ContainerSpec.Mount> mounts = new TreeMap<>();
         for (JsonNode mount : container.path("volumeMounts")) {
             String subPath = mount.path("subPath")
                     .asText(environment.expand(mount.path("subPathExpr").asText("")));
             try {
-                Path source = PodFiles.below(volumes.pathOf(mount.path("name").asText()), subPath);
-                mounts.put(mount.path("mountPath").asText(), source);
+                mounts.put(mount.path("mountPath").asText(), volumes.mountOf(mount, subPath));
             } catch (IOException e) {
                 throw ContainerException.ofConfiguration(
                         "failed to prepare volumeMount " + mount.path("name") + ": " + e);
@@ -149,7 +194,7 @@ final class PodSetup {
         }
         return new ContainerSpec(
                 Metadata.uid(pod) + "_" + name,
-                container.path("image").asText(),
+                container,
                 environment.expandAll(container.path("command")),
                 environment.expandAll(container.path("args")),
                 environment.variables(),
@@ -161,7 +206,9 @@ final class PodSetup {
                         ? new PrivateView(
                                 ServiceNames.hostnameOf(pod),
                                 file,
-                                mounts.getOrDefault(PrivateView.ACCOUNT_PATH, volumes.account()),
+                                mounts.get(PrivateView.ACCOUNT_PATH) instanceof ContainerSpec.Mount own
+                                        ? own.source()
+                                        : volumes.account(),
                                 directory.resolve("views").resolve(name))
                         : null);
     }

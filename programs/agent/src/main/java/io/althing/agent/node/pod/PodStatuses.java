@@ -43,14 +43,17 @@ final class PodStatuses {
         this.status = pod.deepCopy().withObjectProperty("status");
     }
 
-    ObjectNode status(String address, Map<Integer, Integer> ports) {
+    /// @param podAddress empty if the pod has no address yet
+    ObjectNode status(String address, String podAddress, Map<Integer, Integer> ports) {
         String phase = phase();
         status.put("phase", phase).put("observedGeneration", Metadata.generation(pod));
-        status.put("startTime", Timestamps.seconds(progress.startMillis))
-                .put("hostIP", address)
-                .put("podIP", address);
+        status.put("startTime", Timestamps.seconds(progress.startMillis)).put("hostIP", address);
         status.putArray("hostIPs").addObject().put("ip", address);
-        status.putArray("podIPs").addObject().put("ip", address);
+        if (podAddress.isEmpty()) {
+            status.remove(List.of("podIP", "podIPs"));
+        } else {
+            status.put("podIP", podAddress).putArray("podIPs").addObject().put("ip", podAddress);
+        }
         if (progress.isDeadlineExceeded) {
             status.put("reason", "DeadlineExceeded").put("message", DEADLINE_MESSAGE);
         }

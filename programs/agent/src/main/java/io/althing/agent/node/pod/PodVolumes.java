@@ -2,6 +2,7 @@ package io.althing.agent.node.pod;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.agent.node.runtime.ContainerException;
+import io.althing.agent.node.runtime.ContainerSpec;
 import io.althing.agent.node.runtime.PodFiles;
 import io.althing.feature.kubernetes.object.ApiResource;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +25,15 @@ public final class PodVolumes {
 
     private final Path directory;
     private final PodReferences references;
+    private final boolean isIsolated;
+    private final Set<String> readOnlyClaims = ConcurrentHashMap.newKeySet();
     private final Map<String, Path> paths = new ConcurrentHashMap<>();
-    private final Map<String, Map<String, VolumeFiles.Content>> written = new TreeMap<>();
+    private final Map<String, Map<String, VolumeFiles.Content>> written = new ConcurrentHashMap<>();
     private volatile @Nullable Integer group;
     private volatile int addedMode;
 
-    PodVolumes(Path directory, PodReferences references) {
+    PodVolumes(Path directory, PodReferences references, boolean isIsolated) {
+        this.isIsolated = isIsolated;
         this.directory = directory;
         this.references = references;
     }
@@ -43,13 +48,21 @@ public final class PodVolumes {
         addedMode = isFsGroup ? 0440 : 0;
     }
 
-    /// Returns the path of a prepared volume. Thread-safe.
-    Path pathOf(String volume) throws IOException {
+    /// Resolves an element of `volumeMounts` to a prepared volume. Thread-safe.
+    ContainerSpec.Mount mountOf(JsonNode mount, String subPath) throws IOException {
+        String volume = mount.path("name").asText();
         Path path = paths.get(volume);
         if (path == null) {
             throw new IOException("the pod has no volume \"" + volume + "\"");
         }
-        return path;
+        Path source = PodFiles.below(path, subPath);
+        // Only the agent writes the files of Secrets and the like, so their links are safe to follow.
+        return written.containsKey(volume)
+                ? new ContainerSpec.Mount(source, source, true)
+                : new ContainerSpec.Mount(
+                        path.normalize(),
+                        source,
+                        mount.path("readOnly").asBoolean() || readOnlyClaims.contains(volume));
     }
 
     /// Returns the directory with the files of the service account, or null if the pod has none.
@@ -82,6 +95,9 @@ public final class PodVolumes {
             paths.put(name, paths.containsKey(name) ? paths.get(name) : hostPath(volume.path("hostPath")));
             return;
         } else if (volume.has("persistentVolumeClaim")) {
+            if (volume.at("/persistentVolumeClaim/readOnly").asBoolean()) {
+                readOnlyClaims.add(name);
+            }
             if (!paths.containsKey(name)) {
                 paths.put(
                         name,
@@ -96,6 +112,8 @@ public final class PodVolumes {
             // With the setgid bit, new files get the group of the directory.
             Files.setAttribute(path, "unix:gid", group);
             Files.setAttribute(path, "unix:mode", hasFiles ? 02755 : 02777);
+        } else if (isIsolated && !paths.containsKey(name)) {
+            Files.setAttribute(path, "unix:mode", hasFiles ? 0755 : 0777);
         }
         if (hasFiles) {
             Map<String, VolumeFiles.Content> files = new TreeMap<>();
@@ -138,7 +156,7 @@ public final class PodVolumes {
                 }
             }
             default ->
-                throw ContainerException.ofConfiguration("a node of plain processes does not support " + kind
+                throw ContainerException.ofConfiguration("this node does not support " + kind
                         + ": use configMap, secret, downwardAPI, emptyDir, hostPath or persistentVolumeClaim");
         }
     }

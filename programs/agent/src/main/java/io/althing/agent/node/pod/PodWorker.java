@@ -14,6 +14,7 @@ import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.Timestamps;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,8 +75,7 @@ public final class PodWorker {
                 run();
             } finally {
                 stopContainers();
-                setup.host().ports().release(setup.ports().values());
-                setup.host().cluster().release(pod());
+                setup.release();
                 hasEnded = true;
                 setup.changed();
             }
@@ -185,13 +185,19 @@ public final class PodWorker {
         if (!setup.host().runsCommands()) {
             cannotPrepare("CommandsDisabled", "this node runs no commands: start its agent with --enable-commands");
         }
-        return setup.host().runsCommands();
+        try {
+            setup.host().runtime().admit(pod());
+            return setup.host().runsCommands();
+        } catch (ContainerException e) {
+            cannotPrepare("Failed", e.reason(), String.valueOf(e.getMessage()));
+            return false;
+        }
     }
 
     private boolean prepareDirectory() {
         try {
             JsonNode spec = pod().path("spec");
-            if (PodAccess.prepare(setup.directory(), spec) instanceof Integer group) {
+            if (PodAccess.prepare(setup.directory(), spec, setup.isIsolated()) instanceof Integer group) {
                 setup.volumes()
                         .shareWith(group, spec.at("/securityContext/fsGroup").isNumber());
             }
@@ -228,8 +234,7 @@ public final class PodWorker {
 
     private boolean prepareNetwork() {
         try {
-            setup.prepareNames();
-            setup.assignPorts();
+            setup.prepareNetwork();
             return true;
         } catch (IOException e) {
             cannotPrepare("FailedCreatePodSandBox", String.valueOf(e.getMessage()));
@@ -238,6 +243,10 @@ public final class PodWorker {
     }
 
     private void cannotPrepare(String reason, String message) {
+        cannotPrepare(reason, "ContainerCreating", message);
+    }
+
+    private void cannotPrepare(String reason, String waitingReason, String message) {
         if (!Thread.currentThread().isInterrupted()) {
             setup.host().events().accept(NodeEvent.warning(pod(), "", reason, message));
         }
@@ -245,7 +254,7 @@ public final class PodWorker {
             containers.stream()
                     .map(ContainerWorker::state)
                     .filter(state -> !state.hasRun())
-                    .forEach(state -> state.waiting("ContainerCreating", message));
+                    .forEach(state -> state.waiting(waitingReason, message));
         }
     }
 
@@ -254,7 +263,9 @@ public final class PodWorker {
     private void stopContainers() {
         if (containers.stream().anyMatch(ContainerWorker::isActive)) {
             Duration half = graceLeft().dividedBy(2);
-            setup.host().draining().await(setup.ports().values(), half.compareTo(DRAIN_MAX) < 0 ? half : DRAIN_MAX);
+            setup.host()
+                    .draining()
+                    .await(setup.address(), setup.listeningPorts(), half.compareTo(DRAIN_MAX) < 0 ? half : DRAIN_MAX);
         }
         stop(graceSeconds());
         containers.forEach(ContainerWorker::stop);
@@ -274,7 +285,10 @@ public final class PodWorker {
         var progress = new PodStatuses.Progress(
                 startMillis, isPrepared, isInitialized, isStopping, hasEnded && !isSuspended, isDeadlineExceeded);
         return new PodStatuses(pod, inits, containers, progress)
-                .status(setup.host().address().getHostAddress(), setup.ports());
+                .status(
+                        setup.host().address().getHostAddress(),
+                        setup.hasAddress() ? setup.address().getHostAddress() : "",
+                        setup.ports());
     }
 
     /// Returns a reader for the log of a container.
@@ -303,10 +317,15 @@ public final class PodWorker {
     ///
     /// @throws IOException if the pod has no such port; the message is sent to the client
     public InetSocketAddress addressOf(int containerPort) throws IOException {
-        if (hasEnded || !setup.ports().containsKey(containerPort)) {
+        if (hasEnded || !isPrepared || !(setup.isIsolated() || setup.ports().containsKey(containerPort))) {
             throw new IOException("the pod is not running, or does not declare the containerPort " + containerPort
                     + ". Only declared ports are forwarded");
         }
-        return new InetSocketAddress(setup.host().address(), setup.actualPort(containerPort));
+        return new InetSocketAddress(setup.address(), setup.actualPort(containerPort));
+    }
+
+    /// Returns an unconnected socket that can reach the result of [#addressOf].
+    public Socket newSocket() throws IOException {
+        return setup.sandbox().newSocket();
     }
 }

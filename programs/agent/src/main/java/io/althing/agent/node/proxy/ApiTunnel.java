@@ -1,5 +1,6 @@
 package io.althing.agent.node.proxy;
 
+import io.althing.agent.node.runtime.PodNetwork;
 import io.althing.store.data.Limit;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -15,8 +16,10 @@ import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Date;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
@@ -33,6 +36,7 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.jspecify.annotations.Nullable;
 
 /// Gives the pods of a node one address for the API, which keeps working when a member fails. The
 /// tunnel has its own certificate, because that of a member need not name this address. It adds no
@@ -57,13 +61,20 @@ public final class ApiTunnel implements AutoCloseable {
     }
 
     private final ServerSocket listener;
+    private final List<ServerSocket> listeners = new ArrayList<>();
     private final SSLContext tls;
     private final String certificate;
     private final Semaphore permits = new Semaphore(CONNECTIONS_MAX);
 
     /// @param nodeId distinguishes the agents of one machine
-    public ApiTunnel(String nodeId) throws IOException {
-        this.listener = listen(ServiceNames.loopbackFor(nodeId));
+    /// @param pods a second network in which the tunnel listens at the same address; null for none
+    public ApiTunnel(String nodeId, @Nullable PodNetwork pods) throws IOException {
+        this.listener = listen(ServiceNames.loopbackFor(nodeId), pods != null);
+        listeners.add(listener);
+        if (pods != null) {
+            listeners.add(pods.newServerSocket());
+            listeners.getLast().bind(address(), CONNECTIONS_MAX);
+        }
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(256);
@@ -80,16 +91,16 @@ public final class ApiTunnel implements AutoCloseable {
                     + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(own.getEncoded())
                     + "\n-----END CERTIFICATE-----\n";
         } catch (GeneralSecurityException | OperatorCreationException e) {
-            listener.close();
+            close();
             throw new IOException("cannot create the certificate for the API of pods: " + e, e);
         }
     }
 
-    private static ServerSocket listen(InetAddress own) throws IOException {
+    private static ServerSocket listen(InetAddress own, boolean needsOwnAddress) throws IOException {
         try {
             return new ServerSocket(HTTPS_PORT, CONNECTIONS_MAX, own);
         } catch (IOException _) {
-            return new ServerSocket(0, CONNECTIONS_MAX, InetAddress.ofLiteral("127.0.0.1"));
+            return new ServerSocket(0, CONNECTIONS_MAX, needsOwnAddress ? own : InetAddress.ofLiteral("127.0.0.1"));
         }
     }
 
@@ -129,10 +140,14 @@ public final class ApiTunnel implements AutoCloseable {
     }
 
     public void start(Members members) {
+        listeners.forEach(each -> accept(each, members));
+    }
+
+    private void accept(ServerSocket socket, Members members) {
         Thread.startVirtualThread(() -> {
-            while (!listener.isClosed()) {
+            while (!socket.isClosed()) {
                 try {
-                    Socket client = listener.accept();
+                    Socket client = socket.accept();
                     if (permits.tryAcquire()) {
                         Thread.startVirtualThread(() -> serve(client, members));
                     } else {
@@ -168,6 +183,6 @@ public final class ApiTunnel implements AutoCloseable {
 
     @Override
     public void close() {
-        ProxiedConnections.close(listener);
+        listeners.forEach(ProxiedConnections::close);
     }
 }

@@ -1,6 +1,7 @@
 package io.althing.agent.node.proxy;
 
 import io.althing.agent.node.api.Wakeups;
+import io.althing.agent.node.runtime.PodNetwork;
 import io.althing.store.data.Limit;
 import java.io.Closeable;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Connects clients to backends, and copies the bytes in both directions. A connection stays open
 /// until one side closes it, even if its backend is removed from the Service.
@@ -37,9 +39,11 @@ final class ProxiedConnections {
     private final Map<Socket, InetSocketAddress> open = new ConcurrentHashMap<>();
     private final Map<InetSocketAddress, Long> failedNanos = new ConcurrentHashMap<>();
     private final Wakeups wakeups;
+    private final @Nullable PodNetwork pods;
 
     /// @param wakeups is signalled when a connection has ended
-    ProxiedConnections(Wakeups wakeups) {
+    ProxiedConnections(Wakeups wakeups, @Nullable PodNetwork pods) {
+        this.pods = pods;
         this.wakeups = wakeups;
     }
 
@@ -72,7 +76,10 @@ final class ProxiedConnections {
                 .limit(ATTEMPTS_MAX)
                 .toList()) {
             open.put(client, address);
-            try (var backend = new Socket()) {
+            try (Socket backend =
+                    pods != null && pods.contains(address.getAddress().getHostAddress())
+                            ? pods.newSocket()
+                            : new Socket()) {
                 backend.connect(address, CONNECT_MILLIS);
                 Thread responses = Thread.startVirtualThread(() -> copy(backend, client));
                 copy(client, backend);

@@ -19,12 +19,14 @@ final class ServiceListener implements AutoCloseable {
     private static final int BACKLOG = 1024;
     private static final Duration FAILURE_PAUSE = Duration.ofMillis(100);
 
-    private final ServerSocket socket = new ServerSocket();
+    private final ServerSocket socket;
     private final ProxiedConnections connections;
     private volatile ServiceRoute route;
     private int turn;
 
-    ServiceListener(InetSocketAddress address, ServiceRoute route, ProxiedConnections connections) throws IOException {
+    ServiceListener(ServerSocket socket, InetSocketAddress address, ServiceRoute route, ProxiedConnections connections)
+            throws IOException {
+        this.socket = socket;
         this.route = route;
         this.connections = connections;
         try {

@@ -44,8 +44,8 @@ public final class ServiceNames {
         /// Returns the line of `/etc/hosts` for the pods of a namespace.
         public String lineIn(String own) {
             String full = name + "." + namespace;
-            return address.getHostAddress() + " " + full + ".svc.cluster.local " + full + ".svc " + full
-                    + (own.equals(namespace) ? " " + name : "");
+            return address.getHostAddress() + " " + full + ".svc.cluster.local " + full + ".svc.cluster.local. " + full
+                    + ".svc " + full + (own.equals(namespace) ? " " + name : "");
         }
     }
 

@@ -3,11 +3,15 @@ package io.althing.agent.node.proxy;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.agent.node.api.NodeEvent;
 import io.althing.agent.node.api.Wakeups;
+import io.althing.agent.node.runtime.PodNetwork;
+import io.althing.feature.kubernetes.object.ObjectJson;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,16 +27,23 @@ public final class ServiceProxy implements AutoCloseable {
 
     private static final int PRIVILEGED_PORTS = 1024;
 
+    /// @param network null for the network of the machine
+    private record Place(
+            InetSocketAddress address, @Nullable PodNetwork network) {}
+
+    private final @Nullable PodNetwork pods;
     private final String node;
     private final InetAddress nodeAddress;
     private final Consumer<NodeEvent> events;
     private final Wakeups wakeups = new Wakeups();
-    private final ProxiedConnections connections = new ProxiedConnections(wakeups);
-    private final Map<InetSocketAddress, ServiceListener> listeners = new ConcurrentHashMap<>();
+    private final ProxiedConnections connections;
+    private final Map<Place, ServiceListener> listeners = new ConcurrentHashMap<>();
 
     private volatile @Nullable ServiceNames names;
 
-    public ServiceProxy(String node, InetAddress nodeAddress, Consumer<NodeEvent> events) {
+    public ServiceProxy(String node, InetAddress nodeAddress, Consumer<NodeEvent> events, @Nullable PodNetwork pods) {
+        this.pods = pods;
+        this.connections = new ProxiedConnections(wakeups, pods);
         this.node = node;
         this.nodeAddress = nodeAddress;
         this.events = events;
@@ -42,7 +53,8 @@ public final class ServiceProxy implements AutoCloseable {
     /// and EndpointSlices. Only one thread may call it.
     ///
     /// @return whether all ports are open; if not, call it again later
-    public boolean update(Collection<ObjectNode> services, Collection<ObjectNode> slices) {
+    public boolean update(Collection<ObjectNode> services, Collection<ObjectNode> allSlices) {
+        List<ObjectNode> slices = allSlices.stream().map(this::reachablePart).toList();
         Map<InetSocketAddress, ServiceRoute> routes = ServiceRoute.all(services, slices, node, nodeAddress);
         var current = new ServiceNames(services, slices, node, nodeAddress, names);
         routes.putAll(current.routes);
@@ -52,16 +64,36 @@ public final class ServiceProxy implements AutoCloseable {
                 "TooManyNames",
                 "some pods of this Service do not resolve on the node " + node
                         + ", because headless Services have too many pods")));
-        listeners.forEach((address, listener) -> {
-            if (!routes.containsKey(address)) {
-                listeners.remove(address);
+        Map<Place, ServiceRoute> places = new HashMap<>();
+        routes.forEach((address, route) -> {
+            places.put(new Place(address, null), route);
+            if (pods != null && !address.getAddress().equals(nodeAddress)) {
+                places.put(new Place(address, pods), route.withoutLoopback());
+            }
+        });
+        listeners.forEach((place, listener) -> {
+            if (!places.containsKey(place)) {
+                listeners.remove(place);
                 listener.close();
             }
         });
-        routes.forEach(this::listen);
+        places.forEach(this::listen);
         names = current;
         wakeups.signal();
-        return listeners.size() == routes.size();
+        return listeners.size() == places.size();
+    }
+
+    /// Removes the containers of other nodes. On this node, their addresses belong to other pods.
+    private ObjectNode reachablePart(ObjectNode slice) {
+        if (!(pods instanceof PodNetwork network) || !slice.path("endpoints").isArray()) {
+            return slice;
+        }
+        ObjectNode part = slice.deepCopy();
+        ObjectJson.removeIf(
+                part.withArrayProperty("endpoints"),
+                each -> network.contains(each.at("/addresses/0").asText())
+                        && !each.path("nodeName").asText(node).equals(node));
+        return part;
     }
 
     /// Returns the names as of the last [#update].
@@ -69,15 +101,20 @@ public final class ServiceProxy implements AutoCloseable {
         return names instanceof ServiceNames current ? current.entries() : List.of();
     }
 
-    private void listen(InetSocketAddress address, ServiceRoute route) {
-        ServiceListener listener = listeners.get(address);
+    private void listen(Place place, ServiceRoute route) {
+        InetSocketAddress address = place.address;
+        ServiceListener listener = listeners.get(place);
         if (listener != null) {
             listener.update(route);
             return;
         }
         try {
-            listener = new ServiceListener(address, route, connections);
-            listeners.put(address, listener);
+            listener = new ServiceListener(
+                    place.network == null ? new ServerSocket() : place.network.newServerSocket(),
+                    address,
+                    route,
+                    connections);
+            listeners.put(place, listener);
             listener.start();
         } catch (IOException e) {
             events.accept(NodeEvent.warning(
@@ -93,16 +130,16 @@ public final class ServiceProxy implements AutoCloseable {
         }
     }
 
-    /// Waits until no Service sends clients to the given ports of this node and the connections to
+    /// Waits until no Service sends clients to the given ports of a pod and the connections to
     /// these ports have ended, or until the timeout passes.
-    public void drain(Collection<Integer> ports, Duration timeout) {
+    public void drain(InetAddress pod, Collection<Integer> ports, Duration timeout) {
         long startNanos = System.nanoTime();
         Predicate<InetSocketAddress> isDrained =
-                each -> each.getAddress().equals(nodeAddress) && ports.contains(each.getPort());
+                each -> each.getAddress().equals(pod) && ports.contains(each.getPort());
         if (!ports.isEmpty() && !listeners.isEmpty()) {
             // Make the proxy avoid these ports now. The EndpointSlices would do that too, but they are not updated
             // while the cluster has no leader.
-            ports.forEach(port -> connections.avoid(new InetSocketAddress(nodeAddress, port), timeout));
+            ports.forEach(port -> connections.avoid(new InetSocketAddress(pod, port), timeout));
             wakeups.await(
                     () -> listeners.values().stream()
                             .flatMap(each -> each.route().backends().stream())

@@ -127,6 +127,17 @@ record ServiceRoute(ObjectNode service, List<InetSocketAddress> backends, Predic
         }
     }
 
+    /// Returns the route for containers, which must not reach the machine's loopback ports by writing
+    /// an EndpointSlice.
+    ServiceRoute withoutLoopback() {
+        return new ServiceRoute(
+                service,
+                backends.stream()
+                        .filter(each -> !each.getAddress().isLoopbackAddress())
+                        .toList(),
+                allowsClient);
+    }
+
     boolean hasSessionAffinity() {
         return service.at("/spec/sessionAffinity").asText().equals("ClientIP");
     }

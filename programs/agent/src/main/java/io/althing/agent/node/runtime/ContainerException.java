@@ -7,6 +7,9 @@ public final class ContainerException extends Exception {
     /// counts as a failed run of the container.
     public static final String START_ERROR = "StartError";
 
+    /// The reason for an image that could not be downloaded or unpacked.
+    public static final String PULL_ERROR = "ErrImagePull";
+
     private static final long serialVersionUID = 1L;
 
     private final String reason;

@@ -31,15 +31,7 @@ record ContainerLauncher(List<String> options, @Nullable Integer owner, List<Str
     /// @throws ContainerException if this agent cannot provide the privileges
     static ContainerLauncher of(Privileges wanted, int agentUser) throws ContainerException, IOException {
         int user = Objects.requireNonNullElse(wanted.user(), agentUser);
-        if (user < 0
-                || Objects.requireNonNullElse(wanted.group(), 0) < 0
-                || wanted.groups().stream().anyMatch(each -> each < 0)) {
-            throw ContainerException.ofConfiguration(
-                    "the ids of users and groups must be from 0 to " + Integer.MAX_VALUE);
-        } else if (user == 0 && wanted.mustNotBeRoot()) {
-            throw ContainerException.ofConfiguration(
-                    "the container has runAsNonRoot, but would run as root. Set runAsUser to another user");
-        }
+        wanted.check(user);
         List<String> options = new ArrayList<>();
         boolean namesGroups = wanted.group() != null || !wanted.groups().isEmpty() || wanted.hasOnlyTheseGroups();
         if (agentUser == 0 && (user != 0 || namesGroups)) {
@@ -140,8 +132,10 @@ record ContainerLauncher(List<String> options, @Nullable Integer owner, List<Str
     /// `subPath` directories as that user. This also tests that the privileges can be applied, so
     /// that a failure appears in the status of the pod.
     void prepare(ContainerSpec spec) throws IOException, ContainerException {
-        List<Path> missing =
-                spec.mounts().values().stream().filter(Files::notExists).toList();
+        List<Path> missing = spec.mounts().values().stream()
+                .map(ContainerSpec.Mount::source)
+                .filter(Files::notExists)
+                .toList();
         if (options.isEmpty()) {
             for (Path each : missing) {
                 Files.createDirectories(each);

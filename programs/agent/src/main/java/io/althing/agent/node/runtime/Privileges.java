@@ -65,6 +65,17 @@ public record Privileges(
         return !number.isNumber() ? null : Integer.valueOf(number.canConvertToInt() ? number.asInt() : -1);
     }
 
+    /// Checks the ids, for a container that would run as the given user.
+    public void check(int uid) throws ContainerException {
+        if (uid < 0 || (group != null && group < 0) || groups.stream().anyMatch(each -> each < 0)) {
+            throw ContainerException.ofConfiguration(
+                    "the ids of users and groups must be from 0 to " + Integer.MAX_VALUE);
+        } else if (uid == 0 && mustNotBeRoot) {
+            throw ContainerException.ofConfiguration(
+                    "the container has runAsNonRoot, but would run as root. Set runAsUser to another user");
+        }
+    }
+
     /// Returns the primary group: `runAsGroup`, or the group of the user in `/etc/passwd`, or else
     /// the group with the number of the user.
     public int groupOf(int uid) throws IOException {
@@ -99,7 +110,7 @@ public record Privileges(
     }
 
     /// Returns the fields of each line in `/etc/passwd` or `/etc/group`. The third field is the id.
-    private static Stream<String[]> entriesOf(String file) throws IOException {
+    public static Stream<String[]> entriesOf(String file) throws IOException {
         Path path = Path.of(file);
         return (Files.exists(path) ? Files.readAllLines(path, StandardCharsets.ISO_8859_1) : List.<String>of())
                 .stream().map(line -> line.split(":", -1)).filter(fields -> fields.length > 3 && fields[2].matches(ID));

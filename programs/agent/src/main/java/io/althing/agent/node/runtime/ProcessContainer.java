@@ -1,10 +1,10 @@
 package io.althing.agent.node.runtime;
 
+import static io.althing.agent.node.runtime.CommandProcesses.onThread;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,14 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A running container that consists of a main process and all processes that it starts.
 final class ProcessContainer implements RunningContainer {
     private static final System.Logger LOG = System.getLogger(ProcessContainer.class.getName());
-    private static final int EXEC_OUTPUT_BYTES_MAX = 1024;
     private static final long POLL_MILLIS = 50;
     private static final Duration OUTPUT_WAIT = Duration.ofSeconds(2);
 
@@ -38,6 +37,7 @@ final class ProcessContainer implements RunningContainer {
     private final Path directory;
     private final String marker;
     private final Path record;
+    private final PrivateView.@Nullable Holder holder;
     private final CompletableFuture<Integer> exit = new CompletableFuture<>();
     private final CountDownLatch killed = new CountDownLatch(1);
     private final Set<ProcessHandle> known = ConcurrentHashMap.newKeySet();
@@ -46,8 +46,15 @@ final class ProcessContainer implements RunningContainer {
 
     /// @param record the file that stores the pid and start time, so that the next agent can find
     ///     and kill a leftover process
+    /// @param holder the owner of the container's namespaces; null if it has none
     ProcessContainer(
-            ContainerLauncher launcher, Map<String, String> environment, Path directory, String marker, Path record) {
+            ContainerLauncher launcher,
+            Map<String, String> environment,
+            Path directory,
+            String marker,
+            Path record,
+            PrivateView.@Nullable Holder holder) {
+        this.holder = holder;
         this.launcher = launcher;
         this.environment = environment;
         this.directory = directory;
@@ -73,12 +80,6 @@ final class ProcessContainer implements RunningContainer {
         }
         Thread reader = onThread(() -> output.accept(pipeline.getLast().getInputStream()));
         var _ = main.onExit().thenRun(() -> onThread(() -> awaitEnd(main.exitValue(), pipeline.getLast(), reader)));
-    }
-
-    /// Runs a task on a new platform thread. Reading a pipe or searching processes would block the
-    /// carrier of a virtual thread.
-    private static Thread onThread(Runnable task) {
-        return Thread.ofPlatform().name("container-process").daemon().start(task);
     }
 
     /// Returns the process that the content of a record file names. The result is empty if the
@@ -152,36 +153,12 @@ final class ProcessContainer implements RunningContainer {
         if (command.isEmpty()) {
             throw new IOException("the command is empty");
         }
-        Process process = builder(command).start();
-        var output = new AtomicReference<>("");
-        Thread reader = onThread(() -> {
-            try (InputStream in = process.getInputStream()) {
-                output.set(new String(in.readNBytes(EXEC_OUTPUT_BYTES_MAX), StandardCharsets.UTF_8));
-                in.transferTo(OutputStream.nullOutputStream());
-            } catch (IOException _) {
-                // The command was killed.
-            }
-        });
-        try {
-            if (!process.waitFor(timeout)) {
-                throw new IOException("command timed out: \"" + String.join(" ", command) + "\" timed out after "
-                        + timeout.toSeconds() + "s");
-            }
-            reader.join(Duration.ofMillis(POLL_MILLIS * 4));
-            return new ExecResult(
-                    process.exitValue(), String.valueOf(output.get()).strip());
-        } finally {
-            if (process.isAlive()) {
-                List<ProcessHandle> children = process.descendants().toList();
-                process.toHandle().destroyForcibly();
-                children.forEach(ProcessHandle::destroyForcibly);
-            }
-        }
+        return CommandProcesses.await(builder(command).start(), command, timeout);
     }
 
     @Override
-    public Process open(List<String> command) throws IOException {
-        Process process = builder(command)
+    public Process open(List<String> command, boolean hasTerminal) throws IOException {
+        Process process = builder(hasTerminal ? CommandProcesses.withTerminal(command) : command)
                 .redirectInput(ProcessBuilder.Redirect.PIPE)
                 .redirectErrorStream(false)
                 .start();
@@ -196,6 +173,11 @@ final class ProcessContainer implements RunningContainer {
     @Override
     public void terminate() {
         Set<ProcessHandle> all = ProcessTrees.find(known, marker);
+        if (holder != null) {
+            // The agent's own children only wait for the programs, and must live to report their exit codes.
+            all.remove(holder.init());
+            ProcessHandle.current().children().forEach(all::remove);
+        }
         known.addAll(all);
         isTerminating = true;
         all.forEach(ProcessHandle::destroy);
@@ -203,6 +185,9 @@ final class ProcessContainer implements RunningContainer {
 
     @Override
     public void kill() {
+        if (holder != null) {
+            holder.kill();
+        }
         ProcessTrees.kill(known, marker);
         killed.countDown();
     }

@@ -1,5 +1,6 @@
 package io.althing.agent.node.runtime;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 /// Runs the command of a container as a plain process, without isolation. The image is not used.
 /// Each container has a root directory, which is its default working directory, and each
 /// `mountPath` becomes a link below that root.
-public final class ProcessRuntime implements ContainerRuntime {
+public final class ProcessRuntime implements ContainerRuntime, PodSandbox {
     private static final System.Logger LOG = System.getLogger(ProcessRuntime.class.getName());
 
     private final Path records;
@@ -49,20 +50,30 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     @Override
+    public boolean isolates() {
+        return false;
+    }
+
+    @Override
+    public PodSandbox open(JsonNode pod) {
+        return this;
+    }
+
+    @Override
     public RunningContainer start(ContainerSpec spec, Consumer<InputStream> output) throws ContainerException {
         if (spec.command().isEmpty()) {
             throw new ContainerException(
                     "CreateContainerError",
-                    "no command specified: this node runs plain processes and does not pull the image \"" + spec.image()
-                            + "\". Set command to a program that is installed on the node");
+                    "no command specified: this node runs plain processes and does not pull the image \""
+                            + spec.container().path("image").asText()
+                            + "\". Set command to a program that is installed on the node,"
+                            + " or start the agent with --containers");
         }
+        PrivateView.Holder holder = null;
         try {
             ContainerLauncher launcher = ContainerLauncher.of(spec.privileges(), user);
             prepareRoot(spec);
             launcher.prepare(spec);
-            if (spec.view() instanceof PrivateView view) {
-                launcher = launcher.with(view.prepare(user, group));
-            }
             String ownMarker = marker + spec.id() + "/";
             Map<String, String> environment = new TreeMap<>(Map.of(
                     "PATH",
@@ -75,20 +86,21 @@ public final class ProcessRuntime implements ContainerRuntime {
                     spec.root().resolve("tmp").toString()));
             environment.putAll(spec.environment());
             environment.put(ProcessTrees.VARIABLE, ownMarker);
-            for (Map.Entry<String, String> each : environment.entrySet()) {
-                // Check this here, because the JDK's error message would contain the value, which may be a secret.
-                if (each.getValue().indexOf(0) >= 0) {
-                    throw ContainerException.ofConfiguration("the variable " + each.getKey() + " has a zero byte");
-                }
+            if (spec.view() instanceof PrivateView view) {
+                holder = view.open(user, group, ownMarker);
+                launcher = launcher.with(holder.entry());
             }
             var container = new ProcessContainer(
-                    launcher, environment, workingDirectory(spec), ownMarker, records.resolve(spec.id()));
+                    launcher, environment, workingDirectory(spec), ownMarker, records.resolve(spec.id()), holder);
             container.start(
                     Stream.concat(spec.command().stream(), spec.arguments().stream())
                             .toList(),
                     output);
             return container;
         } catch (IOException | IllegalArgumentException e) {
+            if (holder != null) {
+                holder.kill();
+            }
             throw new ContainerException(ContainerException.START_ERROR, String.valueOf(e.getMessage()));
         }
     }
@@ -102,10 +114,12 @@ public final class ProcessRuntime implements ContainerRuntime {
             Path account = Files.createDirectories(scratch.resolve("account"));
             var view = new PrivateView(
                     "test", Files.writeString(account.resolve("token"), ""), account, scratch.resolve("run"));
+            PrivateView.Holder holder = view.open(user, group, marker);
             try {
-                ContainerLauncher.outputOf(new ContainerLauncher(List.of(), null, view.prepare(user, group))
+                ContainerLauncher.outputOf(new ContainerLauncher(List.of(), null, holder.entry())
                         .builder(List.of("/bin/cat", PrivateView.ACCOUNT_PATH + "/token"), Map.of(), scratch));
             } finally {
+                holder.kill();
                 PodFiles.delete(scratch);
             }
             return "";
@@ -120,14 +134,14 @@ public final class ProcessRuntime implements ContainerRuntime {
         PodFiles.delete(spec.root());
         Files.createDirectories(spec.root());
         List<Path> links = new ArrayList<>();
-        for (Map.Entry<String, Path> mount : new TreeMap<>(spec.mounts()).entrySet()) {
+        for (Map.Entry<String, ContainerSpec.Mount> mount : new TreeMap<>(spec.mounts()).entrySet()) {
             Path link = PodFiles.below(spec.root(), mount.getKey());
             if (link.equals(spec.root()) || links.stream().anyMatch(link::startsWith)) {
                 throw new IOException("the mountPath " + mount.getKey() + " is / or within another mountPath,"
                         + " which a node of plain processes cannot provide");
             }
             Files.createDirectories(link.getParent());
-            links.add(Files.createSymbolicLink(link, mount.getValue()));
+            links.add(Files.createSymbolicLink(link, mount.getValue().source()));
         }
         if (!Files.exists(spec.root().resolve("tmp"))) {
             Files.createDirectory(spec.root().resolve("tmp"));

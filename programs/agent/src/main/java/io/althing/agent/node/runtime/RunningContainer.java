@@ -27,9 +27,14 @@ public interface RunningContainer {
 
     /// Starts a command with the environment and the files of the container. The caller uses its
     /// three streams. The command is killed when the container ends.
-    Process open(List<String> command) throws IOException;
+    Process open(List<String> command, boolean hasTerminal) throws IOException;
 
-    /// Asks all processes of the container to shut down, with SIGTERM.
+    /// Returns whether the kernel has killed a process of the ended container for lack of memory.
+    default boolean wasOutOfMemory() {
+        return false;
+    }
+
+    /// Asks the container to shut down, with SIGTERM or the stop signal of its image.
     void terminate();
 
     void kill();

@@ -2,6 +2,7 @@ package io.althing.agent.node.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.agent.node.runtime.CommandProcesses;
 import io.althing.agent.node.runtime.RunningContainer;
 import io.althing.feature.kubernetes.logs.SessionRequest;
 import io.althing.feature.kubernetes.object.ApiStatusException;
@@ -12,12 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the command of `kubectl exec`. A terminal comes from `script` of util-linux, because the
-/// JVM cannot open one.
+/// Runs the command of `kubectl exec`.
 final class CommandSession implements PodSession.Handler {
     private static final int STDIN = 0;
     private static final int STDOUT = 1;
@@ -39,23 +37,13 @@ final class CommandSession implements PodSession.Handler {
         this.hasTerminal = request.streams().contains("tty");
     }
 
-    private List<String> command() {
-        if (!hasTerminal) {
-            return request.command();
-        }
-        String line = request.command().stream()
-                .map(each -> "'" + each.replace("'", "'\\''") + "'")
-                .collect(Collectors.joining(" ", "exec ", ""));
-        return List.of("/usr/bin/env", "SHELL=/bin/sh", "TERM=xterm", "/usr/bin/script", "-qefc", line, "/dev/null");
-    }
-
     @Override
     public void start(PodSession session) throws IOException {
         // Clients take an empty first message as the sign that the session has begun.
         session.send(STDOUT, new byte[0]);
         Process started;
         try {
-            started = container.open(command());
+            started = container.open(request.command(), hasTerminal);
         } catch (IOException | IllegalArgumentException e) {
             finish(session, failure("InternalError", String.valueOf(e.getMessage())));
             return;
@@ -138,7 +126,7 @@ final class CommandSession implements PodSession.Handler {
     /// terminal.
     private static void resize(Process script, JsonNode size) throws IOException, InterruptedException {
         for (int i = 0; i < TERMINAL_SEARCHES_MAX && script.isAlive(); i++) {
-            for (ProcessHandle child : script.children().toList()) {
+            for (ProcessHandle child : script.descendants().toList()) {
                 String terminal = inputOf(child);
                 if (terminal.matches("/dev/pts/\\d+")) {
                     Process stty = new ProcessBuilder(
@@ -173,10 +161,8 @@ final class CommandSession implements PodSession.Handler {
 
     @Override
     public void close() {
-        if (process instanceof Process running && running.isAlive()) {
-            List<ProcessHandle> children = running.descendants().toList();
-            running.toHandle().destroyForcibly();
-            children.forEach(ProcessHandle::destroyForcibly);
+        if (process instanceof Process running) {
+            CommandProcesses.kill(running);
         }
     }
 }

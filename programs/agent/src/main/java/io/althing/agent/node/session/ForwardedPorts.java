@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The connections of one session to the ports of a pod. Only the ports that the pod declares can
-/// be reached, because all other ports belong to other programs of the node. Thread-safe.
+/// The connections of one session to the ports of a pod. Plain processes can be reached only at
+/// their declared ports, because all other ports belong to other programs of the node. Thread-safe.
 final class ForwardedPorts {
     @Limit(
             of = "connections in one session of port-forward",
@@ -41,7 +41,7 @@ final class ForwardedPorts {
         }
         // A program that is meant only for port-forward often listens only on loopback.
         for (InetAddress host : List.of(address.getAddress(), InetAddress.getLoopbackAddress())) {
-            var socket = new Socket();
+            Socket socket = pod.newSocket();
             open.put(id, socket);
             try {
                 if (!isClosed) {
@@ -54,8 +54,8 @@ final class ForwardedPorts {
             }
             close(id);
         }
-        throw new IOException("connection refused at the port " + containerPort + ": the program must listen on $PORT_"
-                + containerPort);
+        throw new IOException("connection refused at the port " + containerPort
+                + (address.getPort() == containerPort ? "" : ": the program must listen on $PORT_" + containerPort));
     }
 
     /// Writes to a connection, if it is still open.

@@ -78,7 +78,7 @@ final class TestPods implements AutoCloseable, ClusterAccess {
                         events.add(event);
                     }
                 },
-                (_, _) -> {},
+                (_, _, _) -> {},
                 Duration.ofMillis(100),
                 Duration.ofMillis(50));
         var worker = new PodWorker(host, pod, folder.resolve(uid));
@@ -100,7 +100,7 @@ final class TestPods implements AutoCloseable, ClusterAccess {
     }
 
     @Override
-    public Path hostsOf(JsonNode pod) throws IOException {
+    public Path hostsOf(JsonNode pod, InetAddress address) throws IOException {
         throw new IOException("there are no views");
     }
 

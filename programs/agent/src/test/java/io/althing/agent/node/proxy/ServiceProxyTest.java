@@ -26,7 +26,7 @@ class ServiceProxyTest {
     private static final String ADDRESS = "127.111.0.7";
 
     private final List<NodeEvent> events = new ArrayList<>();
-    private final ServiceProxy proxy = new ServiceProxy("here", LOOPBACK, events::add);
+    private final ServiceProxy proxy = new ServiceProxy("here", LOOPBACK, events::add, null);
     private final List<ServerSocket> backends = new ArrayList<>();
 
     /// Its port is free on the address of the Service.
@@ -103,7 +103,7 @@ class ServiceProxyTest {
     @Test
     void aPodThatStopsGetsNoConnectionsAlthoughItIsStillAnEndpoint() throws IOException {
         proxy.update(service(""), List.of(slice(first), slice(backend("b"))));
-        proxy.drain(List.of(first.getLocalPort()), Duration.ZERO);
+        proxy.drain(LOOPBACK, List.of(first.getLocalPort()), Duration.ZERO);
         assertThat(ask(2)).isEqualTo("bb");
     }
 
@@ -134,7 +134,7 @@ class ServiceProxyTest {
         InetAddress node = InetAddress.ofLiteral("127.111.0.8");
         List<ObjectNode> services = service("loadBalancerSourceRanges: [nonsense, '::/0', ' 127.5.0.0/16']");
         services.getFirst().withObject("/spec/ports/0").put("nodePort", 30_999);
-        try (var own = new ServiceProxy("here", node, events::add)) {
+        try (var own = new ServiceProxy("here", node, events::add, null)) {
             own.update(services, List.of(slice(first)));
             for (String source : List.of("127.5.0.1", "127.6.0.1")) {
                 try (var client = new Socket(node, 30_999, InetAddress.ofLiteral(source), 0)) {

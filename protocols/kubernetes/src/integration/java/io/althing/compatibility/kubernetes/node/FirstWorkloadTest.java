@@ -2,6 +2,7 @@ package io.althing.compatibility.kubernetes.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.althing.agent.node.runtime.ProcessRuntime;
 import io.althing.compatibility.kubernetes.Kubectl;
@@ -181,6 +182,26 @@ class FirstWorkloadTest {
             assertThat(new String(socket.getInputStream().readNBytes(12), UTF_8))
                     .isEqualTo("HTTP/1.1 200");
         }
+    }
+
+    @Test
+    void aPodResolvesItsOwnNamesAndNotTheShortNamesOfOthers() {
+        assumeTrue(hasNamespaces, "this machine allows no user namespaces");
+        for (String name : List.of("web-1", "web-0")) {
+            cluster.ok(
+                    "POST",
+                    "pods",
+                    "{metadata: {name: " + name + "}, spec: {nodeName: a, subdomain: all,"
+                            + " containers: [{name: a, image: none, command: [sleep, '600']}]}}");
+            cluster.await("pods/" + name, "/status/phase", "Running");
+        }
+        assertThat(kubectl.ok("exec web-0 -- sh -c", """
+            hostname -f
+            for name in web-0 web-1 web-0.all.default.svc.cluster.local.; do
+              getent -s files hosts $name >/dev/null && echo $name
+            done""").lines())
+                .containsExactly(
+                        "web-0.all.default.svc.cluster.local", "web-0", "web-0.all.default.svc.cluster.local.");
     }
 
     @Test

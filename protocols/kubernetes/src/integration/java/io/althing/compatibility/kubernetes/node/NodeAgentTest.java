@@ -20,6 +20,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -307,17 +308,20 @@ class NodeAgentTest {
                 "an event", NodeCluster.LIMIT, () -> cluster.events().contains("narrow Started: Started container a"));
     }
 
-    private static void aSessionNeedsTheVerbCreateAndEndsWithIt(String token) {
+    private static void aSessionNeedsTheVerbCreateAndEndsWithIt(String token) throws IOException {
         Kubectl root = cluster.api.kubectl().with("--token=root:secret");
         Kubectl user = cluster.api.kubectl().with("--token=" + token);
         root.ok("create role shell --verb=get --resource=pods,pods/exec");
         root.ok("create rolebinding shell --role=shell --serviceaccount=default:default");
         assertThat(user.run("exec narrow -- true").failed()).contains("cannot create resource \"pods/exec\"");
         root.ok("create rolebinding editor --clusterrole=edit --serviceaccount=default:default");
-        try (Kubectl.Started session = user.start("exec narrow -- sh -c", "echo $$; exec sleep 600")) {
-            Polling.await("a pid", NodeCluster.LIMIT, () -> session.out().endsWith("\n"));
-            ProcessHandle command =
-                    ProcessHandle.of(Long.parseLong(session.out().strip())).orElseThrow();
+        try (Kubectl.Started session = user.start("exec narrow -- sh -c", "exec sleep 602")) {
+            Supplier<Optional<ProcessHandle>> search = () -> ProcessHandle.current()
+                    .descendants()
+                    .filter(each -> each.info().commandLine().orElse("").endsWith("/sleep 602"))
+                    .findFirst();
+            session.program().await("the command", () -> search.get().isPresent());
+            ProcessHandle command = search.get().orElseThrow();
             root.ok("delete rolebinding editor");
             Polling.await("the end of the command", NodeCluster.LIMIT, () -> !command.isAlive());
         }

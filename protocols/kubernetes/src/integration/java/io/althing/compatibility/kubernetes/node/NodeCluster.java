@@ -2,6 +2,7 @@ package io.althing.compatibility.kubernetes.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.agent.node.NodeAgent;
@@ -11,6 +12,7 @@ import io.althing.feature.kubernetes.body.RequestBodies;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.server.Main;
 import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -20,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -65,7 +68,23 @@ final class NodeCluster implements AutoCloseable {
 
     /// Starts an agent in this process, which is connected to the leader.
     void startNode(String name, String more) throws IOException {
-        stops.add(NodeAgent.start(NodeOptions.parse(flags(name, more), System.getenv()))::close);
+        startNode(name, more, System.getenv());
+    }
+
+    void startNode(String name, String more, Map<String, String> environment) throws IOException {
+        stops.add(NodeAgent.start(NodeOptions.parse(flags(name, more), environment))::close);
+    }
+
+    /// Starts an agent with `--containers` in this process, or skips the test.
+    void startContainerNode(String name, String more) throws IOException {
+        startNode(name, "--containers " + more, containerEnvironment());
+    }
+
+    /// Returns the environment for an agent with `--containers`, or skips the test.
+    static Map<String, String> containerEnvironment() {
+        List.of("runc", "skopeo", "umoci", "slirp4netns").forEach(ForeignPrograms::find);
+        assumeTrue("root".equals(System.getProperty("user.name")), "runc needs root");
+        return Map.of("PATH", "/usr/sbin:/usr/bin:" + System.getenv("PATH"));
     }
 
     /// Returns how to start an agent as a process of its own.

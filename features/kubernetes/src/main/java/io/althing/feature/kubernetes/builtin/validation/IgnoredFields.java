@@ -68,6 +68,16 @@ public final class IgnoredFields {
             fields("EmptyDirVolumeSource", "medium sizeLimit"),
             fields("ContainerPort", "hostIP"));
 
+    /// The fields that only a node with `--containers` acts on.
+    private static final Set<String> FOR_CONTAINERS = Set.of(
+            "limits",
+            "seccompProfile",
+            "readOnlyRootFilesystem",
+            "privileged",
+            "hostPID",
+            "hostIPC",
+            "imagePullSecrets");
+
     /// The fields that Althing acts on, grouped by schema definition. In a definition that is not
     /// listed, all fields have an effect.
     private static final Map<String, Set<String>> ACTED_ON = Map.ofEntries(
@@ -172,10 +182,7 @@ public final class IgnoredFields {
                 if (!actedOn.contains(name)
                         && isNew(part.get(name))
                         && !isHarmless(definition, name, part.get(name).node())) {
-                    boolean isRefused =
-                            REFUSED_BY_NODES.getOrDefault(definition, Set.of()).contains(name);
-                    warnings.add(part.get(name).path() + ": "
-                            + (isRefused ? NOT_ENFORCED + "this" + NOT_RUN : "the field " + NO_EFFECT));
+                    warnings.add(part.get(name).path() + ": " + effectOf(definition, name));
                 }
             }
             return actedOn::contains;
@@ -188,10 +195,19 @@ public final class IgnoredFields {
                 .toList();
     }
 
+    private static String effectOf(String definition, String name) {
+        boolean isRefused = REFUSED_BY_NODES.getOrDefault(definition, Set.of()).contains(name);
+        if (FOR_CONTAINERS.contains(name) && !definition.equals("ServiceAccount")) {
+            return "nodes without --containers " + (isRefused ? "cannot enforce this" + NOT_RUN : "ignore this");
+        }
+        return isRefused ? NOT_ENFORCED + "this" + NOT_RUN : "the field " + NO_EFFECT;
+    }
+
     private static void warnOfValues(String definition, ObjectField part, List<String> warnings) {
         if (definition.equals("Container") && !part.get("command").isSet() && isNew(part.get("image"))) {
-            warnings.add(part.get("image").path() + ": Althing's nodes run commands and no images; set `command`"
-                    + (part.get("args").isSet() ? ", which `kubectl run` does with --command" : ""));
+            warnings.add(
+                    part.get("image").path() + ": nodes without --containers run no images; for them, set `command`"
+                            + (part.get("args").isSet() ? ", which `kubectl run` does with --command" : ""));
         } else if (definition.equals("ServiceSpec") && part.get("type").is("LoadBalancer") && isNew(part.get("type"))) {
             warnings.add(part.get("type").path() + ": Althing creates no load balancer; use the Service's node ports");
         } else if (definition.equals("PodSpec")

@@ -1,0 +1,17 @@
+package io.althing.agent.node.runtime;
+
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
+
+/// A network of pods that is separate from that of the machine. Implementations must be thread-safe.
+public interface PodNetwork {
+    /// Returns whether an IP address belongs to this network. All nodes use the same range.
+    boolean contains(String address);
+
+    /// Returns an unconnected socket that can reach pods.
+    Socket newSocket() throws IOException;
+
+    /// Returns an unbound socket that pods can reach.
+    ServerSocket newServerSocket() throws IOException;
+}
