@@ -9,11 +9,12 @@ image:
   # Names of secrets.
   pullSecrets: []
 
-# From 1 to 7. To change the number later, see "Add or remove a member" in the docs.
+# From 1 to 7. To change the number later, see "Add or remove members" in the docs.
 members: 3
-# "new" founds a cluster. After a change of the number of members it must be "existing", from then on.
+# With "new", the installation creates a cluster unless a volume has one. Set "existing" afterwards if you deploy with
+# `helm template`, as Argo CD does, because each run then looks like an installation.
 clusterState: new
-# Distinguishes this cluster from earlier ones with the same name. Empty for NAMESPACE-NAME.
+# Distinguishes a restored cluster from earlier ones with the same name. Empty for NAMESPACE-NAME.
 clusterToken: ""
 
 # etcd's API, the native API and the console are always served, on port 2379.
@@ -80,6 +81,13 @@ external:
 metrics:
   # Opens port 2381 of the pods, without TLS, for /metrics and the health pages.
   enabled: false
+  # For the Prometheus Operator: a ServiceMonitor, and a PrometheusRule with Althing's alerts.
+  serviceMonitor:
+    enabled: false
+    # The labels by which your Prometheus selects both.
+    labels: {}
+    # A secret with username and password. While authentication is on, the alerts about topics need a login.
+    loginSecretName: ""
 
 # Other flags of `althing serve`, without dashes.
 settings:

@@ -62,6 +62,10 @@
 {{- end }}
 {{- end }}
 
+{{- if and (.Values.metrics.serviceMonitor).enabled (not .Values.metrics.enabled) }}
+{{- $errors = append $errors "metrics.serviceMonitor needs the port of the metrics: set metrics.enabled=true." }}
+{{- end }}
+
 {{- $memory := .Values.resources.limits.memory }}
 {{- if and (hasSuffix "Mi" $memory) (lt (trimSuffix "Mi" $memory | atoi) 1024) }}
 {{- $errors = append $errors (printf "resources.limits.memory is %s, and a busy member would be killed: give at least 1Gi." $memory) }}
@@ -71,7 +75,7 @@
 {{- range $flag, $_ := .Values.settings }}
 {{- if or (contains (printf "--%s=" $flag) $own) (hasPrefix "backup-" $flag) }}
 {{- $errors = append $errors (printf "settings.%s is a flag that the chart sets: use the chart's value for it." $flag) }}
-{{- else if eq $flag "config-file" "force-new-cluster" }}
+{{- else if eq $flag "config-file" "force-new-cluster" "create-cluster" "initial-cluster" "initial-cluster-state" "initial-cluster-token" }}
 {{- $errors = append $errors (printf "settings.%s cannot be given to all members: remove it." $flag) }}
 {{- end }}
 {{- end }}
@@ -86,10 +90,11 @@
 {{- if ne (get $before "althing.io/peer-scheme") (include "althing.scheme" $) }}
 {{- fail "\n\ntls.enabled cannot be changed, because the members know each other by their URLs: install another release, and restore a backup there." }}
 {{- end }}
-{{- if eq $.Values.clusterState "new" }}
-{{- if or (ne (int .spec.replicas) (int $.Values.members)) (ne (get $before "althing.io/cluster-state") "new") }}
-{{- fail "\n\nThe members are not those that founded the cluster: use `ctl member add` or `ctl member remove` for each change, and keep clusterState=existing from then on." }}
+{{- $majority := add1 (div .spec.replicas 2) }}
+{{- if lt (int $.Values.members) (int $majority) }}
+{{- fail (printf "\n\nThe remaining members must be a majority of the %d that you have: set members=%d or more, and wait until `ctl member list` shows the change. For a single member, restore a backup into another release." (int .spec.replicas) $majority) }}
 {{- end }}
+{{- if eq $.Values.clusterState "new" }}
 {{- if ne (get $before "althing.io/cluster-token") (include "althing.token" $) }}
 {{- fail (printf "\n\nclusterToken cannot be changed: this cluster has %s." (get $before "althing.io/cluster-token")) }}
 {{- end }}

@@ -1,11 +1,26 @@
 {{/* Who a member is. A restore needs the same flags as the start after it. */}}
 {{- define "althing.identityFlags" -}}
-{{- $peer := printf "%s://POD.%s:2380" (include "althing.scheme" .) (include "althing.peerDomain" .) -}}
 - --name=$(POD_NAME)
 - --data-dir=/var/lib/althing/data
-- --initial-advertise-peer-urls={{ replace "POD" "$(POD_NAME)" $peer }}
-- --initial-cluster={{ include "althing.forEachMember" (list . (printf "POD=%s" $peer) ",") }}
-- --initial-cluster-token={{ include "althing.token" . }}
+- --initial-advertise-peer-urls={{ include "althing.peerUrl" . | replace "POD" "$(POD_NAME)" }}
+{{- end }}
+
+{{/* How members reach each other. No flag depends on their number, so that a change of it restarts no pod. */}}
+{{- define "althing.peerFlags" -}}
+- --members-file=/members/peers
+- --listen-peer-urls={{ include "althing.scheme" . }}://0.0.0.0:2380
+{{- if .Values.tls.enabled }}
+- --peer-cert-file=/tls/peer/tls.crt
+- --peer-key-file=/tls/peer/tls.key
+- --peer-trusted-ca-file=/tls/peer/ca.crt
+{{- /* A pod's address changes, and DNS follows late. So a member is recognised by the name in its certificate. */}}
+- --peer-skip-client-san-verification=true
+{{- $hosts := list }}
+{{- range until 7 }}
+{{- $hosts = append $hosts (printf "%s-%d.%s" (include "althing.name" $) . (include "althing.peerDomain" $)) }}
+{{- end }}
+- --peer-cert-allowed-hostname={{ join "," $hosts }}
+{{- end }}
 {{- end }}
 
 {{- define "althing.backupLocation" -}}
@@ -16,8 +31,7 @@
 {{- define "althing.flags" -}}
 {{- $scheme := include "althing.scheme" . -}}
 {{ include "althing.identityFlags" . }}
-- --initial-cluster-state={{ .Values.clusterState }}
-- --listen-peer-urls={{ $scheme }}://0.0.0.0:2380
+{{ include "althing.peerFlags" . }}
 - --listen-client-urls={{ $scheme }}://0.0.0.0:2379
 {{- /* Apollo's clients learn the hosts of the other members from this URL. */}}
 - --advertise-client-urls={{ $scheme }}://$(POD_NAME).{{ include "althing.clientDomain" . }}:2379
@@ -42,12 +56,6 @@
 - --trusted-ca-file=/tls/client/ca.crt
 - --client-cert-auth=true
 {{- end }}
-- --peer-cert-file=/tls/peer/tls.crt
-- --peer-key-file=/tls/peer/tls.key
-- --peer-trusted-ca-file=/tls/peer/ca.crt
-{{- /* A pod's address changes, and DNS follows late. So a member is recognised by the name in its certificate. */}}
-- --peer-skip-client-san-verification=true
-- --peer-cert-allowed-hostname={{ include "althing.forEachMember" (list . (printf "POD.%s" (include "althing.peerDomain" .)) ",") }}
 {{- end }}
 {{- with .Values.backup }}
 {{- range $flag, $value := dict "to" (include "althing.backupLocation" $) "s3-endpoint" .s3.endpoint "s3-region" .s3.region "interval" .interval "full-interval" .fullInterval "retention" .retention }}

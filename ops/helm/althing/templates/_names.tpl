@@ -26,6 +26,10 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{ include "althing.name" . }}-members.{{ .Release.Namespace }}.svc
 {{- end }}
 
+{{- define "althing.peerUrl" -}}
+{{ include "althing.scheme" . }}://POD.{{ include "althing.peerDomain" . }}:2380
+{{- end }}
+
 {{/* What follows a pod's name in the host name that clients are given. */}}
 {{- define "althing.clientDomain" -}}
 {{- .Values.external.domain | default (include "althing.peerDomain" .) -}}

@@ -3,26 +3,18 @@
 {{- $name := include "althing.name" . }}
 
 {{- define "althing.container" -}}
-image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
-imagePullPolicy: {{ .Values.image.pullPolicy }}
+{{ include "althing.image" . }}
 env:
   - name: POD_NAME
     valueFrom: {fieldRef: {fieldPath: metadata.name}}
-  # For ctl in the container.
-  - name: ALTHING_ENDPOINTS
-    value: {{ include "althing.forEachMember" (list . (printf "%s://POD.%s:2379" (include "althing.scheme" .) (include "althing.peerDomain" .)) ",") }}
 {{- with .Values.backup.s3.credentialsSecretName }}
 envFrom:
   - secretRef: {name: {{ quote . }}}
 {{- end }}
-resources: {{- toYaml .Values.resources | nindent 2 }}
-securityContext:
-  allowPrivilegeEscalation: false
-  readOnlyRootFilesystem: true
-  capabilities: {drop: [ALL]}
 volumeMounts:
   - {name: data, mountPath: /var/lib/althing}
   - {name: tmp, mountPath: /tmp}
+  - {name: members, mountPath: /members, readOnly: true}
   {{- if .Values.tls.enabled }}
   - {name: client-tls, mountPath: /tls/client, readOnly: true}
   - {name: peer-tls, mountPath: /tls/peer, readOnly: true}
@@ -41,7 +33,6 @@ metadata:
   labels: {{- include "althing.labels" . | nindent 4 }}
   # The next upgrade compares its values with these.
   annotations:
-    althing.io/cluster-state: {{ .Values.clusterState }}
     althing.io/cluster-token: {{ include "althing.token" . | quote }}
     althing.io/peer-scheme: {{ include "althing.scheme" . }}
 spec:
@@ -63,22 +54,7 @@ spec:
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
-      automountServiceAccountToken: false
-      # The variables of services named althing-… or etcd-… could be taken for settings.
-      enableServiceLinks: false
-      terminationGracePeriodSeconds: 60
-      securityContext: {{- toYaml .Values.podSecurityContext | nindent 8 }}
-      {{- range $key, $value := pick .Values "serviceAccountName" "priorityClassName" "nodeSelector" "tolerations" }}
-      {{- if $value }}
-      {{ $key }}: {{ toJson $value }}
-      {{- end }}
-      {{- end }}
-      {{- with .Values.image.pullSecrets }}
-      imagePullSecrets:
-        {{- range . }}
-        - name: {{ quote . }}
-        {{- end }}
-      {{- end }}
+      {{- include "althing.pod" . | nindent 6 }}
       affinity:
         podAntiAffinity:
           {{- $members := dict "matchLabels" (include "althing.selector" . | fromYaml) }}
@@ -99,8 +75,9 @@ spec:
       initContainers:
         - name: restore
           {{- include "althing.container" . | nindent 10 }}
-          # A restore makes this directory last, and a restart must not repeat it.
-          command: [sh, -c, 'test -d /var/lib/althing/data || { rm -rf /var/lib/althing/data.restoring /var/lib/althing/data.replaying && exec ctl "$@"; }', ctl]
+          # A restore makes this directory last, and a restart must not repeat it. A member that has only waited
+          # to join leaves one file there.
+          command: [sh, -c, 'rm -f /var/lib/althing/data/reserved-id; rmdir /var/lib/althing/data 2>/dev/null; test -d /var/lib/althing/data || { rm -rf /var/lib/althing/data.restoring /var/lib/althing/data.replaying && exec ctl "$@"; }', ctl]
           args:
             - snapshot
             - restore
@@ -116,6 +93,8 @@ spec:
             - {{ printf "--secret-keys=%s" . | quote }}
             {{- end }}
             {{- include "althing.identityFlags" . | nindent 12 }}
+            - --initial-cluster={{ include "althing.forEachMember" (list . (printf "POD=%s" (include "althing.peerUrl" .)) ",") }}
+            - --initial-cluster-token={{ include "althing.token" . }}
       {{- end }}
       containers:
         - name: althing
@@ -158,6 +137,7 @@ spec:
       volumes:
         # The JVM unpacks native libraries here.
         - {name: tmp, emptyDir: {}}
+        - {name: members, configMap: {name: {{ $name }}-members}}
         {{- with .Values.tls }}
         {{- if .enabled }}
         - {name: client-tls, secret: {secretName: {{ quote .secretName }}, defaultMode: 0440}}

@@ -38,6 +38,7 @@ import io.althing.server.listener.ClientListener;
 import io.althing.server.listener.RunningProtocols;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -166,25 +167,12 @@ public final class AlthingServer implements AutoCloseable {
             MemberVolumes volumes = runtime.volumes();
             ClientListener clients = ClientListener.open(
                     config, ready.tls(), member, runtime.network(), runtime::certificates, protocols, volumes);
-            AutoCompaction.start(
-                    member,
-                    runtime.environment().background(),
-                    runtime.environment().monotonicClock(),
-                    config.storage().compaction());
             var forecastStep = SpaceForecast.start(
                     member,
                     runtime.environment().background(),
                     volumes,
                     config.storage().compaction());
-            HistoryRetention.start(
-                    member,
-                    runtime.environment().background(),
-                    runtime.environment().monotonicClock(),
-                    () -> member.time().millis(),
-                    SavedSamples.in(config.storage().directory()));
-            DiskSpaceMonitor.start(member, runtime.environment().background(), volumes);
-            RootPasswordReset.start(
-                    member, runtime.environment().background(), config.storage().directory());
+            startMaintenance(config, member, runtime);
             serveWhenReady(member, protocols, clients);
             undo.clear();
             return new AlthingServer(runtime, member, protocols, clients, archiver, forecastStep, siteLinks);
@@ -193,6 +181,26 @@ public final class AlthingServer implements AutoCloseable {
             throw new MemberStartException(String.valueOf(e.getMessage()));
         } finally {
             undo.forEach(Runnable::run);
+        }
+    }
+
+    private static void startMaintenance(ServerConfig config, RunningMember member, MemberRuntime runtime) {
+        AutoCompaction.start(
+                member,
+                runtime.environment().background(),
+                runtime.environment().monotonicClock(),
+                config.storage().compaction());
+        HistoryRetention.start(
+                member,
+                runtime.environment().background(),
+                runtime.environment().monotonicClock(),
+                () -> member.time().millis(),
+                SavedSamples.in(config.storage().directory()));
+        DiskSpaceMonitor.start(member, runtime.environment().background(), runtime.volumes());
+        RootPasswordReset.start(
+                member, runtime.environment().background(), config.storage().directory());
+        if (config.initialCluster().membersFile() instanceof Path file) {
+            runtime.followMembersFile(member, file);
         }
     }
 

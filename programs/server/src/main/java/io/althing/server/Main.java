@@ -16,6 +16,7 @@ import io.althing.node.recovery.Quarantine;
 import io.althing.platform.feature.Features;
 import io.althing.protocol.etcd.EtcdOptions;
 import io.althing.server.bootstrap.ForcedNewCluster;
+import io.althing.server.bootstrap.MembersFile;
 import io.althing.server.bootstrap.PluginSchemas;
 import io.althing.server.config.EtcdOnlyFlags;
 import io.althing.server.config.ProtocolFlags;
@@ -129,6 +130,10 @@ public final class Main {
         if (config.recovery().acceptsDataLoss()) {
             // Exit afterwards, so that the flag cannot stay in a unit file and accept a later loss unnoticed.
             ForcedNewCluster.acceptDataLoss(config);
+            return;
+        }
+        if (config.initialCluster().requestsCreation()) {
+            MembersFile.createCluster(config);
             return;
         }
         supervisor.start();

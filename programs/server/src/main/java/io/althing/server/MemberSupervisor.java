@@ -269,5 +269,15 @@ final class MemberSupervisor implements AutoCloseable {
         public void rejectedByPeers(String reason) {
             processHalt.rejectedByPeers(reason);
         }
+
+        @Override
+        public void removed(String reason) {
+            if (config.initialCluster().membersFile() == null) {
+                processHalt.removed(reason);
+            } else {
+                // systemd restarts a member that has halted, but not one that was rejected.
+                processHalt.halt("this member was removed; after a restart, it waits to join again", null);
+            }
+        }
     }
 }

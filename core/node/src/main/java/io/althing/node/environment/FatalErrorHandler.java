@@ -21,4 +21,9 @@ public interface FatalErrorHandler {
     default void rejectedByPeers(String reason) {
         halt(reason, null);
     }
+
+    /// Stops a member that has learned of its removal from the cluster.
+    default void removed(String reason) {
+        rejectedByPeers(reason);
+    }
 }

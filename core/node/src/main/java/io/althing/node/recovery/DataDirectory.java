@@ -20,11 +20,13 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /// A member's data directory, which is locked while this object is in use. It contains:
 ///
 /// - `lock`: held while a member uses the directory
 /// - `identity`: the ids of cluster, member and directory, and how the member joined the cluster
+/// - `reserved-id`: the id under which a directory without an identity waits to join
 /// - `journal/`: the Raft log, unless it is configured to be elsewhere
 /// - `journal-end`: see [JournalEndFile]
 /// - `store/`: the engine's files
@@ -43,6 +45,7 @@ public record DataDirectory(
     private static final String INITIAL_MEMBER = "seed=";
     private static final String CHECKSUM = "checksum";
     private static final String REPLACED_MEMBER = "in-place-of=";
+    private static final String RESERVED_ID = "reserved-id";
 
     Path store() {
         return root.resolve("store");
@@ -72,6 +75,10 @@ public record DataDirectory(
             JournalIdentity fresh = new JournalIdentity(
                     options.clusterId(), options.self().value(), new UUID(random.nextLong(), random.nextLong()));
             write(disk, root, journal, fresh, options.bootstrap());
+            if (disk.exists(root.resolve(RESERVED_ID))) {
+                disk.delete(root.resolve(RESERVED_ID));
+                disk.syncDirectory(root);
+            }
             return new DataDirectory(root, journal, fresh, options.bootstrap(), true, lock);
         } catch (IOException e) {
             release(lock);
@@ -96,6 +103,18 @@ public record DataDirectory(
         } catch (IOException e) {
             throw new MemberStartException("cannot read " + file + ": " + e.getMessage(), e);
         }
+    }
+
+    /// Returns the id of [#reserveId], or null if there is no valid one.
+    public static @Nullable MemberId reservedId(Disk disk, Path root) throws IOException {
+        String text = disk.exists(root.resolve(RESERVED_ID)) ? read(disk, root.resolve(RESERVED_ID)) : "";
+        return text.matches("[1-9a-f][0-9a-f]{0,15}") ? new MemberId(Long.parseUnsignedLong(text, 16)) : null;
+    }
+
+    /// Stores the member id that an empty directory is going to have, until it gets an identity.
+    public static void reserveId(Disk disk, Path root, MemberId id) throws IOException {
+        disk.createDirectories(root);
+        replace(disk, root.resolve(RESERVED_ID), hex(id.value()).getBytes(StandardCharsets.UTF_8));
     }
 
     /// Checks that a directory without an identity file has no data.

@@ -28,7 +28,7 @@ final class RemovalShutdown implements Runnable {
                     .core()
                     .schedule(
                             delayNanos,
-                            () -> environment.fatalErrorHandler().rejectedByPeers(clusterMembership.removalMessage()));
+                            () -> environment.fatalErrorHandler().removed(clusterMembership.removalMessage()));
         }
     }
 }

@@ -48,6 +48,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A running member: handles the requests of protocols and operators. [MemberStartup] starts it.
 public final class RunningMember implements Member, AutoCloseable {
@@ -281,8 +282,10 @@ public final class RunningMember implements Member, AutoCloseable {
         return core.leadership().isSelf() ? Duration.ZERO : components.periodicTasks.health.sinceLeaderContact();
     }
 
+    /// The caller is null if this member itself requests the change.
     @Override
-    public void changeMembers(Caller caller, MembershipChange command, Consumer<Outcome<CommandResult>> reply) {
+    public void changeMembers(
+            @Nullable Caller caller, MembershipChange command, Consumer<Outcome<CommandResult>> reply) {
         components.periodicTasks.changes.request(
                 caller, command, environment.monotonicClock().nanoTime(), reply);
     }

@@ -41,7 +41,7 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     public void channelActive(ChannelHandlerContext context) {
-        if (network.events() == null || !limit.enter()) {
+        if (network.events() == null && network.applicant() == null || !limit.enter()) {
             Channels.close(context);
             return;
         }
@@ -52,6 +52,12 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+        if (in.readableBytes() >= Long.BYTES
+                && network.applicant() instanceof NettyPeerNetwork.ApplicantHandler applicant) {
+            answerAsApplicant(context, in.readLong(), applicant);
+            in.skipBytes(in.readableBytes());
+            return;
+        }
         if (in.readableBytes() >= Long.BYTES && !HandshakeRequest.isMagic(in.getLong(in.readerIndex()))) {
             onRequest(context, in);
             return;
@@ -87,6 +93,18 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
                         peerTraffic.unreadable::increment));
         context.pipeline().remove(this);
         network.peerConnected(from);
+    }
+
+    private static void answerAsApplicant(
+            ChannelHandlerContext context, long magic, NettyPeerNetwork.ApplicantHandler applicant) {
+        if (magic == ClusterInfo.CREATE_MAGIC) {
+            applicant.onCreationRequest().run();
+        } else if (magic != ClusterInfo.MAGIC) {
+            Channels.close(context);
+            return;
+        }
+        context.writeAndFlush(Unpooled.wrappedBuffer(applicant.response().get().encode()))
+                .addListener(ChannelFutureListener.CLOSE);
     }
 
     private void onRequest(ChannelHandlerContext context, ByteBuf in) {
@@ -150,7 +168,10 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
     /// @param refusal the reason for a refusal; empty on success
     private void answer(ChannelHandlerContext context, String refusal) {
         byte[] answer = refusal.isEmpty()
-                ? ClusterInfo.of(network.identity().clusterId(), network.knownPeers())
+                ? ClusterInfo.of(
+                                network.identity().clusterId(),
+                                network.identity().self(),
+                                network.knownPeers())
                         .encode()
                 : ClusterInfo.refusal(refusal);
         context.writeAndFlush(Unpooled.wrappedBuffer(answer)).addListener(ChannelFutureListener.CLOSE);

@@ -34,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,10 +60,13 @@ public final class NettyPeerNetwork implements PeerNetwork {
     private volatile @Nullable UUID directory;
     private volatile @Nullable PeerListener events;
     private volatile Function<MemberInfoRequest.Topic, String> memberInfoSource = topic -> "";
+    private volatile @Nullable ApplicantHandler applicant;
     private volatile boolean isClosed;
 
     /// The ids with which this member identifies itself to its peers.
     public record Identity(long clusterId, MemberId self) {}
+
+    record ApplicantHandler(Supplier<ClusterInfo> response, Runnable onCreationRequest) {}
 
     private record PeerConnections(Peer peer, PeerConnection control, PeerConnection bulk) {}
 
@@ -134,6 +138,17 @@ public final class NettyPeerNetwork implements PeerNetwork {
         directory = ownDirectory;
         events = peerListener;
         connections.values().forEach(each -> each.control.open());
+    }
+
+    /// Takes the place of [#start] in a process that waits to join a cluster. The network then
+    /// answers requests for a [ClusterInfo], and closes all other connections.
+    public void startAsApplicant(Supplier<ClusterInfo> response, Runnable onCreationRequest) {
+        applicant = new ApplicantHandler(response, onCreationRequest);
+    }
+
+    @Nullable
+    ApplicantHandler applicant() {
+        return applicant;
     }
 
     @Override

@@ -48,6 +48,13 @@ public final class PeerQueryClient implements AutoCloseable {
         return clusterInfo(where, request -> request.writeLong(ClusterInfo.MAGIC), timeout);
     }
 
+    /// Asks a process that waits to join a cluster to create one.
+    ///
+    /// @throws IOException if no such process responds in time
+    public void requestCreation(Peer.Endpoint where, Duration timeout) throws IOException {
+        clusterInfo(where, request -> request.writeLong(ClusterInfo.CREATE_MAGIC), timeout);
+    }
+
     /// Asks the member at an endpoint to replace a damaged member, and returns the members
     /// including the new one.
     ///

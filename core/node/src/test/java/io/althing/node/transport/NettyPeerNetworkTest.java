@@ -338,7 +338,8 @@ class NettyPeerNetworkTest {
     @Test
     void aJoiningMemberReceivesTheMemberList() throws Exception {
         NettyPeerNetwork a = network(CLUSTER, A, 0);
-        a.knownPeers(new KnownPeers(at(B, 7), new TreeMap<>(Map.of(B, DIRECTORY_B)), new TreeMap<>(), new TreeSet<>()));
+        a.knownPeers(new KnownPeers(
+                at(B, 7), new TreeMap<>(Map.of(B, DIRECTORY_B)), new TreeMap<>(), new TreeSet<>(List.of(GONE))));
         a.start(DIRECTORY_A, new RecordingListener());
 
         ClusterInfo clusterInfo;
@@ -348,7 +349,10 @@ class NettyPeerNetworkTest {
 
         assertThat(clusterInfo)
                 .isEqualTo(new ClusterInfo(
-                        CLUSTER, List.of(new ClusterInfo.ListedMember(B, true, List.of("http://127.0.0.1:7")))));
+                        CLUSTER,
+                        A.value(),
+                        List.of(new ClusterInfo.ListedMember(B, true, List.of("http://127.0.0.1:7"))),
+                        List.of(GONE)));
     }
 
     @Test

@@ -65,7 +65,8 @@ public final class AutoRepair {
 
     private static ClusterBootstrap requestSuccessor(
             ServerConfig config, JournalIdentity lost, CorruptDataException damage) throws MemberStartException {
-        if (config.initialCluster().members().size() == 1) {
+        if (config.initialCluster().members().size() == 1
+                && config.initialCluster().membersFile() == null) {
             String advice = "add them to --initial-cluster, and start this member again";
             throw refusal(config, damage, "--initial-cluster names no other member", advice);
         }

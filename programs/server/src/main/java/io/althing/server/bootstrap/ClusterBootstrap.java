@@ -35,6 +35,9 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
     public static ClusterBootstrap of(ServerConfig config) throws MemberStartException {
         Optional<StoredIdentity> stored =
                 MemberStartup.storedIdentity(config.storage().directory());
+        if (config.initialCluster().membersFile() != null) {
+            return MembersFile.join(config, stored.orElse(null));
+        }
         // Use the stored identity, as etcd does: k3s and other programs pass --initial-cluster only at the first
         // start.
         if (stored.isPresent()

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -42,6 +43,16 @@ final class InitialPeers implements AutoCloseable {
     static InitialPeers of(ServerConfig config) throws IOException {
         TlsOptions options = config.tls().peers();
         return new InitialPeers(config, options == null ? null : NettyPeerTls.open(options, config.name()));
+    }
+
+    @Nullable
+    NettyPeerTls tls() {
+        return tls;
+    }
+
+    /// Returns the list of `--members-file`, which must be set. It can be used until [#close].
+    MembersFile membersFile() {
+        return new MembersFile(Objects.requireNonNull(config.initialCluster().membersFile()), call);
     }
 
     private interface PeerRequest {
@@ -123,8 +134,14 @@ final class InitialPeers implements AutoCloseable {
 
     private ClusterInfo firstResponse(PeerRequest peerRequest) throws IOException {
         IOException last = noOtherMember();
-        for (Map.Entry<String, List<String>> each :
-                config.initialCluster().members().entrySet()) {
+        Map<String, List<String>> members = config.initialCluster().membersFile() == null
+                ? config.initialCluster().members()
+                : Map.of(
+                        "of --members-file",
+                        membersFile().read().stream()
+                                .filter(url -> !config.urls().advertisePeer().contains(url))
+                                .toList());
+        for (Map.Entry<String, List<String>> each : members.entrySet()) {
             if (each.getKey().equals(config.name())) {
                 continue;
             }

@@ -9,15 +9,19 @@ import io.althing.node.environment.Environment;
 import io.althing.node.environment.FatalErrorHandler;
 import io.althing.node.environment.Peer;
 import io.althing.node.environment.SingleThreadScheduler;
+import io.althing.node.healing.MemberListController;
 import io.althing.node.maintenance.MemberVolumes;
 import io.althing.node.metrics.EventLoopGuard;
 import io.althing.node.metrics.NodeMetrics;
+import io.althing.node.runtime.RunningMember;
 import io.althing.node.transport.NettyPeerNetwork;
+import io.althing.node.transport.PeerQueryClient;
 import io.althing.platform.feature.Features;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.tls.NettyPeerTls;
 import io.althing.store.engine.RocksDbDirectory;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -42,6 +46,7 @@ public final class MemberRuntime implements AutoCloseable {
     private final TrackedDisk disk;
     private final RocksDbDirectory engines;
     private final Environment environment;
+    private volatile @Nullable PeerQueryClient queries;
 
     private MemberRuntime(
             ServerConfig config,
@@ -129,6 +134,13 @@ public final class MemberRuntime implements AutoCloseable {
         return scheduler;
     }
 
+    /// Lets the member keep the membership equal to the list in a file, whenever it leads.
+    public void followMembersFile(RunningMember member, Path file) {
+        PeerQueryClient client = network.newQueryClient();
+        queries = client;
+        MemberListController.start(member, new MembersFile(file, client), environment.background());
+    }
+
     public MemberVolumes volumes() {
         return volumes;
     }
@@ -171,5 +183,8 @@ public final class MemberRuntime implements AutoCloseable {
         network.close();
         schedulers.forEach(SingleThreadScheduler::close);
         readers.shutdownNow();
+        if (queries instanceof PeerQueryClient client) {
+            client.close();
+        }
     }
 }

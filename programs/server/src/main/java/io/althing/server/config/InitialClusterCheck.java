@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Checks that `--initial-cluster` lists this member with the URLs that it advertises.
+/// Checks that the flags with which a member finds its cluster fit together.
 final class InitialClusterCheck {
     private InitialClusterCheck() {}
 
@@ -21,6 +21,15 @@ final class InitialClusterCheck {
                 && !addresses(own).equals(addresses(advertisePeers))) {
             configErrors.add("--initial-cluster has " + own + " for " + name + " but --initial-advertise-peer-urls is "
                     + advertisePeers + "; they must be equal");
+        }
+    }
+
+    static void checkMembersFile(
+            boolean isGiven, boolean requestsCreation, boolean usesDiscovery, ConfigErrors configErrors) {
+        if (requestsCreation && !isGiven) {
+            configErrors.add("--create-cluster needs --members-file");
+        } else if (isGiven && usesDiscovery) {
+            configErrors.add("--members-file and --discovery-endpoints exclude each other: remove one of them");
         }
     }
 

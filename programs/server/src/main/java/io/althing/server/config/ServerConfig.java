@@ -63,12 +63,18 @@ public record ServerConfig(
     /// @param discovery the cluster through which the initial members find each other; null if
     ///     discovery is not used
     /// @param isJoining whether the member joins an existing cluster
+    /// @param membersFile the file that lists the members in place of `members`; null if there is
+    ///     none
+    /// @param requestsCreation whether the program asks those members to create a cluster instead
+    ///     of serving
     public record InitialCluster(
             Map<String, List<String>> members,
             boolean isNamed,
             @Nullable ClusterDiscoveryOptions discovery,
             String token,
-            boolean isJoining) {}
+            boolean isJoining,
+            @Nullable Path membersFile,
+            boolean requestsCreation) {}
 
     /// What the member may do after damage or the loss of the majority.
     ///

@@ -87,12 +87,7 @@ public final class ServerConfigParser {
                                 : reachable(listenClients),
                         listenPeers,
                         cluster.getOrDefault(name, advertisePeers)),
-                new ServerConfig.InitialCluster(
-                        cluster,
-                        !named.isEmpty(),
-                        discovery,
-                        discovery == null ? settings.value(Setting.INITIAL_CLUSTER_TOKEN) : discovery.token(),
-                        isJoining()),
+                initialCluster(cluster, !named.isEmpty(), discovery),
                 new ServerConfig.Recovery(
                         isTrue(Setting.AUTO_REPAIR),
                         isTrue(Setting.FORCE_NEW_CLUSTER),
@@ -162,8 +157,19 @@ public final class ServerConfigParser {
         }
     }
 
-    private boolean isJoining() {
-        return choice(Setting.INITIAL_CLUSTER_STATE, "new", "existing").equals("existing");
+    private ServerConfig.InitialCluster initialCluster(
+            Map<String, List<String>> members, boolean isNamed, @Nullable ClusterDiscoveryOptions discovery) {
+        String file = settings.value(Setting.MEMBERS_FILE);
+        boolean requestsCreation = isTrue(Setting.CREATE_CLUSTER);
+        InitialClusterCheck.checkMembersFile(!file.isEmpty(), requestsCreation, discovery != null, configErrors);
+        return new ServerConfig.InitialCluster(
+                members,
+                isNamed,
+                discovery,
+                discovery == null ? settings.value(Setting.INITIAL_CLUSTER_TOKEN) : discovery.token(),
+                choice(Setting.INITIAL_CLUSTER_STATE, "new", "existing").equals("existing") || !file.isEmpty(),
+                file.isEmpty() ? null : path(Setting.MEMBERS_FILE, file),
+                requestsCreation);
     }
 
     /// Returns the value of a setting, and records an error unless it is one of the two allowed

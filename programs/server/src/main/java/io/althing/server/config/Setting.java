@@ -19,6 +19,14 @@ public enum Setting {
     INITIAL_ADVERTISE_PEER_URLS("initial-advertise-peer-urls", "", "where other members reach this one"),
     INITIAL_CLUSTER("initial-cluster", "", "all initial members, as name=url,name=url"),
     INITIAL_CLUSTER_STATE("initial-cluster-state", "new", "new to create a cluster, existing to join one or restart"),
+    MEMBERS_FILE(
+            "members-file",
+            "",
+            "the peer URLs of all members, one on each line; members then join, leave and are replaced by themselves"),
+    CREATE_CLUSTER(
+            "create-cluster",
+            "false",
+            "let the members of --members-file create a cluster unless one has data, and exit"),
     FORCE_NEW_CLUSTER(
             "force-new-cluster", "false", "continue alone with the data on this disk; all other members are lost"),
     ACCEPT_DATA_LOSS(

@@ -175,6 +175,46 @@ class HelmChartTest {
     }
 
     @Test
+    void onlyAnInstallationCreatesAClusterAndScalingRestartsNoPod() throws IOException {
+        Output installed = template(TLS);
+        Output scaled = run("helm", "template", "althing", CHART, "--is-upgrade", "--set=members=5," + TLS);
+
+        assertThat(installed.ofSuccess()).containsOnlyOnce("--create-cluster").doesNotContain("ServiceMonitor");
+        for (Output other : List.of(scaled, template(TLS, "clusterState=existing"), template(TLS, EVERYTHING))) {
+            assertThat(other.ofSuccess()).doesNotContain("--create-cluster");
+        }
+        Object pod = at(object(installed, "StatefulSet", "althing"), "spec.template");
+        assertThat(Deployment.<Object>at(object(scaled, "StatefulSet", "althing"), "spec.template"))
+                .isEqualTo(pod);
+        assertThat(Deployment.<String>at(object(scaled, "ConfigMap", "althing-members"), "data.peers")
+                        .lines())
+                .hasSize(5)
+                .endsWith("https://althing-4" + PEERS + ":2380");
+    }
+
+    @Test
+    void theAlertsSelectTheJobOfTheServiceMonitor() throws IOException {
+        Output rendered = template(
+                TLS,
+                "metrics.enabled=true,metrics.serviceMonitor.enabled=true",
+                "metrics.serviceMonitor.labels.team=a,metrics.serviceMonitor.loginSecretName=login");
+        Object monitor = object(rendered, "ServiceMonitor", "althing");
+        Object service = object(rendered, "Service", "althing-members");
+
+        assertThat(Deployment.<Map<String, String>>at(service, "metadata.labels"))
+                .containsAllEntriesOf(at(monitor, "spec.selector.matchLabels"));
+        assertThat(Deployment.<List<Map<String, Object>>>at(service, "spec.ports"))
+                .anyMatch(port -> port.get("name").equals(at(monitor, "spec.endpoints.0.port")));
+        assertThat(Deployment.<String>at(monitor, "metadata.labels.team")).isEqualTo("a");
+        String job = at(monitor, "spec.endpoints.0.relabelings.0.replacement");
+        List<Map<String, List<Map<String, String>>>> groups =
+                at(object(rendered, "PrometheusRule", "althing"), "spec.groups");
+        assertThat(groups.stream().flatMap(group -> group.get("rules").stream()).map(rule -> rule.get("expr")))
+                .hasSize(Files.readString(OPS.resolve("prometheus/alerts.yml")).split("- alert:").length - 1)
+                .allMatch(expression -> expression.contains("job=\"" + job + "\"") && !expression.contains("job=~"));
+    }
+
+    @Test
     void unknownValuesAreRefused() throws IOException {
         assertThat(template(TLS, "replicas=3,members=8,protocols.memcached.enabled=true,protocols.nacos.enable=true")
                         .ofFailure())
@@ -225,9 +265,9 @@ class HelmChartTest {
 
         assertThat(run("helm", "install", "althing", CHART, "--set=" + all).ofSuccess())
                 .contains("ROCKETMQ_ENDPOINTS: althing.shop.svc:8081", "No backups are made");
-        assertThat(run("helm", "upgrade", "althing", CHART, "--reuse-values", "--set=members=4")
+        assertThat(run("helm", "upgrade", "althing", CHART, "--reuse-values", "--set=members=1")
                         .ofFailure())
-                .contains("ctl member add", "clusterState=existing");
+                .contains("must be a majority", "members=2");
         assertThat(folder.resolve("var/backups/althing")).isNotEmptyDirectory();
     }
 
@@ -250,7 +290,15 @@ class HelmChartTest {
                     .replaceFirst("=/tls/\\w+", "=/tls/member")
                     .replace("=/", "=" + folder + "/"));
         }
+        Files.writeString(
+                Files.createDirectory(folder.resolve("members")).resolve("peers"),
+                "https://althing-0" + PEERS + ":" + ports.get("2380"));
         start("member", command);
+        ChildProgram.of(command)
+                .arguments("--create-cluster")
+                .limit(Duration.ofMinutes(3))
+                .run()
+                .orThrow();
         return ports.get("2379");
     }
 

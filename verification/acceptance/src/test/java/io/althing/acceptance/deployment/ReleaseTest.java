@@ -240,9 +240,9 @@ class ReleaseTest {
                     .map(name -> ",protocols." + name + ".enabled=true")
                     .collect(Collectors.joining());
             String chart = OPS.resolve("helm/althing").toString();
-            Object set = Deployment.documents(run(
-                            "helm", "template", "althing", chart, "-n", "shop", "--set=tls.secretName=a" + protocols))
-                    .stream()
+            var objects = Deployment.documents(
+                    run("helm", "template", "althing", chart, "-n", "shop", "--set=tls.secretName=a" + protocols));
+            Object set = objects.stream()
                     .filter(each -> Objects.equals(at(each, "kind"), "StatefulSet"))
                     .findFirst()
                     .orElseThrow();
@@ -258,6 +258,16 @@ class ReleaseTest {
             Files.writeString(image.root().resolve("etc/hosts"), hosts);
             Files.createDirectories(image.root().resolve("tls/client"));
             Files.createDirectories(image.root().resolve("tls/peer"));
+            Files.createDirectories(image.root().resolve("members"));
+            Path members = Files.createDirectories(files.resolve("members"));
+            for (Object each : objects) {
+                if ("ConfigMap".equals(at(each, "kind"))) {
+                    for (var entry :
+                            Deployment.<Map<String, String>>at(each, "data").entrySet()) {
+                        Files.writeString(members.resolve(entry.getKey()), entry.getValue());
+                    }
+                }
+            }
             run("chown", "-R", image.user(), files.toString());
             return new Pods(at(set, "spec.template.spec.containers.0"), network, files);
         }
@@ -275,6 +285,7 @@ class ReleaseTest {
                 String path = mount.get("mountPath");
                 switch (mount.get("name")) {
                     case "data" -> program.arguments("--bind", files + "/data-" + pod, path);
+                    case "members" -> program.arguments("--ro-bind", files + "/members", path);
                     case "client-tls", "peer-tls" -> program.arguments("--ro-bind", files + "/tls/member", path);
                     default -> program.arguments("--tmpfs", path);
                 }
@@ -282,11 +293,12 @@ class ReleaseTest {
             return network.on(pod, program.arguments(words)).limit(Duration.ofMinutes(5));
         }
 
-        RunningProgram start(int pod) throws IOException {
+        RunningProgram start(int pod, String... moreFlags) throws IOException {
             return command(pod, at(image.config(), "Entrypoint"))
                     .arguments(Deployment.<List<String>>at(container, "args").stream()
                             .map(word -> word.replace("$(POD_NAME)", "althing-" + pod))
                             .toList())
+                    .arguments(moreFlags)
                     .start();
         }
 
@@ -312,7 +324,9 @@ class ReleaseTest {
             assertThat(pods.passes(0, "readinessProbe")).isFalse();
             try (RunningProgram first = pods.start(0);
                     RunningProgram second = pods.start(1);
-                    RunningProgram third = pods.start(2)) {
+                    RunningProgram third = pods.start(2);
+                    RunningProgram job = pods.start(0, "--create-cluster")) {
+                job.awaitResult().orThrow();
                 first.await("the first pod is ready", () -> pods.passes(0, "readinessProbe"));
                 second.await("the second pod is ready", () -> pods.passes(1, "readinessProbe"));
                 third.await("the third pod is ready", () -> pods.passes(2, "readinessProbe"));

@@ -73,6 +73,11 @@ public final class SimNetwork {
         return socket != null && socket.book.directories().containsKey(other);
     }
 
+    /// Returns what a running member has told its network about the cluster.
+    KnownPeers peersKnownTo(MemberId member) {
+        return Objects.requireNonNull(sockets.get(member)).book;
+    }
+
     private static boolean isAboutClocks(PeerMessage message) {
         return message instanceof PeerMessage.ClockQuery || message instanceof PeerMessage.ClockReport;
     }

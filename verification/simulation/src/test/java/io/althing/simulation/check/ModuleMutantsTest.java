@@ -107,6 +107,11 @@ class ModuleMutantsTest {
         assertThat(unnoticed("standby-", 1, StandbySimulationTest.class, "run")).isEmpty();
     }
 
+    @Test
+    void theChecksOfSelfHealingNoticeEachBug() throws ReflectiveOperationException {
+        assertThat(unnoticed("healing-", 5, HealingSimulationTest.class, "run")).isEmpty();
+    }
+
     /// Only few seeds have the right fault at the right moment, so this test tries more of them.
     @Test
     @Tag("thorough")
@@ -127,7 +132,7 @@ class ModuleMutantsTest {
                 .isEqualTo(MUTANTS)
                 .allMatch(mutant -> mutant.name()
                         .matches("(actor|reference|configuration|transaction|messaging"
-                                + "|consul|keys|kubernetes|redis|repetition|sides|stack|standby|step)-.*"));
+                                + "|consul|healing|keys|kubernetes|redis|repetition|sides|stack|standby|step)-.*"));
     }
 
     private static List<String> unnoticed(String prefix, int mutantsMin, Class<?> test, String method)
