@@ -1,0 +1,184 @@
+package althing
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	pb "althing.io/sdk/api/althingv1"
+	"google.golang.org/grpc/codes"
+)
+
+const (
+	// The cluster rejects a deadline that is more than two minutes away.
+	transactionTimeMax = 100 * time.Second
+	stepFeatureLevel   = 2
+)
+
+// Tx is one attempt of a serializable transaction. Its reads see one snapshot and its own writes, and its changes
+// are buffered until the commit. Use it in one goroutine, and only until its function returns.
+type Tx struct {
+	client   *Client
+	ctx      context.Context
+	deadline time.Time
+	request  pb.CommitKeysRequest
+	reads    map[string]int64
+	// writes has nil for a deletion.
+	writes       map[string][]byte
+	featureLevel int32
+	// failure prevents the commit, even if the application has ignored it.
+	failure error
+}
+
+// Transact runs body, and commits its changes atomically. After a conflict, body runs again, until the client's
+// timeout. If body returns an error, nothing changes.
+func (c *Client) Transact(ctx context.Context, body func(*Tx) error) error {
+	_, err := c.transact(ctx, body)
+	return err
+}
+
+func (c *Client) transact(ctx context.Context, body func(*Tx) error) (revision int64, err error) {
+	deadline := time.Now().Add(c.options.Timeout)
+	for failures := 0; ; failures++ {
+		tx := &Tx{client: c, ctx: ctx, deadline: deadline, reads: map[string]int64{}, writes: map[string][]byte{}}
+		if err = body(tx); err == nil {
+			revision, err = tx.commit()
+			tx.failure = err
+		}
+		repeatable := hasReason(tx.failure, "CONFLICT", "ENDED", "TIMED_OUT") || errors.Is(tx.failure, ErrCompacted)
+		if !repeatable || errors.Is(tx.failure, ErrUnknownOutcome) {
+			return revision, err
+		}
+		backOff(ctx, failures)
+		if ctx.Err() != nil || time.Now().After(deadline) {
+			return 0, errors.Join(err, context.Cause(ctx))
+		}
+	}
+}
+
+// Get returns the value of a key. The value is nil only if the key does not exist.
+func (tx *Tx) Get(key string) ([]byte, error) {
+	if key == "" {
+		return nil, errors.New("althing: a key must not be empty")
+	}
+	if value, written := tx.writes[key]; written {
+		return bytes.Clone(value), nil
+	}
+	page, err := tx.read([]byte(key), nil)
+	if len(page.GetKeys()) == 0 {
+		tx.reads[key] = 0
+		return nil, err
+	}
+	tx.reads[key] = page.Keys[0].Revision
+	return present(page.Keys[0].Value), nil
+}
+
+// Scan returns all keys with a prefix.
+func (tx *Tx) Scan(prefix string) (Snapshot, error) {
+	start, end := prefixRange(prefix)
+	values := map[string][]byte{}
+	for next := start; len(next) > 0; {
+		page, err := tx.read(next, end)
+		if err != nil {
+			return Snapshot{}, err
+		}
+		for _, each := range page.Keys {
+			values[string(each.Key)] = present(each.Value)
+		}
+		next = page.NextKey
+	}
+	tx.request.Ranges = append(tx.request.Ranges, &pb.RangeRead{Key: start, RangeEnd: end, Count: int32(len(values))})
+	for key, value := range tx.writes {
+		if value == nil {
+			delete(values, key)
+		} else if strings.HasPrefix(key, prefix) {
+			values[key] = present(value)
+		}
+	}
+	return Snapshot{values, tx.request.Snapshot}, nil
+}
+
+// Put writes a key with the commit.
+func (tx *Tx) Put(key string, value []byte) { tx.writes[key] = present(value) }
+
+// Delete deletes a key with the commit.
+func (tx *Tx) Delete(key string) { tx.writes[key] = nil }
+
+// Publish publishes messages with the commit.
+func (tx *Tx) Publish(topic string, messages ...Message) {
+	tx.request.Messages = append(tx.request.Messages, publishRequest(topic, messages))
+}
+
+// StartSaga starts a saga with the commit. The commit fails with the reason EXISTS if the saga's id is in use.
+func (tx *Tx) StartSaga(saga Saga) { tx.request.Sagas = append(tx.request.Sagas, saga.request()) }
+
+// RequireHeld lets the commit fail with [ErrLockLost] unless the cluster finds the locks still held.
+func (tx *Tx) RequireHeld(locks ...*Lock) {
+	for _, lock := range locks {
+		tx.request.Held = append(tx.request.Held, lock.condition)
+	}
+}
+
+func (tx *Tx) read(key, end []byte) (*pb.ReadKeysResponse, error) {
+	request := &pb.ReadKeysRequest{Key: key, RangeEnd: end, Snapshot: tx.request.Snapshot}
+	page, err := pb.NewKeyTransactionsClient(tx.client.reads()).Read(tx.ctx, request)
+	if err != nil {
+		tx.failure = err
+	} else if tx.request.Transaction == nil {
+		deadline := page.TimeMillis + min(max(time.Until(tx.deadline), 0), transactionTimeMax).Milliseconds()
+		tx.request.Transaction = &pb.KeyTransactionId{DeadlineMillis: deadline, Id: rand.Uint64() | 1}
+		tx.request.Snapshot, tx.featureLevel = page.Snapshot, page.FeatureLevel
+	}
+	return page, err
+}
+
+func (tx *Tx) commit() (int64, error) {
+	request := &tx.request
+	isStep := len(request.Acknowledge)+len(request.Held)+len(request.Sagas) > 0
+	if tx.failure != nil || !isStep && len(tx.writes)+len(request.Messages) == 0 {
+		return 0, tx.failure
+	}
+	if request.Transaction == nil {
+		if _, err := tx.read(nil, nil); err != nil {
+			return 0, err
+		}
+	}
+	if isStep && tx.featureLevel < stepFeatureLevel {
+		// A member of version 1.0 would ignore these parts, and apply the rest.
+		text := "acknowledgements, locks and sagas in a commit need feature level 2: finish the upgrade"
+		return 0, &Error{Code: codes.FailedPrecondition, Reason: "FEATURE_LEVEL", Message: text}
+	}
+	for key, revision := range tx.reads {
+		request.Reads = append(request.Reads, &pb.KeyRead{Key: []byte(key), Revision: revision})
+	}
+	for _, key := range slices.Sorted(maps.Keys(tx.writes)) {
+		value := tx.writes[key]
+		request.Writes = append(request.Writes, &pb.KeyWrite{Key: []byte(key), Value: value, Delete: value == nil})
+	}
+	response, err := pb.NewKeyTransactionsClient(tx.client.writes()).Commit(tx.ctx, request)
+	if errors.Is(err, ErrUnknownOutcome) || hasReason(err, "ENDED") {
+		return tx.resolve()
+	}
+	return response.GetRevision(), err
+}
+
+// resolve finds out whether the commit has succeeded. If it has not, the cluster blocks its delayed copies.
+func (tx *Tx) resolve() (int64, error) {
+	outcome, err := pb.NewKeyTransactionsClient(tx.client.reads()).Rollback(tx.ctx, tx.request.Transaction)
+	switch {
+	case err != nil:
+		return 0, fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
+	case outcome.State == pb.KeyTransactionOutcome_COMMITTED:
+		return outcome.Revision, nil
+	case outcome.State == pb.KeyTransactionOutcome_ROLLED_BACK:
+		text := "the commit was not confirmed in time, and was rolled back"
+		return 0, &Error{Code: codes.Unavailable, Reason: "ENDED", Message: text}
+	}
+	return 0, fmt.Errorf("%w: the cluster no longer knows the transaction, so read its keys", ErrUnknownOutcome)
+}
