@@ -17,6 +17,9 @@ import { Buttons, NumberField, submitting, TextField } from './fields';
 import { NoteLine } from './NoteLine';
 import { useAction } from './useAction';
 
+/** Titles leave this name out, because it would repeat their first word. */
+const DEFAULT_NAME = 'canary';
+
 const OFFERED_MAX = 12;
 const MINUTE_MILLIS = 60_000;
 const WEEK_MINUTES = 7 * 24 * 60;
@@ -105,7 +108,7 @@ export function StartCanary(props: {
   close: () => void;
 }) {
   const { namespace, file, description, replaced } = props;
-  const [name, setName] = useState(replaced?.name ?? 'canary');
+  const [name, setName] = useState(replaced?.name ?? DEFAULT_NAME);
   const [typedRule, setRule] = useState(typed(replaced?.rule));
   const [haltAfterFailures, setFailures] = useState(replaced?.haltAfterFailures ?? 1);
   const [minutes, setMinutes] = useState(0);
@@ -207,7 +210,10 @@ export function CanaryView(props: {
   return (
     <div class="card" data-canary={name}>
       <h3>
-        {t('configs.canaryOf', { name: visible(name), release: of.release.release })} <NoteLine of={of.release.note} />
+        {t(name === DEFAULT_NAME ? 'configs.defaultCanaryOf' : 'configs.canaryOf', {
+          name: visible(name), release: of.release.release,
+        })}{' '}
+        <NoteLine of={of.release.note} />
       </h3>
       <Progress of={of} reports={reports} />
       <DiffView before={release?.file.text ?? ''} after={of.release.file.text} />
@@ -253,7 +259,7 @@ export function CanaryView(props: {
       )}
       {dialog === 'end' && (
         <Confirm
-          title={t('canary.endTitle', { name: visible(name) })}
+          title={t(name === DEFAULT_NAME ? 'canary.endDefaultTitle' : 'canary.endTitle', { name: visible(name) })}
           body={t('canary.endBody')}
           action={t('configs.confirm')}
           run={() => end(false)}

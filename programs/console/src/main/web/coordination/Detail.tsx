@@ -127,7 +127,8 @@ export function Detail(props: { kind: ResourceKind; name: string }) {
         <Confirm
           title={t('force.title', { kind: t(`kind.${kind}`), name: visible(name) })}
           body={t('force.body', {
-            holder: visible(`${selected.label} ${selected.claimant.owner}`.trim()),
+            holder: visible([selected.client.application, selected.client.host, selected.label, selected.claimant.owner]
+              .filter((each) => each).join(' ')),
             token: selected.token,
             next: t(state.waitingTotal > 0 ? 'force.next' : 'force.noWaiter'),
           })}

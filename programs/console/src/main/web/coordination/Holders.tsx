@@ -1,17 +1,30 @@
-import type { Holder, Waiter } from '#api';
+import type { Holder, SessionClient, Waiter } from '#api';
 import { visible } from '../api/bytes';
 import { leaseName } from '../api/leases';
 import { second, Age } from '../parts/Age';
 import { duration, t } from '../text';
 
+/** Where the client of a session runs, and its user. */
+export function ClientLine(props: { of: SessionClient }) {
+  const known = (['application', 'host', 'address', 'user'] as const).filter((each) => props.of[each]);
+  return (
+    <div data-test="client">
+      {known.map((each) => (
+        <span key={each}><small class="quiet">{t(`locks.${each}`)}</small> <bdi>{visible(props.of[each])}</bdi> </span>
+      ))}
+    </div>
+  );
+}
+
 /** A client: the label of its session, the owner, and the session. All of them are untrusted text. */
 export function ClaimantLabel(props: { of: Holder | Waiter }) {
   const { label, claimant: { owner, session } } = props.of;
   return (
-    <span>
+    <div>
+      <ClientLine of={props.of.client} />
       {label && <bdi class="label">{visible(label)}</bdi>} <bdi class="mono">{visible(owner)}</bdi>{' '}
       <small class="quiet mono">{leaseName(session)}</small>
-    </span>
+    </div>
   );
 }
 

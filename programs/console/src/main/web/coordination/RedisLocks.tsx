@@ -37,7 +37,10 @@ export function RedisLocks() {
               <tr key={`${each.database} ${each.name}`}>
                 <td class="mono"><bdi>{visible(each.name)}</bdi></td>
                 <td class="number">{each.database}</td>
-                <td class="mono"><bdi>{visible(each.holders.join(', '))}</bdi></td>
+                <td>
+                  <div><bdi>{visible(each.client)}</bdi></div>
+                  <bdi class="mono">{visible(each.holders.join(', '))}</bdi>
+                </td>
                 <td class="number">{each.token}</td>
                 <td><StartTime millis={each.sinceMillis} /></td>
                 {each.expiresAtMillis === 0

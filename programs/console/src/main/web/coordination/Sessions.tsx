@@ -5,7 +5,7 @@ import { leaseName, leaseOf, remaining, type Lease } from '../api/leases';
 import { second } from '../parts/Age';
 import { Empty } from '../parts/Empty';
 import { count, duration, t } from '../text';
-import { StartTime } from './Holders';
+import { ClientLine, StartTime } from './Holders';
 import { paged, usePages } from './usePages';
 
 const STEP = 50;
@@ -82,8 +82,7 @@ export function Sessions(props: { choose: (of: Named) => void }) {
                   <tr key={each.session} data-session={leaseName(each.session)}>
                     <td>
                       <bdi class="label">{visible(each.label) || '–'}</bdi>
-                      {each.user && <bdi class="quiet"> {t('configs.by', { user: visible(each.user) })}</bdi>}
-                      <br />
+                      <ClientLine of={each.client} />
                       <small class="quiet mono">{leaseName(each.session)}</small>
                     </td>
                     <td>

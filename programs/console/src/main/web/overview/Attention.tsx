@@ -4,6 +4,7 @@ import { address } from '../app/route';
 import { useLatest } from '../parts/useLatest';
 import { count, language, t } from '../text';
 import { CHECKS, OTHER_CHECK } from '../text/checks';
+import { deadLettersAddress } from '../topics/MessageTable';
 
 const PERIOD_MILLIS = 2_500;
 
@@ -20,7 +21,9 @@ function linkOf({ check, subject }: Finding): string {
       return address('services', { name: subject });
     case 'datacenter':
       return address('services');
-    case 'dead-letters': case 'consumer-lag':
+    case 'dead-letters':
+      return deadLettersAddress(subject);
+    case 'consumer-lag':
       return address('topics', { group: subject });
     case 'topic-quota':
       return address('topics', { name: subject });

@@ -1,12 +1,13 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { api, type GroupDescription } from '#api';
 import { visible } from '../api/bytes';
-import { address, parameters, visit } from '../app/route';
+import { parameters, visit } from '../app/route';
 import { ofTeam } from '../app/scope';
 import { paged, usePages } from '../coordination/usePages';
 import { Confirm } from '../parts/Dialog';
 import { Empty } from '../parts/Empty';
 import { count, duration, t } from '../text';
+import { deadLettersAddress } from './MessageTable';
 import { SeekDialog } from './SeekDialog';
 import { waiting } from './traffic';
 
@@ -42,7 +43,7 @@ function Row(props: { of: GroupDescription; replay: () => void; seek: () => void
         <div class="actions">
           {of.deadLetters > 0 && (
             <>
-              <button type="button" onClick={() => visit(address('topics', { name: `${name}.dead-letters` }))}>
+              <button type="button" onClick={() => visit(deadLettersAddress(name))}>
                 {t('topics.showDeadLetters')}
               </button>
               <button type="button" onClick={props.replay}>{t('topics.replay')}</button>

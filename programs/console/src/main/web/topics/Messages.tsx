@@ -1,56 +1,18 @@
-import { useState } from 'preact/hooks';
-import { api, type ReceivedMessage, type Topic, type TopicMessage } from '#api';
-import { textOrHex, visible } from '../api/bytes';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { api, type ReceivedMessage, type Topic, type TopicDescription } from '#api';
+import { visible } from '../api/bytes';
 import { reason } from '../api/gateway';
-import { Age } from '../parts/Age';
+import { Confirm } from '../parts/Dialog';
 import { FormDialog } from '../parts/FormDialog';
 import { paged, usePages } from '../coordination/usePages';
 import { useRefresh } from '../parts/useRefresh';
 import { Empty } from '../parts/Empty';
-import { count, t } from '../text';
+import { t } from '../text';
+import { groupOfDeadLetters, MessageTable } from './MessageTable';
 
 const STEP = 20;
 const FOLLOW_MILLIS = 2_000;
-const BODY_LENGTH = 500;
 const QUEUES_MAX = 64;
-
-function details(of: TopicMessage): string {
-  const properties = Object.entries(of.properties).map(([name, value]) => `${name}=${value}`);
-  return [of.orderKey, of.tag, of.id, ...of.keys, ...properties].filter((each) => each !== '').join(', ');
-}
-
-function placeOf({ position }: ReceivedMessage): string {
-  return `${position.queue} ${position.offset}`;
-}
-
-function Table(props: { of: readonly ReceivedMessage[]; showsQueue?: boolean }) {
-  return (
-    <div class="wide-table">
-      <table>
-        <thead>
-          <tr>
-            {props.showsQueue && <th class="number">{t('topics.queueNumber')}</th>}
-            <th class="number">{t('topics.offset')}</th>
-            <th>{t('topics.stored')}</th>
-            <th>{t('topics.details')}</th>
-            <th>{t('topics.body')}</th>
-          </tr>
-        </thead>
-        <tbody>
-          {props.of.map((each) => (
-            <tr key={placeOf(each)}>
-              {props.showsQueue && <td class="number">{each.position.queue}</td>}
-              <td class="number">{count(each.position.offset)}</td>
-              <td><Age millis={each.storedMillis} /></td>
-              <td><bdi>{visible(details(each.message))}</bdi></td>
-              <td class="mono"><bdi>{visible(textOrHex(each.message.body).slice(0, BODY_LENGTH))}</bdi></td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
-  );
-}
 
 /** The messages that have a key or an id. A search can read much, so it is not repeated. */
 function Results(props: { topic: string; by: 'key' | 'id'; text: string }) {
@@ -62,7 +24,9 @@ function Results(props: { topic: string; by: 'key' | 'id'; text: string }) {
     <div data-test="found">
       {found.failure && <p class="failure" role="alert">{found.failure}</p>}
       {found.items?.length === 0 && <p class="quiet">{t('topics.notFound')}</p>}
-      {found.items && found.items.length > 0 && <Table of={found.items} showsQueue />}
+      {found.items && found.items.length > 0 && (
+        <MessageTable topic={topic} of={found.items} isFound changed={found.reload} />
+      )}
       {found.hasMore && <button type="button" onClick={found.more}>{t('leases.show', { count: STEP })}</button>}
     </div>
   );
@@ -94,8 +58,16 @@ function AddQueues(props: { of: Topic; done: () => Promise<void>; close: () => v
 }
 
 /** The messages of a topic, or those with a key or an id. Reading them takes them from no consumer. */
-export function Messages(props: { of: Topic; changed: () => Promise<void> }) {
-  const { of } = props;
+export function Messages(props: { of: TopicDescription; changed: () => Promise<void> }) {
+  const of = props.of.topic;
+  const group = groupOfDeadLetters(of.name);
+  const [first] = props.of.queues;
+  // Dead letters that arrive while the dialog is open are kept.
+  const [discardBefore, setDiscardBefore] = useState(0);
+  async function discardAll(): Promise<void> {
+    while ((await api.messaging.discardDeadLetters({ group, beforeOffset: discardBefore })).count > 0);
+    await props.changed();
+  }
   const [by, setBy] = useState<'key' | 'id'>('key');
   const [text, setText] = useState('');
   const [search, setSearch] = useState({ by, text, number: 0 });
@@ -111,6 +83,11 @@ export function Messages(props: { of: Topic; changed: () => Promise<void> }) {
         <bdi class="mono key-name">{visible(of.name)}</bdi>
         {canGrow && (
           <button type="button" class="aside" onClick={() => setGrowing(true)}>{t('topics.addQueues')}</button>
+        )}
+        {group && first && first.sizeBytes > 0 && (
+          <button type="button" class="aside danger" onClick={() => setDiscardBefore(first.nextOffset)}>
+            {t('dead.discardAll')}
+          </button>
         )}
       </h2>
       <form class="bar" role="search" onSubmit={find}>
@@ -136,15 +113,25 @@ export function Messages(props: { of: Topic; changed: () => Promise<void> }) {
       </form>
       {search.text
         ? <Results key={search.number} topic={of.name} by={search.by} text={search.text} />
-        : <Queue of={of} />}
+        : <Queue of={props.of} />}
+      {discardBefore > 0 && (
+        <Confirm
+          title={t('dead.discardAll')}
+          body={t('dead.discardAllBody', { group })}
+          action={t('dead.discardAll')}
+          word={group}
+          run={discardAll}
+          close={() => setDiscardBefore(0)}
+        />
+      )}
       {isGrowing && <AddQueues of={of} done={props.changed} close={() => setGrowing(false)} />}
     </section>
   );
 }
 
 /** The messages of one queue at a time, in their order. */
-function Queue(props: { of: Topic }) {
-  const { of } = props;
+function Queue(props: { of: TopicDescription }) {
+  const of = props.of.topic;
   const [queue, setQueue] = useState(0);
   const [offset, setOffset] = useState(0);
   const [found, setFound] = useState<readonly ReceivedMessage[] | null>(null);
@@ -161,11 +148,14 @@ function Queue(props: { of: Topic }) {
     }
   }
   useRefresh(load, FOLLOW_MILLIS, [of.name, queue, offset]);
+  // The panel is below the list of topics, and so is often outside the window when a link opens it.
+  const bar = useRef<HTMLDivElement>(null);
+  useEffect(() => void bar.current?.closest('section')?.scrollIntoView({ block: 'nearest' }), [found === null]);
 
   const last = found?.at(-1);
   return (
     <>
-      <div class="bar">
+      <div ref={bar} class="bar">
         {of.queues > 1 && (
           <select
             aria-label={t('topics.queues')}
@@ -180,7 +170,7 @@ function Queue(props: { of: Topic }) {
         <button type="button" disabled={offset === 0} onClick={() => setOffset(0)}>{t('topics.first')}</button>
         <button
           type="button"
-          disabled={found === null || found.length < STEP}
+          disabled={!last || last.position.offset + 1 >= (props.of.queues[queue]?.nextOffset ?? 0)}
           onClick={() => last && setOffset(last.position.offset + 1)}
         >
           {t('topics.later')}
@@ -189,8 +179,9 @@ function Queue(props: { of: Topic }) {
       {failure && <p class="failure" role="alert">{failure}</p>}
       {found?.length === 0 && (offset > 0 || queue > 0
         ? <p class="quiet">{t('topics.empty')}</p>
+        : groupOfDeadLetters(of.name) ? <p class="good">{t('dead.none')}</p>
         : <Empty text={t('topics.empty')} commands="messages" name={of.name} />)}
-      {found && found.length > 0 && <Table of={found} />}
+      {found && found.length > 0 && <MessageTable topic={of.name} of={found} changed={() => load(() => false)} />}
     </>
   );
 }

@@ -9,6 +9,7 @@ import { Empty } from '../parts/Empty';
 import { count, duration, size, t } from '../text';
 import { Groups } from './Groups';
 import { Messages } from './Messages';
+import { groupOfDeadLetters } from './MessageTable';
 import { Traffic, waiting } from './traffic';
 import { TrafficCharts } from './TrafficCharts';
 
@@ -38,6 +39,7 @@ function quota(of: Topic): string {
 
 function Row(props: { of: TopicDescription; isChosen: boolean; choose: () => void }) {
   const { topic: of, queues, groups } = props.of;
+  const offsets = queues.reduce((sum, each) => sum + each.nextOffset - each.firstOffset, 0);
   return (
     <tr class={props.isChosen ? 'chosen' : ''} data-topic={of.name}>
       <td class="mono">
@@ -47,7 +49,8 @@ function Row(props: { of: TopicDescription; isChosen: boolean; choose: () => voi
       </td>
       <td>{t(`topic.${of.type}`)}</td>
       <td class="number">{count(of.queues)}</td>
-      <td class="number">{count(queues.reduce((sum, each) => sum + each.nextOffset - each.firstOffset, 0))}</td>
+      {/* Dead letters that were processed or discarded leave gaps in the offsets. */}
+      <td class="number">{groupOfDeadLetters(of.name) && offsets > 1 && '≤ '}{count(offsets)}</td>
       <td class="number">{rate(of.name)}</td>
       <td class="number">{size(queues.reduce((sum, each) => sum + each.sizeBytes, 0))}</td>
       <td>{duration(of.retentionMillis / 1_000)}, {size(of.retentionBytes)}</td>
@@ -82,7 +85,8 @@ export function Topics() {
     await found.reload();
     choose(name);
   }
-  const topic = found.items?.find((each) => each.topic.name === chosen)?.topic;
+  const described = found.items?.find((each) => each.topic.name === chosen);
+  const topic = described?.topic;
   return (
     <>
       {found.items && found.items.length > 0 && (
@@ -135,7 +139,7 @@ export function Topics() {
           close={() => setAdding(false)}
         />
       )}
-      {topic && <Messages key={topic.name} of={topic} changed={found.reload} />}
+      {described && <Messages key={chosen} of={described} changed={found.reload} />}
       <Groups />
     </>
   );

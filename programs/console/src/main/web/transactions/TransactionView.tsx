@@ -8,6 +8,7 @@ import { Age, second } from '../parts/Age';
 import { InputDialog } from '../parts/InputDialog';
 import { useRefresh } from '../parts/useRefresh';
 import { count, duration, t } from '../text';
+import { BranchData, ResolveDialog } from './ResolveDialog';
 import { Timeline } from './Timeline';
 
 const FOLLOW_MILLIS = 1_000;
@@ -31,7 +32,7 @@ function NextCall(props: { of: BranchDescription }) {
   return <>{seconds > 0 ? t('transactions.in', { time: duration(seconds) }) : t('transactions.now')}</>;
 }
 
-function BranchRow(props: { of: BranchDescription; isBackward: boolean; finish: () => void }) {
+function BranchRow(props: { id: string; of: BranchDescription; isBackward: boolean; finish: () => void }) {
   const { of } = props;
   const { spec } = of;
   const call = props.isBackward && spec.backward.target ? spec.backward : spec.forward;
@@ -51,6 +52,9 @@ function BranchRow(props: { of: BranchDescription; isBackward: boolean; finish: 
       <td class="mono">
         <bdi>{visible(call.target) || '–'}</bdi>
         {call.action && <small class="quiet"> {visible(call.action)}</small>}
+        {(spec.input.length > 0 || of.shortened) && (
+          <BranchData title={t('resolve.input')} id={props.id} of={of} part="input" />
+        )}
       </td>
       <td class="number">{count(of.failures)}</td>
       <td><NextCall of={of} /></td>
@@ -129,7 +133,7 @@ export function TransactionView(props: { id: string; close: () => void }) {
 
   const of = found?.summary;
   const canRollBack = of && (of.state === 'ACTIVE' || (of.state === 'COMMITTING' && of.kind?.endsWith('SAGA')));
-  const title = t(typeof action === 'string' ? `transactions.${action}` : 'transactions.resolve');
+  const resolved = typeof action === 'object' && found?.branches.find((each) => each.spec.name === action?.branch);
   return (
     <section ref={panel} class="panel" data-test="transaction">
       <h2>
@@ -179,6 +183,7 @@ export function TransactionView(props: { id: string; close: () => void }) {
               {found.branches.map((each) => (
                 <BranchRow
                   key={each.spec.name}
+                  id={id}
                   of={each}
                   isBackward={found.summary.state === 'ROLLING_BACK' || found.summary.state === 'ROLLED_BACK'}
                   finish={() => setAction({ branch: each.spec.name })}
@@ -188,12 +193,13 @@ export function TransactionView(props: { id: string; close: () => void }) {
           </table>
         </div>
       )}
-      {action !== null && (
+      {found && resolved && <ResolveDialog transaction={found} of={resolved} run={run} close={() => setAction(null)} />}
+      {typeof action === 'string' && (
         <InputDialog
-          title={title}
-          body={t(typeof action === 'string' ? 'transactions.decideBody' : 'transactions.resolveBody')}
+          title={t(`transactions.${action}`)}
+          body={t('transactions.decideBody')}
           fields={[{ name: 'reason', label: t('transactions.reason') }]}
-          action={title}
+          action={t(`transactions.${action}`)}
           run={(values) => run(values['reason'] ?? '')}
           close={() => setAction(null)}
         />

@@ -133,7 +133,8 @@ class LockTest {
                         .await()) {
             String session = Long.toHexString(lock.session().id());
             List<String> lines = cliRunner.run("lock", "list", "list/").lines();
-            assertThat(lines.getFirst()).matches("NAME +KIND +HOLDERS +WAITING +FIRST HOLDER +TOKEN +FOR +LABEL");
+            assertThat(lines.getFirst())
+                    .matches("NAME +KIND +HOLDERS +WAITING +FIRST HOLDER +TOKEN +FOR +LABEL +CLIENT");
             assertThat(lines)
                     .hasSize(4)
                     .anyMatch(line -> line.matches(

@@ -42,7 +42,8 @@ class SessionTest {
             var waiting = waiter.locks().lock("jobs/report").acquire();
             Waiting.until(() -> holder.locks().lockState("jobs/report").await().waitingTotal() == 1);
             Ran list = cliRunner.run("session", "list");
-            assertThat(list.lines().getFirst()).matches("SESSION +USER +OPEN FOR +LEFT +TTL +LABEL +HOLDS +WAITS FOR");
+            assertThat(list.lines().getFirst())
+                    .matches("SESSION +USER +OPEN FOR +LEFT +TTL +LABEL +CLIENT +HOLDS +WAITS FOR");
             assertThat(line(list, grant.session()))
                     .matches("[0-9a-f]+ +- +\\d+ s +[56]\\d s +60 s +report on web-1 +lock jobs/report");
             assertThat(line(list, waiter.sessions().defaultSession().await()))

@@ -21,6 +21,7 @@ import io.althing.feature.coordination.state.CoordinationRequest.TakePermits;
 import io.althing.feature.coordination.state.OwnerId;
 import io.althing.feature.coordination.state.ResourceRequest;
 import io.althing.feature.coordination.state.ResourceType;
+import io.althing.feature.coordination.state.SessionClient;
 import java.util.List;
 
 /// Every operation and table of the feature `coordination`.
@@ -79,7 +80,12 @@ record CoordinationScenario(Recording log) {
 
     private OwnerId owner(String name) {
         long session = log.grantLease();
-        write(new DescribeSession(session, Recording.LONG.toSeconds(), "service of " + name, name));
+        write(new DescribeSession(
+                session,
+                Recording.LONG.toSeconds(),
+                "service of " + name,
+                name,
+                new SessionClient("web-3", "billing", "10.0.0.7")));
         return new OwnerId(session, name);
     }
 

@@ -8,7 +8,9 @@ import io.althing.client.messaging.NewMessage;
 import io.althing.client.messaging.ReceivedMessage;
 import io.althing.testkit.AlthingTest;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
 import java.time.Duration;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -67,6 +69,58 @@ class MessagingTest {
                         .err())
                 .contains("is not a time");
         ran("group", "delete", "sender", "--yes");
+    }
+
+    @Test
+    void deadLettersHaveTheirOwnErrorsAndCanBeSelected(Althing althing) {
+        ran("topic", "create", "bills");
+        ran("topic", "create", "other-bills");
+        ran("group", "create", "printer", "--max-retries", "0");
+        var topic = althing.topic("bills");
+        topic.publish(IntStream.range(0, 120)
+                        .mapToObj(i -> NewMessage.of("bill " + i).id("b-" + i))
+                        .toArray(NewMessage[]::new))
+                .await();
+        try (var _ = topic.subscribe("printer", each -> {
+            throw new IllegalStateException("cannot print " + each.text());
+        })) {
+            Polling.await(
+                    "all have failed",
+                    () -> althing.messagingAdmin().group("printer").await().deadLetters() == 120);
+        }
+        var letters = althing.topic("printer.dead-letters")
+                .fetch(0, 0, 120, 0, Duration.ZERO)
+                .await();
+        assertThat(letters)
+                .hasSize(120)
+                .allSatisfy(each ->
+                        assertThat(each.failure().orElseThrow().error()).endsWith("cannot print " + each.text()));
+        assertThat(ran("topic", "read", "printer.dead-letters").out())
+                .contains("pid " + ProcessHandle.current().pid() + ": java.lang.IllegalStateException");
+
+        assertThat(cliRunner
+                        .run("group", "replay", "printer", "other-bills", "--offset", "3")
+                        .err())
+                .contains("is not from other-bills");
+        ran("group", "replay", "printer", "bills", "--offset", "3");
+        var again = topic.take("printer", 100, Duration.ofSeconds(30)).await();
+        assertThat(again)
+                .extracting(each -> each.id())
+                .containsExactly(letters.get(3).id());
+        topic.acknowledge("printer", again).await();
+        assertThat(ran("topic", "find", "bills", "--id", letters.get(3).id()).out())
+                .contains("printer: consumed");
+
+        assertThat(cliRunner
+                        .run("group", "discard", "printer", "--offset", "3", "--offset", "4", "-y")
+                        .err())
+                .contains("1 of the offsets have no dead letter");
+        assertThat(ran("group", "discard", "printer", "--before", "119", "-y").out())
+                .startsWith("117 dead letters");
+        assertThat(ran("topic", "find", "bills", "--id", letters.get(4).id(), "-o", "json")
+                        .out())
+                .contains("\"state\":\"discarded\"", "cannot print");
+        ran("group", "delete", "printer", "--yes");
     }
 
     @Test

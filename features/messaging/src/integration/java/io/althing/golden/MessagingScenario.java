@@ -29,8 +29,10 @@ import io.althing.feature.messaging.state.MessagingResponse;
 import io.althing.feature.messaging.state.OffsetOperation;
 import io.althing.feature.messaging.state.entry.MessagingTables.QueueKey;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.FailureReport;
 import io.althing.feature.messaging.state.model.GroupMember;
 import io.althing.feature.messaging.state.model.Message;
+import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.RequestIdentity;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
@@ -45,6 +47,7 @@ import java.util.stream.Stream;
 record MessagingScenario(Recording log) {
     private static final String TOPIC = "orders";
     private static final String GROUP = "billing";
+    private static final List<FailureReport> REPORTS = List.of(new FailureReport(1, "no price", "billing-1"));
     private static final long LONG_MILLIS = Recording.LONG.toMillis();
 
     void run() {
@@ -67,11 +70,27 @@ record MessagingScenario(Recording log) {
         write(new MessagingOperation.RemoveIdleGroups(LONG_MILLIS));
         readByOffset(dueMillis);
         commit(dueMillis);
+        selectDeadLetters();
         // These messages fill a block of the index of ids. Their topic then gets another queue.
         write(new SaveTopic(Topic.of("grown", TopicType.ANY), true));
         var keyless = new Message("id", "", "", List.of(), Recording.LABELS, utf8("body"), 1);
         write(new Publish("grown", Collections.nCopies(64, keyless), "", 0, 0));
         write(new SaveTopic(Topic.of("grown", TopicType.ANY, 2), false));
+    }
+
+    private void selectDeadLetters() {
+        write(new SaveTopic(Topic.of("poisoned", TopicType.ANY), true));
+        write(new Publish("poisoned", messages("a", "b", "c"), "", 0, 0));
+        var delivery = Objects.requireNonNull(
+                take("poisoned", "strict", log.grantLease()).delivery());
+        write(new GiveUp(
+                "poisoned",
+                "strict",
+                delivery.messages().stream().map(delivery::handle).toList(),
+                REPORTS));
+        write(new MessagingOperation.ReplaySelected("poisoned", "strict", List.of(2L)));
+        write(new MessagingOperation.DiscardDeadLetters("strict", List.of(1L), 0));
+        write(new MessagingOperation.DiscardDeadLetters("strict", List.of(), 1));
     }
 
     private void commit(long dueMillis) {
@@ -114,8 +133,8 @@ record MessagingScenario(Recording log) {
         write(new OffsetOperation.LockQueues(group, "stays", List.of(new QueueKey(topic, 1)), false));
         write(new OffsetOperation.CommitOffset(group, topic, 1, 1));
         write(new SeekOffset(topic, group, 1, 1));
-        write(new OffsetOperation.SendBack(group, topic, message, 1, LONG_MILLIS));
-        write(new OffsetOperation.SendBack(group, topic, message, 17, -1));
+        write(new OffsetOperation.SendBack(group, topic, message, 1, LONG_MILLIS, REPORTS, new Position(1, 0)));
+        write(new OffsetOperation.SendBack(group, topic, message, 17, -1, REPORTS, new Position(1, 0)));
         write(new ReplayDeadLetters(topic, group, 0, 1));
     }
 
@@ -126,9 +145,9 @@ record MessagingScenario(Recording log) {
         var delivery = Objects.requireNonNull(take(TOPIC, GROUP, lease).delivery());
         var handles = delivery.messages().stream().map(delivery::handle).toList();
         write(new Acknowledge(TOPIC, GROUP, handles.subList(0, 1)));
-        write(new Reject(TOPIC, GROUP, handles.subList(1, 2), Reject.DELAY_OF_GROUP));
+        write(new Reject(TOPIC, GROUP, handles.subList(1, 2), Reject.DELAY_OF_GROUP, REPORTS));
         write(new GiveBack(TOPIC, GROUP, handles.subList(2, 3)));
-        write(new GiveUp(TOPIC, GROUP, handles.subList(3, 4)));
+        write(new GiveUp(TOPIC, GROUP, handles.subList(3, 4), REPORTS));
         take(deadLetters, "audit", lease);
         take(deadLetters, "audit", lease);
         write(new GiveUp(TOPIC, GROUP, handles.subList(4, 5)));

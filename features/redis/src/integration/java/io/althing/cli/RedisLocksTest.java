@@ -28,6 +28,7 @@ class RedisLocksTest {
             redis.run("SETNX stuck web-2");
             redis.call("EVAL", REENTRANT, "1", "shared", "web-3:17");
             redis.run("SELECT 2");
+            redis.run("CLIENT SETNAME reporter");
             Instant before = appliedDate(cluster);
             Instant end = before.plusSeconds(600);
             // Only an expiry that was given as a date is exact. A time to live is converted for display.
@@ -47,8 +48,9 @@ class RedisLocksTest {
             assertThat(CliRunner.of(cluster).run("lock", "list").out().lines().skip(1))
                     .satisfiesExactly(
                             line -> assertThat(line)
-                                    .matches("report +redis +1 +- +web-1 +" + token + " +\\d.* database 2"),
-                            line -> assertThat(line).contains("shared", "web-3:17"),
+                                    .matches("report +redis +1 +- +web-1 +" + token
+                                            + " +\\d.* database 2 +127.0.0.1.*, reporter"),
+                            line -> assertThat(line).contains("shared", "web-3:17", "127.0.0.1"),
                             line -> assertThat(line).contains("stuck", "web-2", "never expires"));
             assertThat(CliRunner.of(cluster)
                             .run("lock", "list", "stuck", "-o", "json")

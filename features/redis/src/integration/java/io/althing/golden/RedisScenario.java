@@ -48,7 +48,8 @@ record RedisScenario(Recording log) {
                         rights,
                         List.of(new SubscriberCount(Bytes.utf8("n*"), true, 2)),
                         true,
-                        7));
+                        7,
+                        "10.0.0.7"));
         assertThat(((RedisResult) result.response()).replies())
                 .hasSameSizeAs(commands)
                 .noneMatch(RedisReply.Failure.class::isInstance);

@@ -42,6 +42,7 @@ import io.althing.api.v1.DeleteGroupRequest;
 import io.althing.api.v1.DeleteTopicRequest;
 import io.althing.api.v1.DeregisterInstanceRequest;
 import io.althing.api.v1.DescribeNamespaceRequest;
+import io.althing.api.v1.DiscardDeadLettersRequest;
 import io.althing.api.v1.DrainInstanceRequest;
 import io.althing.api.v1.EndCanaryRequest;
 import io.althing.api.v1.EnterBarrierRequest;
@@ -111,6 +112,7 @@ import io.althing.api.v1.ReleaseDraftRequest;
 import io.althing.api.v1.ReleaseRequest;
 import io.althing.api.v1.RemoveConfigRequest;
 import io.althing.api.v1.ReplayDeadLettersRequest;
+import io.althing.api.v1.ReplaySelectedRequest;
 import io.althing.api.v1.ReportConfigRequest;
 import io.althing.api.v1.ReportHealthRequest;
 import io.althing.api.v1.ReportTryRequest;
@@ -148,6 +150,7 @@ import io.althing.api.v1.TasksGrpc;
 import io.althing.api.v1.TeamName;
 import io.althing.api.v1.Topic;
 import io.althing.api.v1.TopicMessage;
+import io.althing.api.v1.TraceMessageRequest;
 import io.althing.api.v1.TransactionKind;
 import io.althing.api.v1.TransactionsGrpc;
 import io.althing.api.v1.ValidateReadsRequest;
@@ -991,6 +994,17 @@ class RbacMatrixTest {
                                 .setTopic("k")
                                 .setGroup("k")
                                 .build(),
+                        "ReplaySelected",
+                        ReplaySelectedRequest.newBuilder()
+                                .setTopic("k")
+                                .setGroup("k")
+                                .addOffsets(0)
+                                .build(),
+                        "DiscardDeadLetters",
+                        DiscardDeadLettersRequest.newBuilder()
+                                .setGroup("k")
+                                .addOffsets(0)
+                                .build(),
                         "ReplayDeadLetters",
                         ReplayDeadLettersRequest.newBuilder()
                                 .setTopic("k")
@@ -1006,6 +1020,11 @@ class RbacMatrixTest {
                 new Rule(
                         Needs.READ,
                         FindMessagesRequest.newBuilder().setTopic("k").build()));
+        rules.put(
+                "althing.v1.Messaging/Trace",
+                new Rule(
+                        Needs.READ,
+                        TraceMessageRequest.newBuilder().setTopic("k").build()));
         // Needs the permission to send to the topic of the message; here there is none.
         rules.put(
                 "althing.v1.Messaging/CancelScheduled",

@@ -16,6 +16,7 @@ import io.althing.store.auth.Caller;
 import io.althing.store.cluster.RequestOrigin;
 import io.althing.store.command.CommandResult.Failure;
 import io.grpc.Attributes;
+import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall;
@@ -24,6 +25,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.Status;
 import io.grpc.inprocess.InProcessSocketAddress;
 import java.net.InetSocketAddress;
@@ -53,7 +55,7 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
         static final Identity ANONYMOUS = new Identity(Caller.ANONYMOUS, null);
     }
 
-    /// The client's address. It is set only for login calls, which are throttled by address.
+    /// The client's address. It is set for login calls, which are throttled by address.
     private static final Context.Key<String> ADDRESS = Context.keyWithDefault("althing-address", "");
 
     /// The connection attribute that holds the user named in the client's certificate. The server's
@@ -89,6 +91,18 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
     /// address is not known.
     public static String clientAddress() {
         return ADDRESS.get();
+    }
+
+    /// Makes [#clientAddress()] available in all calls of a service, as it is in a login call.
+    public static BindableService withClientAddress(BindableService service) {
+        return () -> ServerInterceptors.intercept(service, new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                return Contexts.interceptCall(
+                        Context.current().withValue(ADDRESS, clientAddress(call, headers)), call, headers, next);
+            }
+        });
     }
 
     /// Returns the error for the current call's invalid token, or null if there is none. This is

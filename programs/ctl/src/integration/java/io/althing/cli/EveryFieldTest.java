@@ -184,6 +184,7 @@ class EveryFieldTest {
         var taken = root.topic("mails").take("sender", 1, Duration.ZERO).await().getFirst();
 
         var fetched = trace(MessagingGrpc.getFetchMethod())
+                .unset("only a dead letter has one", "messages.failure")
                 .unset("only a delivery has them", "messages.attempt", "messages.handle", "messages.expires_millis")
                 .notInSdk("the SDK sends it with the acknowledgement", "messages.handle")
                 .notInSdk("readers continue after their last message", "next_offset")

@@ -146,6 +146,11 @@ class EveryStreamFieldTest {
         var options = ConsumerOptions.of("sender").filter("tag").concurrency(1);
 
         List<Object> found = trace(MessagingGrpc.getConsumeMethod())
+                .unset(
+                        "only failures have them; see MessagingTest",
+                        "messages.failure",
+                        "settle.error",
+                        "settle.consumer")
                 .notInSdk("the SDK sends it with the acknowledgement", "messages.handle")
                 .unset("MessageFlowTest covers them", "confirmed_withdrawals", "has_one_attempt")
                 .notInSdk("they steer the credit", "confirmed_withdrawals", "has_one_attempt")

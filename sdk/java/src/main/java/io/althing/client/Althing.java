@@ -101,7 +101,7 @@ public final class Althing implements AutoCloseable {
         this.services = new Services(rpc, leases);
         this.configs = new Configs(rpc, leases);
         this.transactions = new Transactions(rpc.atLeader());
-        this.topics = new Topics(rpc);
+        this.topics = new Topics(rpc, options.session().application());
         this.keysNetwork = new GrpcKeysNetwork(
                 rpc,
                 others -> Rpc.of(

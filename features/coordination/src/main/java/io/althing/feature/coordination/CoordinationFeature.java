@@ -12,6 +12,7 @@ import io.althing.feature.coordination.state.CoordinationTables;
 import io.althing.feature.coordination.state.ResourceType;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
@@ -115,7 +116,7 @@ public final class CoordinationFeature implements Feature {
         @Override
         public List<BindableService> nativeServices() {
             return List.of(
-                    new SessionsService(context),
+                    AuthenticationInterceptor.withClientAddress(new SessionsService(context)),
                     new LocksService(context),
                     new CountersService(context),
                     new WorkerNumbersService(context),

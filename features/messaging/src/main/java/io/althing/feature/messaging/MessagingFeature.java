@@ -139,6 +139,11 @@ public final class MessagingFeature implements Feature {
                         "id hashes",
                         "scheduled",
                         "prepared")
+                .named(
+                        (_, row) -> TeamRows.expand(
+                                TeamRows.expand("{group}", row).isEmpty() ? "topic/{topic}" : "consumer-group/{group}",
+                                row),
+                        "failures")
                 .named("consumer-group/{id}", "groups", "broadcast bans", "group uses")
                 .named(
                         "consumer-group/{group}",

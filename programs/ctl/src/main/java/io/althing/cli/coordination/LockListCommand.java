@@ -54,7 +54,7 @@ final class LockListCommand extends ClusterCommand {
                 return;
             }
             try (TextTable textTable = commonOptions.table(
-                    "NAME", "KIND", "HOLDERS", "WAITING", "FIRST HOLDER", "TOKEN", "FOR", "LABEL")) {
+                    "NAME", "KIND", "HOLDERS", "WAITING", "FIRST HOLDER", "TOKEN", "FOR", "LABEL", "CLIENT")) {
                 each.forEachRemaining(resource -> textTable.row(cells(resource)));
                 ofRedis.forEach(lock -> textTable.row(cells(lock)));
             }
@@ -87,7 +87,8 @@ final class LockListCommand extends ClusterCommand {
             EscapedText.cell(lock.holders().get(0)),
             String.valueOf(lock.token()),
             ResourceFormat.age(Optional.of(lock.since())),
-            "database " + lock.database() + (lock.expiresAt().isEmpty() ? ", never expires" : "")
+            "database " + lock.database() + (lock.expiresAt().isEmpty() ? ", never expires" : ""),
+            EscapedText.line(lock.client())
         };
     }
 
@@ -102,7 +103,8 @@ final class LockListCommand extends ClusterCommand {
             first.map(each -> LeaseId.show(each.session())).orElse("-"),
             first.map(each -> String.valueOf(each.token())).orElse("-"),
             first.map(each -> ResourceFormat.age(each.since())).orElse("-"),
-            first.map(each -> EscapedText.cell(each.label())).orElse("")
+            first.map(each -> EscapedText.cell(each.label())).orElse(""),
+            first.map(each -> ResourceFormat.client(each.client())).orElse("")
         };
     }
 }

@@ -39,7 +39,8 @@ final class LockShowCommand extends ClusterCommand {
             locks.forEach(each -> commonOptions.print(Json.from(each)));
             return;
         }
-        try (TextTable textTable = commonOptions.table("REDIS DATABASE", "HOLDER", "TOKEN", "FOR", "EXPIRES")) {
+        try (TextTable textTable =
+                commonOptions.table("REDIS DATABASE", "HOLDER", "TOKEN", "FOR", "EXPIRES", "CLIENT")) {
             for (RedisLock lock : locks) {
                 for (String holder : lock.holders()) {
                     textTable.row(
@@ -47,14 +48,16 @@ final class LockShowCommand extends ClusterCommand {
                             EscapedText.cell(holder),
                             String.valueOf(lock.token()),
                             ResourceFormat.age(Optional.of(lock.since())),
-                            lock.expiresAt().map(Instant::toString).orElse("never"));
+                            lock.expiresAt().map(Instant::toString).orElse("never"),
+                            EscapedText.line(lock.client()));
                 }
             }
         }
     }
 
     private void show(HeldResource found) {
-        try (TextTable textTable = commonOptions.table("PLACE", "SESSION", "TOKEN", "FOR", "PRIORITY", "LABEL")) {
+        try (TextTable textTable =
+                commonOptions.table("PLACE", "SESSION", "TOKEN", "FOR", "PRIORITY", "LABEL", "CLIENT")) {
             for (HeldResource.Holder each : found.holders()) {
                 textTable.row(
                         each.isAlone() ? "holder" : "sharer",
@@ -62,7 +65,8 @@ final class LockShowCommand extends ClusterCommand {
                         String.valueOf(each.token()),
                         ResourceFormat.age(each.since()),
                         "",
-                        EscapedText.cell(each.label()));
+                        EscapedText.cell(each.label()),
+                        ResourceFormat.client(each.client()));
             }
             int place = 0;
             for (HeldResource.Waiter each : found.waiting()) {
@@ -73,7 +77,8 @@ final class LockShowCommand extends ClusterCommand {
                         "",
                         ResourceFormat.age(each.since()),
                         String.valueOf(each.priority()),
-                        EscapedText.cell(each.label()));
+                        EscapedText.cell(each.label()),
+                        ResourceFormat.client(each.client()));
             }
         }
         int unseen = found.holdersTotal()

@@ -65,6 +65,8 @@ public final class SessionCommands {
                     .column("LEFT", row -> row.remainingSeconds().map(seconds -> seconds + " s"))
                     .column("TTL", row -> row.session().ttl().toSeconds() + " s")
                     .fields("label")
+                    .escaped(
+                            "CLIENT", row -> ResourceFormat.client(row.session().client()))
                     .column("HOLDS", row -> words(row.session().holds(), CLAIMS_SHOWN))
                     .text("WAITS FOR", row -> words(row.session().waitsFor(), CLAIMS_SHOWN))
                     .printOr("there are no sessions");

@@ -24,6 +24,6 @@ final class SessionTtlOption implements HasArguments {
         if (seconds < 1) {
             throw CommandFailure.misused("--ttl must be at least 1 second");
         }
-        return SessionOptions.defaults().ttl(Duration.ofSeconds(seconds));
+        return SessionOptions.defaults().application("althing ctl").ttl(Duration.ofSeconds(seconds));
     }
 }

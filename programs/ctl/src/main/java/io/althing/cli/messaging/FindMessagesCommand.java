@@ -26,7 +26,10 @@ final class FindMessagesCommand extends ClusterCommand {
                             ? admin.findByKey(name.get(), key.get(), page)
                             : admin.findById(name.get(), id.get(), page))
                     .await();
-            found.all().stream().limit(left).forEach(each -> TopicCommands.print(commonOptions, each, true));
+            found.all().stream()
+                    .limit(left)
+                    .forEach(each -> TopicCommands.print(
+                            commonOptions, each, true, admin.trace(each).await()));
             left -= found.all().size();
             page = found.next();
         } while (left > 0 && !page.isEmpty());

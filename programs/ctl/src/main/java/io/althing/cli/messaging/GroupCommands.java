@@ -3,10 +3,12 @@ package io.althing.cli.messaging;
 import static io.althing.cli.messaging.OptionRanges.atLeast;
 
 import io.althing.cli.command.Argument;
+import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.ConfirmOption;
+import io.althing.cli.command.HasArguments;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.InstantFormat;
@@ -20,6 +22,8 @@ import io.althing.client.rpc.Pages;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -36,7 +40,8 @@ public final class GroupCommands {
                 Subcommand.of("list", ListGroups::new, "Show the consumer groups, and their lag in each topic."),
                 Subcommand.of("delete", Delete::new, "Delete a consumer group. Its dead letters stay."),
                 Subcommand.of("seek", Seek::new, "Move the position of a consumer group, to repeat or skip messages."),
-                Subcommand.of("replay", Replay::new, "Deliver dead letters of a consumer group to it again."));
+                Subcommand.of("replay", Replay::new, "Deliver dead letters of a consumer group to it again."),
+                Subcommand.of("discard", Discard::new, "Delete dead letters of a consumer group."));
     }
 
     static final class Create extends ClusterCommand {
@@ -135,16 +140,68 @@ public final class GroupCommands {
         }
     }
 
+    /// The option `--offset`, which selects dead letters.
+    private static final class Selection implements HasArguments {
+        private List<Long> offsets = List.of();
+
+        @Override
+        public void declare(Arguments arguments) {
+            arguments.list(
+                    "--offset",
+                    "N",
+                    "only the dead letter with this offset in GROUP.dead-letters; can be repeated",
+                    Long.class,
+                    value -> offsets = value.stream().distinct().toList());
+        }
+
+        void requireAllFound(int count) {
+            if (count < offsets.size()) {
+                throw CommandFailure.failed((offsets.size() - count)
+                        + " of the offsets have no dead letter: `topic read GROUP.dead-letters` shows the offsets");
+            }
+        }
+    }
+
     static final class Replay extends ClusterCommand {
         private final Argument<String> group = parameter("GROUP");
         private final Argument<String> topic = parameter("TOPIC", "the original topic of the messages");
+        private final Selection selection = include(new Selection());
 
         @Override
         protected void execute(Althing althing) {
-            int count = althing.messagingAdmin()
-                    .replayDeadLetters(topic.get(), group.get())
+            var admin = althing.messagingAdmin();
+            int count = (selection.offsets.isEmpty()
+                            ? admin.replayDeadLetters(topic.get(), group.get())
+                            : admin.replayDeadLetters(topic.get(), group.get(), selection.offsets))
                     .await();
             commonOptions.print(count + " messages are delivered again", "count", count);
+            selection.requireAllFound(count);
+        }
+    }
+
+    static final class Discard extends ClusterCommand {
+        private final Argument<String> group = parameter("GROUP");
+        private final Selection selection = include(new Selection());
+        private final Argument<Long> before = option("--before", "N", "all dead letters before this offset", 0L);
+        private final ConfirmOption confirmOption = include(new ConfirmOption());
+
+        @Override
+        protected void execute(Althing althing) {
+            if (selection.offsets.isEmpty() == (before.get() <= 0)) {
+                throw CommandFailure.misused("select the dead letters with either --offset or --before");
+            }
+            commonOptions.confirm(
+                    "delete these dead letters of " + EscapedText.cell(group.get()) + " for good",
+                    confirmOption.isConfirmed());
+            var admin = althing.messagingAdmin();
+            int count = selection.offsets.isEmpty()
+                    ? IntStream.generate(() -> admin.discardDeadLettersBefore(group.get(), before.get())
+                                    .await())
+                            .takeWhile(each -> each > 0)
+                            .sum()
+                    : admin.discardDeadLetters(group.get(), selection.offsets).await();
+            commonOptions.print(count + " dead letters are discarded", "count", count);
+            selection.requireAllFound(count);
         }
     }
 }

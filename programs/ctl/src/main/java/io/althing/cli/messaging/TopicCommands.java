@@ -15,6 +15,8 @@ import io.althing.cli.terminal.InstantFormat;
 import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.kv.Bytes;
+import io.althing.client.messaging.DeliveryFailure;
+import io.althing.client.messaging.GroupProgress;
 import io.althing.client.messaging.MessagingAdmin.Page;
 import io.althing.client.messaging.MessagingAdmin.TopicState;
 import io.althing.client.messaging.ReceivedMessage;
@@ -22,6 +24,7 @@ import io.althing.client.messaging.SubscriptionState;
 import io.althing.client.messaging.TopicSettings;
 import io.althing.client.rpc.Pages;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
@@ -184,7 +187,7 @@ public final class TopicCommands {
                 if (messages.isEmpty()) {
                     break;
                 }
-                messages.forEach(each -> print(commonOptions, each, showsQueue));
+                messages.forEach(each -> print(commonOptions, each, showsQueue, List.of()));
                 left -= messages.size();
                 next = messages.getLast().offset() + 1;
             }
@@ -192,7 +195,8 @@ public final class TopicCommands {
         }
     }
 
-    static void print(CommonOptions commonOptions, ReceivedMessage message, boolean showsQueue) {
+    static void print(
+            CommonOptions commonOptions, ReceivedMessage message, boolean showsQueue, List<GroupProgress> groups) {
         if (commonOptions.isStructured()) {
             commonOptions.print(Json.of("queue", message.queue())
                     .with("offset", message.offset())
@@ -203,6 +207,8 @@ public final class TopicCommands {
                     .with("tag", message.tag())
                     .with("keys", message.keys())
                     .with("properties", message.properties())
+                    .with("failure", message.failure())
+                    .with("groups", groups)
                     .with("body", Bytes.of(message.body())));
             return;
         }
@@ -215,5 +221,16 @@ public final class TopicCommands {
                 + (message.tag().isEmpty() ? "" : " tag=" + EscapedText.cell(message.tag()))
                 + (details.isEmpty() ? "" : " " + EscapedText.cell(details)));
         commonOptions.print("  " + EscapedText.cell(message.text()));
+        message.failure().ifPresent(failure -> commonOptions.print("  " + text(failure)));
+        for (GroupProgress each : groups) {
+            commonOptions.print("  group " + EscapedText.line(each.group()) + ": " + Json.word(each.state())
+                    + each.failure().map(failure -> "; " + text(failure)).orElse(""));
+        }
+    }
+
+    private static String text(DeliveryFailure failure) {
+        return EscapedText.line("failed " + InstantFormat.of(failure.failed())
+                + (failure.consumer().isEmpty() ? "" : " in " + failure.consumer()) + ": "
+                + (failure.error().isEmpty() ? "the consumer gave no error" : failure.error()));
     }
 }

@@ -33,7 +33,7 @@ final class ManualCommands {
         protected void execute(Althing althing) {
             commonOptions.confirm(
                     "take the branch " + EscapedText.cell(branch.get()) + " of " + EscapedText.cell(id.get())
-                            + " as finished, without another call to its participant",
+                            + " as finished, without another call to its participant (`tx show` shows its input)",
                     confirmOption.isConfirmed());
             long revision = althing.transactionAdmin()
                     .resolve(id.get(), branch.get(), reason.get())

@@ -2,6 +2,7 @@ package io.althing.cli.transaction;
 
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
+import io.althing.cli.command.CommandFailure;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.InstantFormat;
 import io.althing.cli.terminal.Json;
@@ -17,11 +18,16 @@ import org.jspecify.annotations.Nullable;
 /// Shows one transaction.
 final class ShowTransactionCommand extends ClusterCommand {
     private final Argument<String> id = parameter("ID");
+    private final Argument<String> branch =
+            option("--branch", "NAME", "show the input of this branch, instead of those of the pending calls");
 
     @Override
     protected void execute(Althing althing) {
         TransactionDescription description =
-                althing.transactions().describe(id.get()).await();
+                althing.transactionAdmin().describe(id.get(), branch.get()).await();
+        if (!branch.get().isEmpty() && description.branches().stream().noneMatch(this::isSelected)) {
+            throw CommandFailure.failed("the transaction has no such branch: leave out --branch to list them");
+        }
         if (commonOptions.isStructured()) {
             commonOptions.print(Json.from(description));
             return;
@@ -44,6 +50,29 @@ final class ShowTransactionCommand extends ClusterCommand {
                 .column("NEXT CALL", each -> next(each.due()))
                 .text("LAST RESPONSE", BranchDescription::answer)
                 .print();
+        if (description.branches().stream().anyMatch(this::isSelected)) {
+            description.branches().forEach(this::printData);
+        }
+    }
+
+    private boolean isSelected(BranchDescription each) {
+        return branch.get().isEmpty()
+                ? each.due() != null
+                : each.branch().name().equals(branch.get());
+    }
+
+    /// Prints what a person needs in order to do the work of the selected branches by hand.
+    private void printData(BranchDescription each) {
+        String name = EscapedText.line(each.branch().name());
+        if (isSelected(each)) {
+            String input = each.isShortened()
+                    ? "see --branch " + name
+                    : EscapedText.escaped(each.branch().input());
+            commonOptions.print("input of " + name + ": " + input);
+        }
+        if (!each.result().isEmpty()) {
+            commonOptions.print("result of " + name + ": " + EscapedText.escaped(each.result()));
+        }
     }
 
     private static String end(TransactionSummary summary) {

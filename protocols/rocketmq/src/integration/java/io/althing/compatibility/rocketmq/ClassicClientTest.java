@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.client.Althing;
+import io.althing.client.messaging.GroupProgress;
 import io.althing.client.messaging.NewMessage;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
@@ -302,6 +303,22 @@ class ClassicClientTest {
         consumer.subscribe("replayed", "*");
         var received = ClassicClients.listen(consumer);
         consumer.sendMessageBack(take(received, 1).getFirst(), -1, "althing");
+        var original =
+                althing.topic("replayed").fetch(0, 0, 1, 0, Duration.ZERO).await();
+        assertThat(althing.messagingAdmin()
+                        .findById("replayed.dead-letters", original.getFirst().id(), "")
+                        .await()
+                        .all()
+                        .getFirst()
+                        .failure()
+                        .orElseThrow()
+                        .consumer())
+                .isNotEmpty();
+        Polling.await(
+                "the trace shows the dead letter",
+                () -> althing.messagingAdmin().trace(original.getFirst()).await().stream()
+                        .anyMatch(each -> each.state() == GroupProgress.State.DEAD_LETTER
+                                && each.failure().isPresent()));
 
         assertThat(althing.messagingAdmin()
                         .replayDeadLetters("replayed", "replayed")

@@ -44,11 +44,34 @@ public record HeldResource(
             int permits,
             Bytes value,
             Optional<Instant> since,
-            String label) {}
+            String label,
+            OpenSession.Client client) {
+        public Holder(
+                long session,
+                String owner,
+                long token,
+                boolean isAlone,
+                int permits,
+                Bytes value,
+                Optional<Instant> since,
+                String label) {
+            this(session, owner, token, isAlone, permits, value, since, label, OpenSession.Client.UNKNOWN);
+        }
+    }
 
     /// A request that waits for the resource.
     ///
     /// @param permits the number of permits requested; 0 for exclusive access
     public record Waiter(
-            long session, String owner, int permits, int priority, Optional<Instant> since, String label) {}
+            long session,
+            String owner,
+            int permits,
+            int priority,
+            Optional<Instant> since,
+            String label,
+            OpenSession.Client client) {
+        public Waiter(long session, String owner, int permits, int priority, Optional<Instant> since, String label) {
+            this(session, owner, permits, priority, since, label, OpenSession.Client.UNKNOWN);
+        }
+    }
 }

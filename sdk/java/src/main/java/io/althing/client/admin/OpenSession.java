@@ -16,6 +16,7 @@ import java.util.Optional;
 ///     know
 /// @param holds up to 256 resources that the session holds
 /// @param waitsFor up to 256 resources that the session waits for
+/// @param client where the session was opened; visible to the same callers as `user`
 public record OpenSession(
         long id,
         String user,
@@ -24,10 +25,30 @@ public record OpenSession(
         Duration lockDelay,
         Optional<Instant> since,
         List<Claim> holds,
-        List<Claim> waitsFor) {
+        List<Claim> waitsFor,
+        Client client) {
     public OpenSession {
         holds = List.copyOf(holds);
         waitsFor = List.copyOf(waitsFor);
+    }
+
+    public OpenSession(
+            long id,
+            String user,
+            String label,
+            Duration ttl,
+            Duration lockDelay,
+            Optional<Instant> since,
+            List<Claim> holds,
+            List<Claim> waitsFor) {
+        this(id, user, label, ttl, lockDelay, since, holds, waitsFor, Client.UNKNOWN);
+    }
+
+    /// The client that has opened a session. A text is empty if it is not known.
+    ///
+    /// @param address the IP address from which the cluster has received the request
+    public record Client(String host, String application, String address, String user) {
+        static final Client UNKNOWN = new Client("", "", "", "");
     }
 
     /// A resource that the session holds or waits for.

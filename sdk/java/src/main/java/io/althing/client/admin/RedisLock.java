@@ -13,5 +13,17 @@ import java.util.Optional;
 /// @param token the revision of the key's last change, as the command `ALTHING.REVISION` returns it
 /// @param since when the lock was acquired
 /// @param expiresAt when the lock expires unless it is renewed; empty if it never expires
+/// @param client the address, user and name of the connection that has created the key, if known
 public record RedisLock(
-        int database, String name, List<String> holders, long token, Instant since, Optional<Instant> expiresAt) {}
+        int database,
+        String name,
+        List<String> holders,
+        long token,
+        Instant since,
+        Optional<Instant> expiresAt,
+        String client) {
+    public RedisLock(
+            int database, String name, List<String> holders, long token, Instant since, Optional<Instant> expiresAt) {
+        this(database, name, holders, token, since, expiresAt, "");
+    }
+}

@@ -1,8 +1,7 @@
 package io.althing.client.config;
 
 import io.althing.api.v1.ConfigClient;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import io.althing.client.concurrent.LocalProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -40,19 +39,7 @@ public record ConfigOptions(
     /// Returns options with the host name as the client's name, and without a zone, labels or
     /// snapshots.
     public static ConfigOptions defaults() {
-        return new ConfigOptions(hostName(), "", List.of(), null, "", SNAPSHOT_AFTER);
-    }
-
-    private static String hostName() {
-        String variable = System.getenv("HOSTNAME");
-        if (variable != null && !variable.isEmpty()) {
-            return variable;
-        }
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
-            return "";
-        }
+        return new ConfigOptions(LocalProcess.host(), "", List.of(), null, "", SNAPSHOT_AFTER);
     }
 
     public ConfigOptions client(String other) {

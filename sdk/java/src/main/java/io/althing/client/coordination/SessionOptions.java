@@ -1,5 +1,6 @@
 package io.althing.client.coordination;
 
+import io.althing.client.concurrent.LocalProcess;
 import java.time.Duration;
 
 /// The options of a session.
@@ -9,7 +10,9 @@ import java.time.Duration;
 /// @param lockDelay how long the session's locks stay unavailable after it expires, so that
 ///     requests which its client has already sent can finish
 /// @param label a description that operators see; at most 256 characters
-public record SessionOptions(Duration ttl, Duration lockDelay, String label) {
+/// @param application the program's name, which operators see with its locks. The name in the
+///     client's options also identifies its consumers in dead letters.
+public record SessionOptions(Duration ttl, Duration lockDelay, String label, String application) {
     public SessionOptions {
         if (ttl.toSeconds() < 1) {
             throw new IllegalArgumentException("the TTL of a session must be at least 1 s, not " + ttl);
@@ -17,6 +20,11 @@ public record SessionOptions(Duration ttl, Duration lockDelay, String label) {
         if (lockDelay.isNegative()) {
             throw new IllegalArgumentException("the lock-delay must not be negative: " + lockDelay);
         }
+    }
+
+    /// Creates options whose application is the name of this program's jar or main class.
+    public SessionOptions(Duration ttl, Duration lockDelay, String label) {
+        this(ttl, lockDelay, label, LocalProcess.application());
     }
 
     /// Returns options with a TTL of 15 s, a `lockDelay` of zero, and this process's id as the
@@ -29,14 +37,18 @@ public record SessionOptions(Duration ttl, Duration lockDelay, String label) {
     }
 
     public SessionOptions ttl(Duration other) {
-        return new SessionOptions(other, lockDelay, label);
+        return new SessionOptions(other, lockDelay, label, application);
     }
 
     public SessionOptions lockDelay(Duration other) {
-        return new SessionOptions(ttl, other, label);
+        return new SessionOptions(ttl, other, label, application);
     }
 
     public SessionOptions label(String other) {
-        return new SessionOptions(ttl, lockDelay, other);
+        return new SessionOptions(ttl, lockDelay, other, application);
+    }
+
+    public SessionOptions application(String other) {
+        return new SessionOptions(ttl, lockDelay, label, other);
     }
 }

@@ -3,6 +3,7 @@ package io.althing.client.coordination;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.OpenSessionRequest;
 import io.althing.api.v1.SessionsGrpc;
+import io.althing.client.concurrent.LocalProcess;
 import io.althing.client.lease.Leases;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.RetryMode;
@@ -44,6 +45,8 @@ public final class Sessions {
                 .setTtlSeconds(wanted.ttl().toSeconds())
                 .setLockDelaySeconds(wanted.lockDelay().toSeconds())
                 .setLabel(wanted.label())
+                .setHost(LocalProcess.host())
+                .setApplication(wanted.application())
                 .build();
         long askedNanos = System.nanoTime();
         // A retry is safe. At worst it opens a second session, which is never used and expires.

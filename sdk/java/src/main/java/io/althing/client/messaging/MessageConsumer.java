@@ -24,6 +24,7 @@ public final class MessageConsumer implements AutoCloseable {
     private record Delivered(ReceivedMessage message, long connection) {}
 
     private final Rpc rpc;
+    private final Topics topics;
     private final MessageHandler handler;
 
     /// Whether the handler acknowledges each message itself, in a commit.
@@ -48,13 +49,14 @@ public final class MessageConsumer implements AutoCloseable {
     private boolean isStopping;
 
     MessageConsumer(
-            Rpc rpc,
+            Topics topics,
             String topic,
             ConsumerOptions options,
             MessageHandler handler,
             boolean isCommitting,
             Consumer<MessageConsumer> onClose) {
-        this.rpc = rpc;
+        this.rpc = topics.rpc();
+        this.topics = topics;
         this.handler = handler;
         this.isCommitting = isCommitting;
         this.onClose = onClose;
@@ -176,22 +178,26 @@ public final class MessageConsumer implements AutoCloseable {
             return;
         }
         long startNanos = System.nanoTime();
-        Settlement.Outcome outcome = Settlement.Outcome.REJECTED;
+        Throwable failure = null;
         try {
             handler.handle(message);
-            outcome = Settlement.Outcome.ACKNOWLEDGED;
         } catch (InterruptedException e) {
+            failure = e;
             Thread.currentThread().interrupt();
         } catch (Exception e) {
+            failure = e;
             LOG.log(
                     System.Logger.Level.WARNING,
                     "message " + message + " failed at attempt " + message.attempt() + " and is delivered again",
                     e);
+        } catch (Throwable e) {
+            failure = e;
+            throw e;
         } finally {
-            Settlement.Outcome result = outcome;
+            Settlement result = failure == null ? MessageStream.ACKNOWLEDGED : topics.rejection(failure);
             end(message, () -> {
                 window.finished(System.nanoTime() - queuedNanos, message.attempt() <= 1 && !stream.hasOneAttempt());
-                if (isCommitting && result == Settlement.Outcome.ACKNOWLEDGED) {
+                if (isCommitting && result.equals(MessageStream.ACKNOWLEDGED)) {
                     stream.committed(message, startNanos);
                 } else {
                     stream.settle(message, delivered.connection(), result, startNanos);

@@ -1,6 +1,5 @@
 package io.althing.client.messaging;
 
-import io.althing.api.v1.Settlement;
 import io.althing.client.rpc.Rpc;
 import io.althing.client.rpc.SequentialExecutor;
 import java.util.concurrent.Flow;
@@ -11,11 +10,13 @@ import java.util.concurrent.Flow;
 /// processes the message in `onNext` and does not hand it to another thread.
 final class MessagePublisher implements Flow.Publisher<ReceivedMessage> {
     private final Rpc rpc;
+    private final Topics topics;
     private final String topic;
     private final ConsumerOptions options;
 
-    MessagePublisher(Rpc rpc, String topic, ConsumerOptions options) {
-        this.rpc = rpc;
+    MessagePublisher(Topics topics, String topic, ConsumerOptions options) {
+        this.rpc = topics.rpc();
+        this.topics = topics;
         this.topic = topic;
         this.options = options;
     }
@@ -58,12 +59,18 @@ final class MessagePublisher implements Flow.Publisher<ReceivedMessage> {
 
         private void process(ReceivedMessage message, long connection) {
             long startNanos = System.nanoTime();
-            Settlement.Outcome outcome = Settlement.Outcome.REJECTED;
+            Throwable failure = null;
             try {
                 subscriber.onNext(message);
-                outcome = Settlement.Outcome.ACKNOWLEDGED;
+            } catch (Throwable e) {
+                failure = e;
+                throw e;
             } finally {
-                stream.settle(message, connection, outcome, startNanos);
+                stream.settle(
+                        message,
+                        connection,
+                        failure == null ? MessageStream.ACKNOWLEDGED : topics.rejection(failure),
+                        startNanos);
                 stream.flush();
             }
         }

@@ -23,6 +23,10 @@ import java.util.function.Consumer;
 final class MessageStream implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MessageStream.class.getName());
     static final long DELAY_OF_GROUP = -1;
+    static final Settlement ACKNOWLEDGED =
+            Settlement.newBuilder().setOutcome(Settlement.Outcome.ACKNOWLEDGED).build();
+    private static final Settlement GIVEN_BACK =
+            Settlement.newBuilder().setOutcome(Settlement.Outcome.GIVEN_BACK).build();
     private static final long NO_CONNECTION = -1;
 
     /// How long the acknowledgement or rejection of a message is delayed, so that it can be batched
@@ -193,9 +197,8 @@ final class MessageStream implements AutoCloseable {
     ///
     /// @param from the [#connection] on which the message arrived
     /// @param startNanos when its processing began
-    void settle(ReceivedMessage message, long from, Settlement.Outcome outcome, long startNanos) {
-        CallMeter.Result result =
-                outcome == Settlement.Outcome.ACKNOWLEDGED ? CallMeter.Result.OK : CallMeter.Result.FAILED;
+    void settle(ReceivedMessage message, long from, Settlement outcome, long startNanos) {
+        CallMeter.Result result = outcome.equals(ACKNOWLEDGED) ? CallMeter.Result.OK : CallMeter.Result.FAILED;
         meter.processed(topic, options.group(), result, System.nanoTime() - startNanos);
         settle(message, from, outcome);
     }
@@ -203,7 +206,7 @@ final class MessageStream implements AutoCloseable {
     /// Records that a commit has acknowledged a message, so that only its credit is left to restore.
     void committed(ReceivedMessage message, long startNanos) {
         meter.processed(topic, options.group(), CallMeter.Result.OK, System.nanoTime() - startNanos);
-        settle(message, NO_CONNECTION, Settlement.Outcome.ACKNOWLEDGED);
+        settle(message, NO_CONNECTION, ACKNOWLEDGED);
     }
 
     /// Records that a message was not processed, so that another consumer gets it at once. The
@@ -211,10 +214,10 @@ final class MessageStream implements AutoCloseable {
     ///
     /// @param from the [#connection] on which the message arrived
     void giveBack(ReceivedMessage message, long from) {
-        settle(message, from, Settlement.Outcome.GIVEN_BACK);
+        settle(message, from, GIVEN_BACK);
     }
 
-    private void settle(ReceivedMessage message, long from, Settlement.Outcome outcome) {
+    private void settle(ReceivedMessage message, long from, Settlement outcome) {
         lock.lock();
         try {
             if (from == connection) {

@@ -2,8 +2,10 @@ package io.althing.client.messaging;
 
 import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.ConsumerGroup;
+import io.althing.api.v1.DeadLettersResponse;
 import io.althing.api.v1.DeleteGroupRequest;
 import io.althing.api.v1.DeleteTopicRequest;
+import io.althing.api.v1.DiscardDeadLettersRequest;
 import io.althing.api.v1.FindMessagesRequest;
 import io.althing.api.v1.GroupDescription;
 import io.althing.api.v1.ListGroupsRequest;
@@ -12,10 +14,12 @@ import io.althing.api.v1.MessagingChangeResponse;
 import io.althing.api.v1.MessagingGrpc;
 import io.althing.api.v1.ReplayDeadLettersRequest;
 import io.althing.api.v1.ReplayDeadLettersResponse;
+import io.althing.api.v1.ReplaySelectedRequest;
 import io.althing.api.v1.SaveGroupRequest;
 import io.althing.api.v1.SaveTopicRequest;
 import io.althing.api.v1.SeekRequest;
 import io.althing.api.v1.TopicDescription;
+import io.althing.api.v1.TraceMessageRequest;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
@@ -161,6 +165,17 @@ public final class MessagingAdmin {
                 .build());
     }
 
+    /// Returns what each consumer group has done with a message that was fetched or found.
+    public Answer<List<GroupProgress>> trace(ReceivedMessage message) {
+        var request = TraceMessageRequest.newBuilder().setTopic(message.topic());
+        request.getPositionBuilder().setQueue(message.queue()).setOffset(message.offset());
+        return rpc.call(
+                MessagingGrpc.getTraceMethod(),
+                request.build(),
+                RetryMode.READ,
+                found -> found.getGroupsList().stream().map(GroupProgress::of).toList());
+    }
+
     private Answer<Page<ReceivedMessage>> find(FindMessagesRequest request) {
         return rpc.call(
                 MessagingGrpc.getFindMethod(),
@@ -252,6 +267,33 @@ public final class MessagingAdmin {
     /// @return the number of replayed messages
     public Answer<Integer> replayDeadLetters(String topic, String group) {
         return replay(topic, group, 0, 0);
+    }
+
+    /// Redelivers 1 to 100 dead letters, and completes with the number of those that exist.
+    ///
+    /// @param offsets the offsets in the topic `GROUP.dead-letters`
+    public Answer<Integer> replayDeadLetters(String topic, String group, List<Long> offsets) {
+        var request = ReplaySelectedRequest.newBuilder()
+                .setTopic(topic)
+                .setGroup(group)
+                .addAllOffsets(offsets);
+        return count(MessagingGrpc.getReplaySelectedMethod(), request.build());
+    }
+
+    /// Deletes 1 to 100 dead letters, and completes with the number of those that existed.
+    public Answer<Integer> discardDeadLetters(String group, List<Long> offsets) {
+        var request = DiscardDeadLettersRequest.newBuilder().setGroup(group).addAllOffsets(offsets);
+        return count(MessagingGrpc.getDiscardDeadLettersMethod(), request.build());
+    }
+
+    /// Deletes the 100 oldest dead letters before an offset. Repeat the call until it completes with 0.
+    public Answer<Integer> discardDeadLettersBefore(String group, long offset) {
+        var request = DiscardDeadLettersRequest.newBuilder().setGroup(group).setBeforeOffset(offset);
+        return count(MessagingGrpc.getDiscardDeadLettersMethod(), request.build());
+    }
+
+    private <Q> Answer<Integer> count(MethodDescriptor<Q, DeadLettersResponse> method, Q request) {
+        return rpc.call(method, request, RetryMode.WRITE, DeadLettersResponse::getCount);
     }
 
     private Answer<Integer> replay(String topic, String group, long from, int before) {

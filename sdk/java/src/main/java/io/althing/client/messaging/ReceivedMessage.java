@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// A message from a topic. Immutable.
 public final class ReceivedMessage {
@@ -99,6 +100,11 @@ public final class ReceivedMessage {
     /// been acknowledged.
     public Instant expiresAt() {
         return Instant.ofEpochMilli(wire.getExpiresMillis());
+    }
+
+    /// Returns why a dead letter has failed, if it was read with [Topic#fetch] or found by a search.
+    public Optional<DeliveryFailure> failure() {
+        return wire.hasFailure() ? Optional.of(DeliveryFailure.of(wire.getFailure())) : Optional.empty();
     }
 
     ReceivedMessage renewed(ExtendResponse response) {

@@ -127,7 +127,7 @@ public final class Topic {
     /// Returns the messages of a group as a reactive stream. A message is acknowledged when
     /// `onNext` has returned.
     public Flow.Publisher<ReceivedMessage> stream(ConsumerOptions options) {
-        return new MessagePublisher(rpc(), name, options);
+        return new MessagePublisher(topics, name, options);
     }
 
     /// Polls for messages as a consumer in the group, and waits if there are none. [#acknowledge]
@@ -156,12 +156,18 @@ public final class Topic {
     ///
     /// @return the number of messages whose processing time had already expired
     public Answer<Integer> acknowledge(String group, List<ReceivedMessage> messages) {
-        return settle(group, messages, Settlement.Outcome.ACKNOWLEDGED, MessageStream.DELAY_OF_GROUP);
+        return settle(group, messages, MessageStream.ACKNOWLEDGED, MessageStream.DELAY_OF_GROUP);
     }
 
     /// Rejects messages from [#take], so that they are redelivered after the group's retry delay.
     public Answer<Integer> reject(String group, List<ReceivedMessage> messages) {
-        return settle(group, messages, Settlement.Outcome.REJECTED, MessageStream.DELAY_OF_GROUP);
+        return settle(group, messages, topics.rejection(""), MessageStream.DELAY_OF_GROUP);
+    }
+
+    /// Like [#reject(String, List)], with an error that operators see if a message becomes a dead
+    /// letter.
+    public Answer<Integer> reject(String group, List<ReceivedMessage> messages, String error) {
+        return settle(group, messages, topics.rejection(error), MessageStream.DELAY_OF_GROUP);
     }
 
     /// Rejects messages from [#take], so that they are redelivered after `delay`.
@@ -172,7 +178,7 @@ public final class Topic {
         if (delay.isNegative()) {
             throw new IllegalArgumentException("a delay cannot be negative: " + delay);
         }
-        return settle(group, messages, Settlement.Outcome.REJECTED, delay.toMillis());
+        return settle(group, messages, topics.rejection(""), delay.toMillis());
     }
 
     /// Extends the processing time of a message from [#take]. Fails with
@@ -191,11 +197,9 @@ public final class Topic {
         return rpc().call(MessagingGrpc.getExtendMethod(), request, RetryMode.WRITE, message::renewed);
     }
 
-    private Answer<Integer> settle(
-            String group, List<ReceivedMessage> messages, Settlement.Outcome outcome, long delayMillis) {
-        Settlement settlement = Settlement.newBuilder()
+    private Answer<Integer> settle(String group, List<ReceivedMessage> messages, Settlement outcome, long delayMillis) {
+        Settlement settlement = outcome.toBuilder()
                 .addAllHandles(messages.stream().map(ReceivedMessage::handle).toList())
-                .setOutcome(outcome)
                 .setDelayMillis(delayMillis)
                 .build();
         SettleRequest request = SettleRequest.newBuilder()

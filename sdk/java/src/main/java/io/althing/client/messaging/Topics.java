@@ -8,7 +8,9 @@ import io.althing.api.v1.PublishRequest;
 import io.althing.api.v1.PublishResponse;
 import io.althing.api.v1.ReadKeysRequest;
 import io.althing.api.v1.ReadKeysResponse;
+import io.althing.api.v1.Settlement;
 import io.althing.api.v1.TopicMessage;
+import io.althing.client.concurrent.LocalProcess;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.OrderedCalls;
 import io.althing.client.rpc.RetryMode;
@@ -27,7 +29,11 @@ public final class Topics implements AutoCloseable {
     /// How long a call of `publish` waits at most for others to share a request with.
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    /// The cluster stores no more of an error than this.
+    private static final int ERROR_LENGTH = 1_000;
+
     private final Rpc rpc;
+    private final String application;
     private final OrderedCalls writes;
     private final PublishBatches batches;
     private final RequestNumbers numbers = new RequestNumbers();
@@ -37,7 +43,8 @@ public final class Topics implements AutoCloseable {
 
     private final Set<MessageConsumer> consumers = ConcurrentHashMap.newKeySet();
 
-    public Topics(Rpc rpc) {
+    public Topics(Rpc rpc, String application) {
+        this.application = application;
         this.rpc = rpc;
         this.writes = new OrderedCalls(rpc);
         this.batches = new PublishBatches(this::send, task -> rpc.after(LINGER_NANOS, task));
@@ -50,6 +57,25 @@ public final class Topics implements AutoCloseable {
     /// Returns the sender for all requests that contain messages, which keeps them in order.
     public OrderedCalls writes() {
         return writes;
+    }
+
+    /// Returns a settlement without handles that rejects messages, and says who has failed and why.
+    Settlement rejection(String error) {
+        return Settlement.newBuilder()
+                .setOutcome(Settlement.Outcome.REJECTED)
+                .setError(error.substring(0, Math.min(error.length(), ERROR_LENGTH)))
+                .setConsumer(application + " on " + LocalProcess.host() + ", pid "
+                        + ProcessHandle.current().pid())
+                .build();
+    }
+
+    /// Returns a rejection with an exception and its causes, because frameworks wrap the real one.
+    Settlement rejection(Throwable failure) {
+        var error = new StringBuilder(failure.toString());
+        for (var cause = failure.getCause(); cause != null && error.length() < ERROR_LENGTH; cause = cause.getCause()) {
+            error.append("; caused by ").append(cause);
+        }
+        return rejection(error.toString());
     }
 
     PublishBatches batches() {
@@ -156,7 +182,7 @@ public final class Topics implements AutoCloseable {
     /// @param isCommitting whether the handler acknowledges each message itself, in a commit
     public MessageConsumer subscribe(
             String topic, ConsumerOptions options, MessageHandler handler, boolean isCommitting) {
-        MessageConsumer consumer = new MessageConsumer(rpc, topic, options, handler, isCommitting, consumers::remove);
+        MessageConsumer consumer = new MessageConsumer(this, topic, options, handler, isCommitting, consumers::remove);
         consumers.add(consumer);
         return consumer.start();
     }

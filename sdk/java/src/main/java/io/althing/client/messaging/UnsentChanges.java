@@ -2,7 +2,7 @@ package io.althing.client.messaging;
 
 import io.althing.api.v1.ConsumeRequest;
 import io.althing.api.v1.Settlement;
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /// Collects what a consumer will send in its next request: the outcomes of messages (settlements),
@@ -11,13 +11,18 @@ final class UnsentChanges {
     /// The maximum number of message handles that the cluster accepts in one settlement.
     private static final int HANDLES_MAX = 1_000;
 
-    private final Map<Settlement.Outcome, Settlement.Builder> settlements = new EnumMap<>(Settlement.Outcome.class);
+    /// Each different error needs its own settlement. This number keeps a request small.
+    private static final int SETTLEMENTS_MAX = 50;
+
+    /// The keys are the settlements without their handles.
+    private final Map<Settlement, Settlement.Builder> settlements = new LinkedHashMap<>();
+
     private int handles;
     private long messages;
     private long bytes;
 
-    void settle(String handle, Settlement.Outcome outcome) {
-        settlements.computeIfAbsent(outcome, each -> Settlement.newBuilder()).addHandles(handle);
+    void settle(String handle, Settlement outcome) {
+        settlements.computeIfAbsent(outcome, Settlement::toBuilder).addHandles(handle);
         handles++;
     }
 
@@ -31,7 +36,7 @@ final class UnsentChanges {
     }
 
     boolean isFull() {
-        return handles >= HANDLES_MAX;
+        return handles >= HANDLES_MAX || settlements.size() >= SETTLEMENTS_MAX;
     }
 
     /// Returns whether at least a quarter of the consumer's credit is still unsent, which would
@@ -44,8 +49,9 @@ final class UnsentChanges {
         ConsumeRequest.Builder request = ConsumeRequest.newBuilder()
                 .setMoreMessages((int) Math.min(Integer.MAX_VALUE, messages))
                 .setMoreBytes(bytes);
-        settlements.forEach((outcome, settlement) ->
-                request.addSettle(settlement.setOutcome(outcome).setDelayMillis(MessageStream.DELAY_OF_GROUP)));
+        settlements
+                .values()
+                .forEach(settlement -> request.addSettle(settlement.setDelayMillis(MessageStream.DELAY_OF_GROUP)));
         return request.build();
     }
 }

@@ -1,6 +1,7 @@
 package io.althing.client.transaction;
 
 import io.althing.api.v1.DecideTransactionRequest;
+import io.althing.api.v1.GetTransactionRequest;
 import io.althing.api.v1.ListTransactionsRequest;
 import io.althing.api.v1.ResolveBranchRequest;
 import io.althing.api.v1.RetryBranchRequest;
@@ -53,6 +54,13 @@ public final class TransactionAdmin {
                                 .map(TransactionSummary::of)
                                 .toList(),
                         found.getNextPage()));
+    }
+
+    /// Describes a transaction. The input and the result of this branch are included even if those of
+    /// all branches together are too large.
+    public Answer<TransactionDescription> describe(String id, String branch) {
+        var request = GetTransactionRequest.newBuilder().setId(id).setBranch(branch);
+        return rpc.call(TransactionsGrpc.getGetMethod(), request.build(), RetryMode.READ, TransactionDescription::of);
     }
 
     /// Retries the pending call of a branch now, without waiting for its retry delay.

@@ -45,7 +45,7 @@ final class ListResponses {
         this.keys = keys;
         this.listing = new ResourceListing(keys, name -> access.mayRead(caller, ReadPermission.of(name)));
         this.messages = new ResourceMessages(keys, context.revisionTimes());
-        // Only root may see the names of other users.
+        // Any user can list a session that holds nothing, so only root sees the clients of other users here.
         boolean isRoot = access.mayRead(caller, ReadPermission.ROOT);
         this.isUserVisible = user -> isRoot || user.equals(caller.user());
     }
@@ -122,6 +122,9 @@ final class ListResponses {
                     .setTtlSeconds(lease == null ? 0 : lease.ttlSeconds())
                     .setLockDelaySeconds(description.lockDelaySeconds())
                     .setSinceMillis(messages.since(row.createRevision()));
+            if (isUserVisible.test(description.user())) {
+                session.setClient(messages.client(row.key()));
+            }
             listing.holds(row.key()).forEach(each -> session.addHolds(claim(each)));
             listing.waits(row.key()).forEach(each -> session.addWaitsFor(claim(each)));
             response.addSessions(session);

@@ -8,10 +8,12 @@ import io.althing.api.v1.Holder;
 import io.althing.api.v1.Resource;
 import io.althing.api.v1.ResourceKind;
 import io.althing.api.v1.ResourceState;
+import io.althing.api.v1.SessionClient;
 import io.althing.api.v1.Waiter;
 import io.althing.feature.coordination.state.CoordinationQueries;
 import io.althing.feature.coordination.state.CoordinationReason;
 import io.althing.feature.coordination.state.CoordinationRequest;
+import io.althing.feature.coordination.state.CoordinationTables;
 import io.althing.feature.coordination.state.OwnerId;
 import io.althing.feature.coordination.state.ResourceId;
 import io.althing.feature.coordination.state.ResourceRequest;
@@ -127,6 +129,7 @@ public final class ResourceMessages {
                     .setAlone(holder.exclusive())
                     .setShared(holder.shared())
                     .setSinceMillis(since(holder.token()))
+                    .setClient(client(holder.ownerId().session()))
                     .setLabel(queries.labelOf(holder.ownerId().session()))
                     .setValue(ByteStrings.toByteString(holder.value())));
         }
@@ -137,9 +140,22 @@ public final class ResourceMessages {
                     .setPermits(each.units() == ResourceRequest.ALL ? 0 : each.units())
                     .setPriority(each.priority())
                     .setSinceMillis(since(each.place()))
+                    .setClient(client(each.ownerId().session()))
                     .setLabel(queries.labelOf(each.ownerId().session())));
         }
         return message.build();
+    }
+
+    /// Describes the client that has opened a session.
+    SessionClient.Builder client(long session) {
+        var description = CoordinationTables.SESSIONS.get(keys, session);
+        var client = description == null ? null : description.client();
+        var message = SessionClient.newBuilder().setUser(description == null ? "" : description.user());
+        return client == null
+                ? message
+                : message.setHost(client.host())
+                        .setApplication(client.application())
+                        .setAddress(client.address());
     }
 
     private static Claimant claimant(OwnerId owner) {

@@ -24,9 +24,12 @@ import io.althing.feature.coordination.state.CoordinationRequest;
 import io.althing.feature.coordination.state.CoordinationResponse;
 import io.althing.feature.coordination.state.OwnerId;
 import io.althing.feature.coordination.state.ResourceId;
+import io.althing.feature.coordination.state.SessionClient;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.encoding.Utf8Text;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.LeaseRules;
@@ -34,6 +37,7 @@ import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Limit;
@@ -42,11 +46,13 @@ import io.grpc.stub.StreamObserver;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Implements the gRPC service `althing.v1.Sessions`. A session is a lease with a label, a lock
 /// delay and the user who opened it.
 public final class SessionsService extends SessionsGrpc.SessionsImplBase {
     private static final long DEFAULT_TTL_SECONDS = 30;
+    private static final int NAME_BYTES = 256;
 
     @Limit(of = "claims in one review", per = Limit.Per.REQUEST)
     private static final int CLAIMS_MAX = 1000;
@@ -82,7 +88,8 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
                     id,
                     request.getLockDelaySeconds(),
                     request.getLabel(),
-                    Objects.requireNonNullElse(caller.user(), ""));
+                    Objects.requireNonNullElse(caller.user(), ""),
+                    client(request));
             // Validate first, so that an invalid request does not leave a lease behind.
             description.validate();
             Command.GrantLease grant = LeaseRules.grant(
@@ -95,6 +102,15 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
                     () -> access.write(caller, description, CoordinationResponse.Done.class, (_, _) -> opened);
             member.write(grant.onBehalfOf(caller), UnaryResponses.onSuccess(call, _ -> respond(call, describe)));
         });
+    }
+
+    private @Nullable SessionClient client(OpenSessionRequest request) {
+        return member.store().membership().featureLevel() < FeatureLevel.SECOND
+                ? null
+                : new SessionClient(
+                        Utf8Text.cut(request.getHost(), NAME_BYTES),
+                        Utf8Text.cut(request.getApplication(), NAME_BYTES),
+                        AuthenticationInterceptor.clientAddress());
     }
 
     @Override

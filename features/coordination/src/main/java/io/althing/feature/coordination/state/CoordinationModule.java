@@ -46,10 +46,11 @@ public final class CoordinationModule extends TypedStateMachine<CoordinationRequ
         }
         var lockManager = new LockManager(keys);
         return switch (request) {
-            case CoordinationRequest.DescribeSession(var session, var delay, var label, var user) -> {
+            case CoordinationRequest.DescribeSession(var session, var delay, var label, var user, var client) -> {
                 Rejections.requireSession(keys, session);
                 // Other features need sessions too. The limit for leases bounds these rows.
-                keys.runOutsideQuota(() -> SESSIONS.put(keys, session, new SessionDescription(delay, label, user)));
+                keys.runOutsideQuota(
+                        () -> SESSIONS.put(keys, session, new SessionDescription(delay, label, user, client)));
                 yield new CoordinationResponse.Done();
             }
             case CoordinationRequest.Acquire operation -> lockManager.acquire(operation);

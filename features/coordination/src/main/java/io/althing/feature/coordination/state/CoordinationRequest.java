@@ -40,10 +40,14 @@ public sealed interface CoordinationRequest extends Validated {
     ///     no delay
     /// @param label a text that tells operators which program owns the session
     /// @param user the user who opened the session; empty if the user is not known
-    record DescribeSession(long session, long lockDelaySeconds, String label, String user)
-            implements CoordinationRequest {
+    record DescribeSession(
+            long session,
+            long lockDelaySeconds,
+            String label,
+            String user,
+            @Since(2) @Nullable SessionClient client) implements CoordinationRequest {
         public DescribeSession(long session, long lockDelaySeconds, String label) {
-            this(session, lockDelaySeconds, label, "");
+            this(session, lockDelaySeconds, label, "", null);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.althing.feature.coordination.state;
 
+import io.althing.platform.encoding.Since;
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Receipts;
 import io.althing.platform.state.Retention;
@@ -7,6 +8,7 @@ import io.althing.platform.state.Table;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The tables of [CoordinationModule]. A session is identified by the id of its lease.
 ///
@@ -31,7 +33,11 @@ public final class CoordinationTables {
     /// The settings of a session that its lease does not have.
     ///
     /// @param user the user who opened the session; empty if the user is not known
-    public record SessionDescription(long lockDelaySeconds, String label, String user) {}
+    public record SessionDescription(
+            long lockDelaySeconds,
+            String label,
+            String user,
+            @Since(2) @Nullable SessionClient client) {}
 
     record WorkerKey(Bytes pool, int number) {}
 

@@ -25,7 +25,7 @@ class CoordinationRequestTest {
 
     private static final List<CoordinationRequest> ALL = List.of(
             new CoordinationRequest.DescribeSession(5, 15, "host 1"),
-            new CoordinationRequest.DescribeSession(5, 15, "host 1", "ann"),
+            new CoordinationRequest.DescribeSession(5, 15, "host 1", "ann", null),
             new CoordinationRequest.Acquire(
                     WHO,
                     -1,

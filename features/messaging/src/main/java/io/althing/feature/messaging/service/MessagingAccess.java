@@ -8,6 +8,7 @@ import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.feature.messaging.state.MessagingResponse;
 import io.althing.feature.messaging.state.MessagingResponse.Result;
 import io.althing.feature.messaging.state.model.Delivery;
+import io.althing.feature.messaging.state.model.FailureReport;
 import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.node.Member;
@@ -23,6 +24,7 @@ import io.althing.platform.read.StateAccess;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.TeamRules;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.ClusterTime;
 import io.althing.store.module.KeyspaceView;
@@ -248,6 +250,13 @@ public final class MessagingAccess implements AutoCloseable {
     @Override
     public void close() {
         waitingRequests.close();
+    }
+
+    /// Returns the report for some handles of an operation. The list is empty below feature level 2,
+    /// where a report would get the operation refused.
+    public List<FailureReport> reports(int handles, String error, String consumer) {
+        boolean isStored = member.store().membership().featureLevel() >= FeatureLevel.SECOND;
+        return isStored && handles > 0 ? List.of(FailureReport.of(handles, error, consumer)) : List.of();
     }
 
     /// Returns the current time, to convert the expiry of a delivery into a date or a duration.

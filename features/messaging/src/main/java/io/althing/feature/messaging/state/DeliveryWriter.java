@@ -1,15 +1,19 @@
 package io.althing.feature.messaging.state;
 
 import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.FAILURES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.TIMERS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
 
 import io.althing.feature.messaging.state.MessagingOperation.StopWaiting;
+import io.althing.feature.messaging.state.entry.Delays;
 import io.althing.feature.messaging.state.entry.DueTask;
+import io.althing.feature.messaging.state.entry.FailedMessage;
 import io.althing.feature.messaging.state.entry.MessagingTables.ConsumerKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.TaskTimer;
 import io.althing.feature.messaging.state.entry.StoredDelivery;
 import io.althing.feature.messaging.state.entry.StoredDelivery.Entry;
+import io.althing.feature.messaging.state.model.FailureReport;
 import io.althing.feature.messaging.state.model.Handle;
 import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.Position;
@@ -21,7 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Settles the deliveries of one group in one topic. Each message is acknowledged, scheduled for
@@ -29,20 +33,21 @@ import org.jspecify.annotations.Nullable;
 final class DeliveryWriter {
     private final Workspace keys;
     private final Dispatcher dispatcher;
-    private final QueueWriter queues;
+    private final FailureWriter failures;
     private final MessagingReader reader;
 
     DeliveryWriter(Workspace keys, Dispatcher dispatcher) {
         this.keys = keys;
         this.dispatcher = dispatcher;
-        this.queues = new QueueWriter(keys);
+        this.failures = new FailureWriter(keys, dispatcher.group.name());
         this.reader = new MessagingReader(keys);
     }
 
     /// Acknowledges messages. Returns for each handle whether its message was still part of that
     /// delivery.
     List<Boolean> acknowledge(List<Handle> handles) {
-        return remove(handles, this::acknowledge);
+        boolean hasFailures = failures.hasFailures(dispatcher.topic.name());
+        return remove(handles, (entry, _) -> acknowledge(entry, hasFailures));
     }
 
     /// Acknowledges messages, and refuses the request unless the consumer still has all of them.
@@ -58,9 +63,12 @@ final class DeliveryWriter {
         return known;
     }
 
-    private void acknowledge(Entry entry) {
+    private void acknowledge(Entry entry, boolean hasFailures) {
         if (entry.position().queue() == Position.DEAD_LETTERS) {
-            queues.deleteDeadLetter(dispatcher.group.name(), entry.position().offset());
+            failures.removeDeadLetter(entry.position().offset(), null);
+        } else if (hasFailures) {
+            FAILURES.delete(
+                    keys, FailedMessage.Key.of(dispatcher.topic.name(), dispatcher.group.name(), entry.position()));
         }
         dispatcher.finish(entry);
     }
@@ -68,33 +76,34 @@ final class DeliveryWriter {
     /// Records a failed attempt for each message, so that it is retried or becomes a dead letter.
     ///
     /// @param delayMillis the delay until the retry; negative to use the group's delay
-    List<Boolean> reject(List<Handle> handles, long delayMillis) {
-        return remove(handles, entry -> {
+    List<Boolean> reject(List<Handle> handles, long delayMillis, List<FailureReport> reports) {
+        return remove(handles, (entry, index) -> {
             long delay = delayMillis < 0 ? dispatcher.group.delayMillis(entry.attempt()) : delayMillis;
-            fail(entry, delay == 0 ? 0 : Delays.end(keys, delay, Delays.RETRY_MAX));
+            var report = FailureReport.at(reports, index);
+            fail(entry, report, delay == 0 ? 0 : Delays.end(keys, delay, Delays.RETRY_MAX));
         });
     }
 
     List<Boolean> giveBack(List<Handle> handles) {
-        return remove(handles, this::giveBack);
+        return remove(handles, (entry, _) -> giveBack(entry));
     }
 
     private void giveBack(Entry entry) {
         dispatcher.retry(new Entry(entry.position(), entry.attempt() - 1, entry.orderKey()), 0);
     }
 
-    List<Boolean> giveUp(List<Handle> handles) {
-        return remove(handles, this::giveUp);
+    List<Boolean> giveUp(List<Handle> handles, List<FailureReport> reports) {
+        return remove(handles, (entry, index) -> giveUp(entry, FailureReport.at(reports, index)));
     }
 
-    private List<Boolean> remove(List<Handle> handles, Consumer<Entry> each) {
+    private List<Boolean> remove(List<Handle> handles, ObjIntConsumer<Entry> each) {
         var changed = new TreeMap<Long, OpenDelivery>();
         var known = new ArrayList<Boolean>();
         for (Handle handle : handles) {
             var entry = changed.computeIfAbsent(handle.delivery(), this::open).remove(handle);
             known.add(entry != null);
             if (entry != null) {
-                each.accept(entry);
+                each.accept(entry, known.size() - 1);
             }
         }
         changed.values().forEach(this::save);
@@ -141,19 +150,29 @@ final class DeliveryWriter {
         TIMERS.delete(keys, new TaskTimer(delivery.expiresMillis(), new DueTask.EndDelivery(key)));
     }
 
-    private void fail(Entry entry, long dueMillis) {
+    /// @param report null if the consumer has not responded
+    private void fail(Entry entry, @Nullable FailureReport report, long dueMillis) {
         if (entry.attempt() >= dispatcher.group.maxAttempts()) {
-            giveUp(entry);
+            giveUp(entry, report);
         } else {
+            rejected(entry, report);
             dispatcher.retry(entry, dueMillis);
         }
     }
 
-    private void giveUp(Entry entry) {
+    private void rejected(Entry entry, @Nullable FailureReport report) {
+        if (report != null) {
+            failures.failed(dispatcher.topic.name(), entry.position(), FailedMessage.State.REJECTED, report);
+        }
+    }
+
+    private void giveUp(Entry entry, @Nullable FailureReport report) {
         var message = reader.message(dispatcher.topic.name(), dispatcher.group.name(), entry.position());
         // A replayed message is still in its dead-letter topic, so it is not added again.
         if (message != null && entry.position().queue() != Position.DEAD_LETTERS) {
-            queues.addDeadLetter(dispatcher.group.name(), message.message().asDeadLetter(dispatcher.topic.name()));
+            failures.addDeadLetter(dispatcher.topic.name(), entry.position(), message.message(), report);
+        } else {
+            rejected(entry, report);
         }
         dispatcher.finish(entry);
     }
@@ -192,7 +211,8 @@ final class DeliveryWriter {
         endRequestOf(key);
         for (Entry entry : delivery.entries()) {
             boolean isLast = entry.attempt() >= dispatcher.group.maxAttempts();
-            Runnable end = isLast && keys.isAccountOverdrawn(account) ? () -> giveBack(entry) : () -> fail(entry, 0);
+            Runnable end =
+                    isLast && keys.isAccountOverdrawn(account) ? () -> giveBack(entry) : () -> fail(entry, null, 0);
             keys.runOnAccount(account, end);
         }
         return delivery.entries().size() + dispatcher.serve();

@@ -7,6 +7,7 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.RETRIES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.SUBSCRIPTIONS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
 
+import io.althing.feature.messaging.state.entry.Delays;
 import io.althing.feature.messaging.state.entry.Demand;
 import io.althing.feature.messaging.state.entry.DueTask;
 import io.althing.feature.messaging.state.entry.MessagingTables.BlockedKey;

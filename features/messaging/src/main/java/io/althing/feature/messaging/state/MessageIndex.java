@@ -1,5 +1,6 @@
 package io.althing.feature.messaging.state;
 
+import static io.althing.feature.messaging.state.entry.MessagingTables.FAILURES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.ID_HASHES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.KEY_HASHES;
 
@@ -10,6 +11,7 @@ import io.althing.feature.messaging.state.entry.MessagingTables.KeyHashes;
 import io.althing.feature.messaging.state.entry.MessagingTables.MessageKey;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.platform.state.Slice;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.Workspace;
 import java.nio.ByteBuffer;
@@ -92,7 +94,8 @@ final class MessageIndex {
     int deleteBefore(String topic, int queue, long offset) {
         int deleted = delete(
                 KEY_HASHES.where(topic, queue).before(topic, queue, offset),
-                ID_HASHES.where(topic, queue).before(topic, queue, offset));
+                ID_HASHES.where(topic, queue).before(topic, queue, offset),
+                FAILURES.where(topic, queue).before(topic, queue, offset));
         if (deleted >= DELETED_MAX) {
             new DueTask.DeleteOld(topic, queue).runAt(0, keys);
         }
@@ -101,11 +104,11 @@ final class MessageIndex {
 
     /// Deletes a bounded number of the rows of a topic, and returns whether none is left.
     boolean purge(String topic) {
-        return delete(KEY_HASHES.where(topic), ID_HASHES.where(topic)) < DELETED_MAX;
+        return delete(KEY_HASHES.where(topic), ID_HASHES.where(topic), FAILURES.where(topic)) < DELETED_MAX;
     }
 
-    private int delete(Slice<MessageKey, KeyHashes> ofKeys, Slice<MessageKey, IdHashes> ofIds) {
-        int deleted = 0;
+    private int delete(Slice<MessageKey, KeyHashes> ofKeys, Slice<MessageKey, IdHashes> ofIds, Slice<?, ?> failures) {
+        int deleted = keys.featureLevel() < FeatureLevel.SECOND ? 0 : failures.delete(keys, DELETED_MAX);
         for (var row = ofKeys.first(keys); row != null && deleted < DELETED_MAX; row = ofKeys.first(keys)) {
             deleted += 1 + row.value().hashes().size();
             KEY_HASHES.delete(keys, row.key());

@@ -107,12 +107,9 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
     /// delayed message that does not exist needs none, because the operation is refused anyway.
     private static List<RangePermission> permissionsOf(MessagingOperation operation, KeyspaceView keys) {
         return switch (operation) {
-            case OfSubscription subscription ->
-                List.of(
-                        new RangePermission(
-                                Access.READ, KeyRange.single(MessagingNames.permissionOfTopic(subscription.topic()))),
-                        new RangePermission(
-                                Access.WRITE, KeyRange.single(MessagingNames.permissionOfGroup(subscription.group()))));
+            case OfSubscription subscription -> consuming(subscription.topic(), subscription.group());
+            case MessagingOperation.DiscardDeadLetters discard ->
+                consuming(ConsumerGroup.deadLetters(discard.group()), discard.group());
             case OffsetOperation byOffset -> permissionsOf(byOffset);
             case MessagingOperation.Publish publish ->
                 publish.account() == 0 ? sending(publish.topic()) : ONLY_CONTROLLERS;
@@ -151,6 +148,12 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
                 .toList();
     }
 
+    private static List<RangePermission> consuming(String topic, String group) {
+        return List.of(
+                new RangePermission(Access.READ, KeyRange.single(MessagingNames.permissionOfTopic(topic))),
+                new RangePermission(Access.WRITE, KeyRange.single(MessagingNames.permissionOfGroup(group))));
+    }
+
     private static List<RangePermission> sending(String topic) {
         return writing(MessagingNames.permissionOfTopic(topic));
     }
@@ -169,6 +172,7 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
             if (each instanceof MessagingOperation.Publish
                     || each instanceof MessagingOperation.Prepare
                     || each instanceof OffsetOperation.SendBack
+                    || each instanceof MessagingOperation.ReplaySelected
                     || each instanceof MessagingOperation.ReplayDeadLetters) {
                 return WorkClass.BULK;
             }
@@ -222,6 +226,11 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
                 new AuditAction("consumer-group.seek", seek.group(), seek.topic() + " to " + seek.toMillis() + " ms");
             case MessagingOperation.ReplayDeadLetters replay ->
                 new AuditAction("consumer-group.replay", replay.group(), replay.topic());
+            case MessagingOperation.ReplaySelected(var topic, var group, var offsets) ->
+                new AuditAction("consumer-group.replay", group, topic + ", offsets " + offsets);
+            case MessagingOperation.DiscardDeadLetters(var group, var offsets, long before) ->
+                new AuditAction(
+                        "consumer-group.discard", group, "offsets " + (before > 0 ? "before " + before : offsets));
             default -> null;
         };
     }

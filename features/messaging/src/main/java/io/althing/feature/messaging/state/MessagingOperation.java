@@ -1,6 +1,8 @@
 package io.althing.feature.messaging.state;
 
+import io.althing.feature.messaging.state.entry.Delays;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.FailureReport;
 import io.althing.feature.messaging.state.model.Handle;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.MessagingNames;
@@ -26,7 +28,11 @@ public sealed interface MessagingOperation extends Validated
                 MessagingOperation.RunDue,
                 OffsetOperation,
                 MessagingOperation.UseGroup,
+                MessagingOperation.DiscardDeadLetters,
                 MessagingOperation.RemoveIdleGroups {
+    @Limit(of = "selected dead letters in one request", per = Limit.Per.REQUEST)
+    int SELECTED_MAX = 100;
+
     @Override
     default void validate() {}
 
@@ -93,7 +99,7 @@ public sealed interface MessagingOperation extends Validated
             implements MessagingOperation {
         /// The longest delay of a message, which is one year.
         @Limit(of = "delay of a message", per = Limit.Per.REQUEST, unit = Limit.Unit.MILLISECONDS)
-        public static final long DELAY_MILLIS_MAX = 31_536_000_000L;
+        public static final long DELAY_MILLIS_MAX = Delays.RETRY_MAX;
 
         @Limit(of = "messages in one request", per = Limit.Per.REQUEST)
         public static final int MESSAGES_MAX = 1_000;
@@ -398,12 +404,21 @@ public sealed interface MessagingOperation extends Validated
     ///
     /// @param delayMillis the delay until the retry, at most a year; negative to use the group's
     ///     delay for this attempt
-    record Reject(String topic, String group, List<Handle> handles, long delayMillis) implements Settling {
+    record Reject(
+            String topic,
+            String group,
+            List<Handle> handles,
+            long delayMillis,
+            @Since(2) List<FailureReport> reports) implements Settling {
         /// The value of `delayMillis` that selects the group's own retry delay.
         public static final long DELAY_OF_GROUP = -1;
 
         public Reject {
             handles = List.copyOf(handles);
+        }
+
+        public Reject(String topic, String group, List<Handle> handles, long delayMillis) {
+            this(topic, group, handles, delayMillis, List.of());
         }
     }
 
@@ -420,9 +435,17 @@ public sealed interface MessagingOperation extends Validated
     record Extend(String topic, String group, Handle handle, long expiresAfterMillis) implements OfSubscription {}
 
     /// Turns delivered messages into dead letters, without further attempts.
-    record GiveUp(String topic, String group, List<Handle> handles) implements Settling {
+    record GiveUp(
+            String topic,
+            String group,
+            List<Handle> handles,
+            @Since(2) List<FailureReport> reports) implements Settling {
         public GiveUp {
             handles = List.copyOf(handles);
+        }
+
+        public GiveUp(String topic, String group, List<Handle> handles) {
+            this(topic, group, handles, List.of());
         }
     }
 
@@ -448,6 +471,30 @@ public sealed interface MessagingOperation extends Validated
             if (countMax < 1 || countMax > Take.MESSAGES_MAX) {
                 throw new IllegalArgumentException(
                         "a request replays 1 to " + Take.MESSAGES_MAX + " dead letters, not " + countMax);
+            }
+        }
+    }
+
+    /// Like [ReplayDeadLetters], for the dead letters with these offsets.
+    @Since(2)
+    record ReplaySelected(String topic, String group, List<Long> offsets) implements OfSubscription {
+        @Override
+        public void validate() {
+            if (offsets.isEmpty() || offsets.size() > SELECTED_MAX) {
+                throw new IllegalArgumentException("select 1 to " + SELECTED_MAX + " dead letters");
+            }
+        }
+    }
+
+    /// Deletes the dead letters with these offsets, or else the oldest [#SELECTED_MAX] before an offset.
+    /// Result: [MessagingResponse.Discarded].
+    @Since(2)
+    record DiscardDeadLetters(String group, List<Long> offsets, long beforeOffset) implements MessagingOperation {
+        @Override
+        public void validate() {
+            if (offsets.isEmpty() == (beforeOffset <= 0) || offsets.size() > SELECTED_MAX) {
+                throw new IllegalArgumentException(
+                        "select either 1 to " + SELECTED_MAX + " dead letters, or an offset before which to discard");
             }
         }
     }

@@ -4,6 +4,7 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.BATCHES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.BLOCKED;
 import static io.althing.feature.messaging.state.entry.MessagingTables.CHECKS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.FAILURES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.GROUPS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.PREPARED;
 import static io.althing.feature.messaging.state.entry.MessagingTables.QUEUES;
@@ -15,11 +16,13 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.TOPICS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.TOPICS_OF_GROUPS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
 
+import io.althing.feature.messaging.state.entry.FailedMessage;
 import io.althing.feature.messaging.state.entry.MessagingTables;
 import io.althing.feature.messaging.state.entry.MessagingTables.Batch;
 import io.althing.feature.messaging.state.entry.MessagingTables.BatchKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.ConsumerKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.Generation;
+import io.althing.feature.messaging.state.entry.MessagingTables.MessageKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.QueueKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.SubscriptionKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.TopicEntry;
@@ -28,6 +31,7 @@ import io.althing.feature.messaging.state.entry.ProducerWindow;
 import io.althing.feature.messaging.state.entry.QueueEnd;
 import io.althing.feature.messaging.state.entry.StoredDelivery;
 import io.althing.feature.messaging.state.entry.StoredSubscription;
+import io.althing.feature.messaging.state.entry.TopicBacklog;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.feature.messaging.state.model.DueChecks;
@@ -49,6 +53,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads topics, groups and messages from one view of the state. Reading messages accesses the
@@ -199,9 +204,24 @@ public final class MessagingReader {
         return !batchesFrom(topic, queue, offset).isEmpty(keys);
     }
 
+    boolean hasMessage(MessageKey key) {
+        return topic(key.topic()) != null
+                && batchesFrom(key.topic(), key.queue(), key.offset()).keys(keys, 1).stream()
+                        .anyMatch(batch -> batch.has(key.offset()));
+    }
+
+    public @Nullable FailedMessage failed(FailedMessage.Key key) {
+        return FAILURES.get(keys, key);
+    }
+
+    /// Returns the messages that a group has passed but not settled, as a lazy stream.
+    public Stream<Position> unsettled(String topic, String group) {
+        return TopicBacklog.unsettled(
+                keys, Objects.requireNonNull(SUBSCRIPTIONS.row(keys, new SubscriptionKey(topic, group))));
+    }
+
     /// Returns the message at a position, or null if it was deleted.
-    @Nullable
-    StoredMessage message(String topic, String group, Position position) {
+    public @Nullable StoredMessage message(String topic, String group, Position position) {
         var batch = batch(topic, group, position);
         return batch == null ? null : message(batch, position);
     }

@@ -47,6 +47,8 @@ public record MessagingRequest(
             case Publish publish -> publish.messages().size();
             case MessagingOperation.Take take -> take.messagesMax();
             case MessagingOperation.ReplayDeadLetters replay -> replay.countMax();
+            case MessagingOperation.ReplaySelected _, MessagingOperation.DiscardDeadLetters _ ->
+                MessagingOperation.SELECTED_MAX;
             case MessagingOperation.Settling settling -> settling.handles().size();
             case OffsetOperation.LockQueues lock -> lock.queues().size();
             default -> 1;

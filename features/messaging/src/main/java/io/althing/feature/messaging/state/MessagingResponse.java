@@ -81,4 +81,7 @@ public record MessagingResponse(long revision, List<Result> results, boolean isR
     /// @param count the number of messages that will be delivered again
     /// @param nextOffset the offset at which to continue; -1 if there are no more dead letters
     public record Replayed(int count, long nextOffset) implements Result {}
+
+    /// The result of [MessagingOperation.DiscardDeadLetters].
+    public record Discarded(int count) implements Result {}
 }

@@ -1,5 +1,6 @@
 package io.althing.feature.messaging.state;
 
+import io.althing.feature.messaging.state.entry.Delays;
 import io.althing.feature.messaging.state.entry.DueTask;
 import io.althing.feature.messaging.state.entry.MessagingTables;
 import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledKey;
@@ -34,6 +35,10 @@ public final class MessagingRestore {
             .rewritten(MessagingTables.TOPICS, MessagingRestore::topic)
             .rewritten(MessagingTables.QUEUES, MessagingRestore::queue)
             .rewritten(MessagingTables.BATCHES, MessagingRestore::batch)
+            .rewritten(MessagingTables.FAILURES, (keys, key, wanted) -> {
+                boolean hasMessage = new MessagingReader(keys).hasMessage(key.message());
+                TeamRestore.copy(MessagingTables.FAILURES, keys, key, hasMessage ? wanted : null);
+            })
             .copied(MessagingTables.GROUP_USES)
             .rewritten(MessagingTables.GROUPS, (keys, name, wanted) -> {
                 if (wanted == null) {

@@ -21,6 +21,7 @@ import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledMessage;
 import io.althing.feature.messaging.state.entry.PreparedEntry;
 import io.althing.feature.messaging.state.entry.StoredDelivery;
+import io.althing.feature.messaging.state.entry.StoredSubscription;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.MessagingRefusal;
@@ -28,9 +29,12 @@ import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.platform.state.Refusal;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.Workspace;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -102,6 +106,9 @@ final class MessagingWriter {
                             "the delayed message was already delivered or cancelled: " + scheduled);
                 }
                 SCHEDULED.delete(keys, key);
+            }
+            case MessagingOperation.DiscardDeadLetters discard -> {
+                return new MessagingResponse.Discarded(new FailureWriter(keys, discard.group()).discard(discard));
             }
             case MessagingOperation.UseGroup(var group) -> new IdleGroups(keys).createOrUse(group);
             case MessagingOperation.RemoveIdleGroups(var idleMillis) -> new IdleGroups(keys).remove(idleMillis);
@@ -269,9 +276,10 @@ final class MessagingWriter {
                 new Acknowledged(deliveries.acknowledge(acknowledge.handles()));
             case MessagingOperation.AcknowledgeAll all -> new Acknowledged(deliveries.acknowledgeAll(all.handles()));
             case MessagingOperation.Reject reject ->
-                new Acknowledged(deliveries.reject(reject.handles(), reject.delayMillis()));
+                new Acknowledged(deliveries.reject(reject.handles(), reject.delayMillis(), reject.reports()));
             case MessagingOperation.GiveBack back -> new Acknowledged(deliveries.giveBack(back.handles()));
-            case MessagingOperation.GiveUp giveUp -> new Acknowledged(deliveries.giveUp(giveUp.handles()));
+            case MessagingOperation.GiveUp giveUp ->
+                new Acknowledged(deliveries.giveUp(giveUp.handles(), giveUp.reports()));
             case MessagingOperation.Extend extend ->
                 new Extended(deliveries.extend(extend.handle(), extend.expiresAfterMillis(), number()));
             case MessagingOperation.StopWaiting stop -> {
@@ -295,13 +303,15 @@ final class MessagingWriter {
                 offsetWriter().announceSeek(group.name(), topic.name(), seek.queue(), List.of(offset));
                 yield new Completed();
             }
-            case ReplayDeadLetters replay -> replay(replay, dispatcher, subscription.usedMillis() != 0);
+            case ReplayDeadLetters all -> replay(all, deadLetters(all), dispatcher, subscription);
+            case MessagingOperation.ReplaySelected some -> replay(some, deadLetters(some), dispatcher, subscription);
         };
     }
 
     private static boolean isOfConsumer(OfSubscription operation) {
         return !(operation instanceof MessagingOperation.SeekTime
                 || operation instanceof MessagingOperation.SeekOffset
+                || operation instanceof MessagingOperation.ReplaySelected
                 || operation instanceof ReplayDeadLetters);
     }
 
@@ -349,16 +359,37 @@ final class MessagingWriter {
         return new Taken(null, id);
     }
 
-    private Replayed replay(ReplayDeadLetters replay, Dispatcher dispatcher, boolean isTaken) {
-        String deadLetters = ConsumerGroup.deadLetters(replay.group());
-        var messages =
-                reader.messages(deadLetters, 0, replay.fromOffset(), replay.countMax(), Message.BODY_BYTES_MAX * 2);
+    private List<StoredMessage> deadLetters(ReplayDeadLetters replay) {
+        String topic = ConsumerGroup.deadLetters(replay.group());
+        return reader.messages(topic, 0, replay.fromOffset(), replay.countMax(), Message.BODY_BYTES_MAX * 2);
+    }
+
+    private List<StoredMessage> deadLetters(MessagingOperation.ReplaySelected replay) {
+        var messages = new ArrayList<StoredMessage>();
+        for (long offset : new TreeSet<>(replay.offsets())) {
+            var found = reader.message(replay.topic(), replay.group(), new Position(Position.DEAD_LETTERS, offset));
+            if (found != null) {
+                if (!replay.topic().equals(found.message().properties().get(Message.ORIGINAL_TOPIC))) {
+                    throw Refusal.Kind.INVALID_ARGUMENT.because("the dead letter " + offset + " is not from "
+                            + replay.topic() + ": use the topic in its property " + Message.ORIGINAL_TOPIC);
+                }
+                messages.add(found);
+            }
+        }
+        return messages;
+    }
+
+    private Replayed replay(
+            OfSubscription replay,
+            List<StoredMessage> messages,
+            Dispatcher dispatcher,
+            StoredSubscription subscription) {
         int count = 0;
         for (StoredMessage message : messages) {
             if (replay.topic().equals(message.message().properties().get(Message.ORIGINAL_TOPIC))) {
                 var position =
                         new Position(Position.DEAD_LETTERS, message.position().offset());
-                if (!offsetWriter().replay(replay.group(), message, isTaken)) {
+                if (!offsetWriter().replay(replay.group(), message, subscription.usedMillis() != 0)) {
                     dispatcher.retry(new StoredDelivery.Entry(position, 0, ""), 0);
                 }
                 count++;

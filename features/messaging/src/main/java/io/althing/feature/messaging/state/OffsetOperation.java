@@ -3,11 +3,15 @@ package io.althing.feature.messaging.state;
 import io.althing.feature.messaging.state.MessagingOperation.Prepare;
 import io.althing.feature.messaging.state.entry.MessagingTables;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.FailureReport;
 import io.althing.feature.messaging.state.model.GroupMember;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.MessagingNames;
+import io.althing.feature.messaging.state.model.Position;
+import io.althing.platform.encoding.Since;
 import io.althing.store.data.Limit;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// An operation of consumers that read by offset and divide the queues among themselves, as
 /// RocketMQ's classic clients do. Joining, committing an offset or sending a message back creates
@@ -78,7 +82,15 @@ public sealed interface OffsetOperation extends MessagingOperation {
     /// @param retries the new value of the property [Message#RETRIES]
     /// @param delayMillis the delay until the message enters the retry topic, at most a year;
     ///     negative to make it a dead letter
-    record SendBack(String group, String topic, Message message, int retries, long delayMillis)
+    /// @param origin the position of the message in `topic`; null if it is not known
+    record SendBack(
+            String group,
+            String topic,
+            Message message,
+            int retries,
+            long delayMillis,
+            @Since(2) List<FailureReport> reports,
+            @Since(2) @Nullable Position origin)
             implements OffsetOperation {
         @Override
         public void validate() {

@@ -11,6 +11,8 @@ import io.althing.feature.messaging.state.OffsetOperation.JoinGroup;
 import io.althing.feature.messaging.state.OffsetOperation.LeaveGroup;
 import io.althing.feature.messaging.state.OffsetOperation.LockQueues;
 import io.althing.feature.messaging.state.OffsetOperation.SendBack;
+import io.althing.feature.messaging.state.entry.Delays;
+import io.althing.feature.messaging.state.entry.FailedMessage;
 import io.althing.feature.messaging.state.entry.MessagingTables;
 import io.althing.feature.messaging.state.entry.MessagingTables.MemberKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.QueueKey;
@@ -18,8 +20,10 @@ import io.althing.feature.messaging.state.entry.MessagingTables.QueueOfGroup;
 import io.althing.feature.messaging.state.entry.MessagingTables.Seek;
 import io.althing.feature.messaging.state.entry.StoredSubscription;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.FailureReport;
 import io.althing.feature.messaging.state.model.GroupMember;
 import io.althing.feature.messaging.state.model.MessagingRefusal;
+import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
@@ -156,8 +160,13 @@ final class OffsetWriter {
         createGroup(back.group());
         var message = back.message().withRetries(back.retries()).asDeadLetter(back.topic());
         var retries = retries(back.group());
+        var failures = new FailureWriter(keys, back.group());
+        var report = FailureReport.at(back.reports(), 0);
+        if (back.delayMillis() >= 0 && back.origin() instanceof Position origin) {
+            failures.failed(back.topic(), origin, FailedMessage.State.SENT_BACK, report);
+        }
         if (back.delayMillis() < 0) {
-            new QueueWriter(keys).addDeadLetter(back.group(), message);
+            failures.addDeadLetter(back.topic(), back.origin(), message, report);
         } else if (back.delayMillis() == 0 && keys.featureLevel() >= FeatureLevel.SECOND) {
             return new MessagingResponse.Published(writer.send(retries, 0, List.of(message)), 0, 0, false);
         } else {
@@ -188,7 +197,7 @@ final class OffsetWriter {
             return false;
         }
         writer.send(retries(group), null, List.of(deadLetter.message().withRetries(0)));
-        new QueueWriter(keys).deleteDeadLetter(group, deadLetter.position().offset());
+        new FailureWriter(keys, group).removeDeadLetter(deadLetter.position().offset(), FailedMessage.State.SENT_BACK);
         return true;
     }
 

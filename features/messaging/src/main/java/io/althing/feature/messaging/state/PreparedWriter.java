@@ -2,6 +2,7 @@ package io.althing.feature.messaging.state;
 
 import static io.althing.feature.messaging.state.entry.MessagingTables.PREPARED;
 
+import io.althing.feature.messaging.state.entry.Delays;
 import io.althing.feature.messaging.state.entry.DueTask;
 import io.althing.feature.messaging.state.entry.PreparedEntry;
 import io.althing.feature.messaging.state.entry.PreparedEntry.Open;

@@ -6,6 +6,7 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.QUEUES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.TOPICS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
 
+import io.althing.feature.messaging.state.entry.Delays;
 import io.althing.feature.messaging.state.entry.DueTask;
 import io.althing.feature.messaging.state.entry.MessagingTables.Batch;
 import io.althing.feature.messaging.state.entry.MessagingTables.BatchKey;
@@ -151,9 +152,9 @@ final class QueueWriter {
                         topic.name(), queue, reader.queue(topic.name(), queue).firstOffset());
     }
 
-    /// Deletes a dead letter that was finally processed. Each dead letter is a batch of its own, so
-    /// no other message is affected.
-    void deleteDeadLetter(String group, long offset) {
+    /// Deletes a dead letter, and returns whether it existed. Each dead letter is a batch of its own,
+    /// so no other message is affected.
+    boolean deleteDeadLetter(String group, long offset) {
         String topic = ConsumerGroup.deadLetters(group);
         var batch = reader.batch(topic, group, new Position(0, offset));
         if (batch != null) {
@@ -166,22 +167,27 @@ final class QueueWriter {
                     new QueueKey(topic, 0),
                     new QueueEnd(end.nextOffset(), sizeBytes, end.timerMillis(), end.firstOffset(), end.idHashes()));
         }
+        return batch != null;
     }
 
     /// Appends a message to the group's dead-letter topic, and creates that topic if needed. If
     /// that topic is being deleted, the message is dropped.
-    void addDeadLetter(String group, Message message) {
+    ///
+    /// @return the offset of the dead letter; -1 if it was dropped
+    long addDeadLetter(String group, Message message) {
         String name = ConsumerGroup.deadLetters(group);
         var entry = TOPICS.get(keys, name);
         if (entry == null) {
             entry = new TopicEntry(Topic.of(name, TopicType.ANY), false);
             TOPICS.put(keys, name, entry);
         }
-        if (!entry.isDeleted()) {
-            append(entry.topic(), List.of(message));
-            if (!WAITERS.where(name).isEmpty(keys)) {
-                new DueTask.ServeTopic(name).runAt(0, keys);
-            }
+        if (entry.isDeleted()) {
+            return -1;
         }
+        long offset = append(entry.topic(), List.of(message)).getFirst().offset();
+        if (!WAITERS.where(name).isEmpty(keys)) {
+            new DueTask.ServeTopic(name).runAt(0, keys);
+        }
+        return offset;
     }
 }

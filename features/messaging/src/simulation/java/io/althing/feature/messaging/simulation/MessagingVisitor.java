@@ -50,7 +50,7 @@ final class MessagingVisitor implements Visitor {
                 new OffsetOperation.JoinGroup(
                         classic, "client", new GroupMember("192.0.2.1:1", "JAVA", 401, false, new TreeMap<>()), lease));
         write(visit, new OffsetOperation.CommitOffset(classic, TOPIC, 0, 0));
-        write(visit, new OffsetOperation.SendBack(classic, TOPIC, message, 1, 10_000));
+        write(visit, new OffsetOperation.SendBack(classic, TOPIC, message, 1, 10_000, List.of(), null));
     }
 
     private static List<Handle> take(Visit visit, String group, int count, long lease) {

@@ -108,6 +108,7 @@ public final class RedisKeysService extends RedisKeysGrpc.RedisKeysImplBase {
                             .map(RedisKeysService::shortened)
                             .toList())
                     .setToken(row.modRevision())
+                    .setClient(row.value().client())
                     .setSinceMillis(row.value().createdMillis())
                     .setExpiresAtMillis(
                             Expiries.dateMillis(keys.time(), row.value().expiresAtMillis())));

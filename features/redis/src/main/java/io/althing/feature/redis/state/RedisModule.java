@@ -77,7 +77,8 @@ public final class RedisModule extends TypedStateMachine<RedisOperation> {
             database.track();
         }
         long seed = operation.seed() + (database.keys().revision() << 32) + database.nowMillis();
-        var execution = new RedisExecution(database, operation.rights(), operation.subscribers(), seed);
+        var execution =
+                new RedisExecution(database, operation.rights(), operation.subscribers(), seed, operation.client());
         var replies = new ArrayList<RedisReply>();
         long replyBytes = 0;
         for (var command : operation.commands()) {

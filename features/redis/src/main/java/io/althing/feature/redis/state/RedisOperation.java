@@ -6,6 +6,7 @@ import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.command.SubscriberCount;
 import io.althing.feature.redis.state.data.RedisDatabase;
 import io.althing.feature.redis.state.data.RedisRights;
+import io.althing.platform.encoding.Since;
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 import java.util.Arrays;
@@ -20,6 +21,7 @@ public sealed interface RedisOperation {
     ///     computes its reply
     /// @param isTracked whether the result lists the keys that the commands have used
     /// @param seed varies the random choices of operations that run at the same revision and time
+    /// @param client describes the connection for operators, if the commands may acquire a lock
     record Execute(
             int database,
             List<RedisWords> commands,
@@ -27,26 +29,31 @@ public sealed interface RedisOperation {
             RedisRights rights,
             List<SubscriberCount> subscribers,
             boolean isTracked,
-            int seed)
+            int seed,
+            @Since(2) String client)
             implements RedisOperation, Validated {
         public Execute(int database, List<RedisWords> commands, List<Watched> watched, RedisRights rights) {
-            this(database, commands, watched, rights, List.of(), false, 0);
+            this(database, commands, watched, rights, List.of(), false, 0, "");
         }
 
         public Execute withSubscribers(List<SubscriberCount> counts) {
-            return new Execute(database, commands, watched, rights, counts, isTracked, seed);
+            return new Execute(database, commands, watched, rights, counts, isTracked, seed, client);
         }
 
         public Execute withRights(RedisRights current) {
-            return new Execute(database, commands, watched, current, subscribers, isTracked, seed);
+            return new Execute(database, commands, watched, current, subscribers, isTracked, seed, client);
         }
 
         public Execute tracked() {
-            return new Execute(database, commands, watched, rights, subscribers, true, seed);
+            return new Execute(database, commands, watched, rights, subscribers, true, seed, client);
         }
 
         public Execute withSeed(int random) {
-            return new Execute(database, commands, watched, rights, subscribers, isTracked, random);
+            return new Execute(database, commands, watched, rights, subscribers, isTracked, random, client);
+        }
+
+        public Execute withClient(String text) {
+            return new Execute(database, commands, watched, rights, subscribers, isTracked, seed, text);
         }
 
         public static Execute of(int database, RedisWords command, RedisRights rights) {

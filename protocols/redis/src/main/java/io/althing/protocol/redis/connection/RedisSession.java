@@ -15,6 +15,7 @@ import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.data.CommandException;
 import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.platform.encoding.Utf8Text;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
@@ -22,6 +23,7 @@ import io.althing.protocol.redis.channel.SubscriberCounts;
 import io.althing.protocol.redis.connection.PlannedReply.Known;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -34,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 final class RedisSession {
     /// The estimated memory overhead of one word of a command, in addition to its bytes.
     private static final int WORD_BYTES = 32;
+
+    private static final int DESCRIPTION_BYTES = 128;
 
     /// The commands whose operations can carry [SubscriberCounts].
     private static final Set<String> COUNTING = Set.of("eval", "evalsha", "exec");
@@ -132,6 +136,7 @@ final class RedisSession {
     long plannedBytes(RedisWords words) {
         boolean mayCountSubscribers = !environment.hub.isEmpty() && COUNTING.contains(words.name());
         return sizeOf(words)
+                + (mayLock(words) ? DESCRIPTION_BYTES : 0)
                 + (mayCountSubscribers ? SubscriberCounts.BYTES_MAX : 0)
                 + (long) WORD_BYTES * 2 * rights.ranges().size()
                 + (words.name().equals("exec") ? transaction.sizeBytes() : 0);
@@ -158,12 +163,33 @@ final class RedisSession {
     PlannedReply plan(RedisWords words) {
         try {
             PlannedReply planned = dispatch(words);
+            if (planned instanceof PlannedReply.Awaited(var operation, var reply, boolean counts) && mayLock(words)) {
+                planned = new PlannedReply.Awaited(operation.withClient(description()), reply, counts);
+            }
             return planned instanceof PlannedReply.Awaited awaited ? tracking.observed(awaited) : planned;
         } finally {
             if (!transaction.isOpen() && !words.name().equals("client")) {
                 tracking.commandPlanned();
             }
         }
+    }
+
+    private static boolean mayLock(RedisWords words) {
+        return switch (words.name()) {
+            case "set" -> words.size() > 3;
+            case "setnx", "msetnx", "eval", "evalsha", "exec" -> true;
+            default -> false;
+        };
+    }
+
+    /// Describes this connection as the holder of a lock. Feature level 1 cannot store that.
+    private String description() {
+        if (environment.context.member().store().membership().featureLevel() < FeatureLevel.SECOND) {
+            return "";
+        }
+        Caller caller = caller();
+        String text = client.address() + (caller.isAnonymous() ? "" : ", user " + caller.user());
+        return Utf8Text.cut(name.isEmpty() ? text : text + ", " + name, DESCRIPTION_BYTES);
     }
 
     private PlannedReply dispatch(RedisWords words) {

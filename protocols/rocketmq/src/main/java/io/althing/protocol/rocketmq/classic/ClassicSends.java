@@ -8,6 +8,7 @@ import io.althing.feature.messaging.state.MessagingResponse.Published;
 import io.althing.feature.messaging.state.MessagingResponse.Result;
 import io.althing.feature.messaging.state.OffsetOperation;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.FailureReport;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.Position;
@@ -276,8 +277,23 @@ final class ClassicSends {
         // An orderly consumer, which locks its queues, has already made its retries locally.
         boolean isDead = retries > retriesMax || retries == retriesMax && isOrderly(call, group);
         var back = new OffsetOperation.SendBack(
-                group, ClassicNames.topic(original), sent.message(), retries, isDead ? -1 : delayMillis(sent));
+                group,
+                ClassicNames.topic(original),
+                sent.message(),
+                retries,
+                isDead ? -1 : delayMillis(sent),
+                reports(call, group),
+                null);
         return access.send(call.caller(), back).thenApply(results -> stored(call, topic, results));
+    }
+
+    /// Names the consumer of a failure. The protocol has no field for an error.
+    private List<FailureReport> reports(ClassicCall call, String group) {
+        var session = call.connection().groups.get(group);
+        return access.reports(
+                1,
+                "",
+                session == null ? String.valueOf(call.connection().channel.remoteAddress()) : session.client);
     }
 
     private static boolean isOrderly(ClassicCall call, String group) {
@@ -306,13 +322,19 @@ final class ClassicSends {
         int retries = isRetry ? Math.clamp(ClassicMessages.retries(message), 0, Integer.MAX_VALUE - 1) : 0;
         boolean isDead = level < 0 || retries >= (retriesMax < 0 ? RETRIES_DEFAULT : retriesMax);
         long delayLevel = level == 0 ? (long) FIRST_RETRY_LEVEL + retries : level;
+        String original = isRetry ? message.properties().getOrDefault(Message.ORIGINAL_TOPIC, topic) : topic;
+        var reports = reports(call, group);
+        var origin = isRetry ? ClassicMessages.originOf(message) : physical;
         var back = new OffsetOperation.SendBack(
                 group,
-                isRetry ? message.properties().getOrDefault(Message.ORIGINAL_TOPIC, topic) : topic,
+                original,
                 ClassicMessages.sentBack(
                         message, physical.messageId(call.connection().localAddress()), isDead ? 0 : delayLevel),
                 retries + 1,
-                isDead ? -1 : ClassicProperties.delayMillis(delayLevel));
+                isDead ? -1 : ClassicProperties.delayMillis(delayLevel),
+                reports,
+                // Like a report, the origin needs feature level 2.
+                reports.isEmpty() || !origin.canBeIn(original) ? null : new Position(origin.queue(), origin.offset()));
         return access.send(call.caller(), back).thenApply(_ -> RemotingReply.OK);
     }
 

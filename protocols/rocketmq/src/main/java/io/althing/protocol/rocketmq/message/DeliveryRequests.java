@@ -108,7 +108,12 @@ public final class DeliveryRequests {
                 ? access.send(
                                 client.caller(),
                                 Acknowledged.class,
-                                new Reject(topic, group, List.of(handle), delayMillis))
+                                new Reject(
+                                        topic,
+                                        group,
+                                        List.of(handle),
+                                        delayMillis,
+                                        access.reports(1, "", client.clientId())))
                         .thenApply(result -> checkKnown(result, handle))
                 : access.send(client.caller(), Extended.class, new Extend(topic, group, handle, millis))
                         .thenApply(Extended::handle);
@@ -130,7 +135,8 @@ public final class DeliveryRequests {
         var operation = new GiveUp(
                 ResourceNames.topic(request.getTopic()),
                 ResourceNames.group(request.getGroup()),
-                List.of(handle(request.getReceiptHandle())));
+                List.of(handle(request.getReceiptHandle())),
+                access.reports(1, "", client.clientId()));
         return access.send(client.caller(), operation)
                 // Succeed even if the message is already a dead letter, because clients repeat the request until it
                 // succeeds.

@@ -151,6 +151,13 @@ public final class ClassicMessages {
         }
     }
 
+    /// Returns where the original of a copy from [#sentBack] is. If that is not known, the result is
+    /// in no topic.
+    public static PhysicalOffset originOf(Message copy) {
+        String id = copy.properties().getOrDefault(ORIGIN_ID, "");
+        return new PhysicalOffset(id.matches("[0-9A-F]{32}") ? Long.parseUnsignedLong(id.substring(16), 16) : -1);
+    }
+
     /// Returns the copy of a message that is stored when a consumer sends it back.
     ///
     /// @param brokerId the id that the broker has assigned to the message

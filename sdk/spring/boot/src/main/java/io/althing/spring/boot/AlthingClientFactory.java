@@ -98,8 +98,10 @@ public final class AlthingClientFactory {
     }
 
     private SessionOptions session() {
-        return new SessionOptions(
+        var options = new SessionOptions(
                 properties.session().ttl(), properties.session().lockDelay(), sessionLabel.own());
+        return options.application(
+                sessionLabel.environment().getProperty("spring.application.name", options.application()));
     }
 
     private Tls tls() {

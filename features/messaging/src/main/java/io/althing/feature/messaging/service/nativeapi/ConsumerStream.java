@@ -55,8 +55,8 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
             beyond = "its stream ends")
     private static final int SETTLEMENTS_MAX = 100;
 
-    /// The estimated memory of a settlement request with the maximum number of handles.
-    private static final int SETTLEMENT_BYTES = 64 << 10;
+    /// The estimated memory of a settlement request with the most handles and errors.
+    private static final int SETTLEMENT_BYTES = 128 << 10;
 
     /// The maximum size of the messages that one request takes. A single message is sent even if it
     /// is larger than the client's remaining credit.
@@ -152,7 +152,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
             // Do not respond yet. A response would tell the client that it is being served before the cluster has
             // accepted its request.
             first = request;
-            unsettled = new SettlementBatch(request.getTopic(), request.getGroup());
+            unsettled = new SettlementBatch(access, request.getTopic(), request.getGroup());
         }
         messages += Math.max(0, request.getMoreMessages());
         bytes += Math.max(0, request.getMoreBytes());

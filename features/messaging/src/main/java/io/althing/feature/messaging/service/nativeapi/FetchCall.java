@@ -2,6 +2,7 @@ package io.althing.feature.messaging.service.nativeapi;
 
 import io.althing.api.v1.FetchRequest;
 import io.althing.api.v1.FetchResponse;
+import io.althing.api.v1.ReceivedMessage;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.model.StoredMessage;
@@ -50,7 +51,7 @@ final class FetchCall {
     private final AtomicLong latestBytes = new AtomicLong();
 
     /// The messages found so far, which are returned if the wait times out.
-    private volatile List<StoredMessage> latest = List.of();
+    private volatile List<ReceivedMessage> latest = List.of();
 
     FetchCall(MessagingAccess access, Caller caller, FetchRequest request, WaitingCall<FetchResponse> call) {
         this.access = access;
@@ -62,7 +63,7 @@ final class FetchCall {
     /// The result of one read of the queue.
     ///
     /// @param isEnough whether to respond now instead of waiting for more messages
-    private record Found(List<StoredMessage> messages, boolean isEnough) {}
+    private record Found(List<ReceivedMessage> messages, boolean isEnough) {}
 
     void start() {
         String topic = request.getTopic();
@@ -94,7 +95,7 @@ final class FetchCall {
     private void keep(Found found) {
         latest = found.messages();
         long bytes = found.messages().stream()
-                .mapToLong(each -> MESSAGE_BYTES + each.message().sizeBytes())
+                .mapToLong(each -> MESSAGE_BYTES + each.getSerializedSize())
                 .sum();
         memory.hold(bytes - latestBytes.getAndSet(bytes));
     }
@@ -108,7 +109,7 @@ final class FetchCall {
                 && (messages.size() == countMax
                         || bodyBytes(messages) >= request.getMinBytes()
                         || hasMore(reader, messages.getLast()));
-        return new Found(messages, isEnough);
+        return new Found(MessagingMessages.wire(reader, request.getTopic(), messages), isEnough);
     }
 
     private static long bodyBytes(List<StoredMessage> messages) {
@@ -123,13 +124,12 @@ final class FetchCall {
                 request.getTopic(), request.getQueue(), last.position().offset() + 1);
     }
 
-    private void respond(List<StoredMessage> messages) {
+    private void respond(List<ReceivedMessage> messages) {
         var response = FetchResponse.newBuilder()
                 .setNextOffset(
                         messages.isEmpty()
                                 ? request.getOffset()
-                                : messages.getLast().position().offset() + 1);
-        messages.forEach(each -> response.addMessages(MessagingMessages.wire(each)));
-        call.onNext(response.build());
+                                : messages.getLast().getPosition().getOffset() + 1);
+        call.onNext(response.addAllMessages(messages).build());
     }
 }

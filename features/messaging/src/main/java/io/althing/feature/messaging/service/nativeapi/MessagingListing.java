@@ -109,7 +109,7 @@ final class MessagingListing {
 
     /// Returns whether the caller may read or write a group. Write permission is enough, because a
     /// consumer has only that.
-    private boolean mayUse(String group) {
+    boolean mayUse(String group) {
         return mayRead(group) || access.may(caller, ReadPermission.toWrite(MessagingNames.permissionOfGroup(group)));
     }
 

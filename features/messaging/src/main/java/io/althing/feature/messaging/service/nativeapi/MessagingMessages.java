@@ -7,8 +7,12 @@ import io.althing.api.v1.ReceivedMessage;
 import io.althing.api.v1.Settlement;
 import io.althing.api.v1.TopicMessage;
 import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.entry.FailedMessage;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Delivery;
+import io.althing.feature.messaging.state.model.DeliveryFailure;
+import io.althing.feature.messaging.state.model.FailureReport;
 import io.althing.feature.messaging.state.model.Handle;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.Position;
@@ -20,6 +24,7 @@ import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.RequiredField;
 import io.althing.store.auth.Caller;
 import io.althing.store.module.ClusterTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +38,9 @@ final class MessagingMessages {
             Mapping.of(Topic.class, io.althing.api.v1.Topic.class);
     private static final Mapping<ConsumerGroup, io.althing.api.v1.ConsumerGroup> GROUP =
             Mapping.of(ConsumerGroup.class, io.althing.api.v1.ConsumerGroup.class);
+
+    static final Mapping<DeliveryFailure, io.althing.api.v1.DeliveryFailure> FAILURE =
+            Mapping.of(DeliveryFailure.class, io.althing.api.v1.DeliveryFailure.class);
 
     private MessagingMessages() {}
 
@@ -136,6 +144,20 @@ final class MessagingMessages {
                 .setStoredMillis(stored.storedMillis());
     }
 
+    /// Converts messages that were read without a group. A dead letter gets its failure.
+    static List<ReceivedMessage> wire(MessagingReader reader, String topic, List<StoredMessage> messages) {
+        var converted = new ArrayList<ReceivedMessage>(messages.size());
+        for (StoredMessage stored : messages) {
+            var message = wire(stored);
+            var failed = ConsumerGroup.isDeadLetters(topic)
+                    ? reader.failed(
+                            new FailedMessage.Key(topic, 0, stored.position().offset(), ""))
+                    : null;
+            converted.add((failed == null ? message : message.setFailure(FAILURE.apply(failed.failure()))).build());
+        }
+        return converted;
+    }
+
     static List<ReceivedMessage> wire(Delivery delivery, ClusterTime time) {
         return delivery.messages().stream()
                 .map(each -> wire(each.message())
@@ -151,18 +173,18 @@ final class MessagingMessages {
         return settlement.getOutcome();
     }
 
-    static MessagingOperation.OfSubscription settle(String topic, String group, Settlement settlement) {
-        var handles = settlement.getHandlesList().stream().map(Handle::parse).toList();
-        return settle(topic, group, outcome(settlement), settlement.getDelayMillis(), handles);
-    }
-
     static MessagingOperation.OfSubscription settle(
-            String topic, String group, Settlement.Outcome outcome, long delayMillis, List<Handle> handles) {
+            String topic,
+            String group,
+            Settlement.Outcome outcome,
+            long delayMillis,
+            List<Handle> handles,
+            List<FailureReport> reports) {
         return switch (outcome) {
             case ACKNOWLEDGED -> new MessagingOperation.Acknowledge(topic, group, handles);
-            case REJECTED -> new MessagingOperation.Reject(topic, group, handles, delayMillis);
+            case REJECTED -> new MessagingOperation.Reject(topic, group, handles, delayMillis, reports);
             case GIVEN_BACK -> new MessagingOperation.GiveBack(topic, group, handles);
-            case GIVEN_UP -> new MessagingOperation.GiveUp(topic, group, handles);
+            case GIVEN_UP -> new MessagingOperation.GiveUp(topic, group, handles, reports);
             case UNRECOGNIZED -> throw new IllegalArgumentException("unknown outcome: upgrade the server");
         };
     }

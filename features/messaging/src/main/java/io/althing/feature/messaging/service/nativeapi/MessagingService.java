@@ -5,8 +5,10 @@ import io.althing.api.v1.CommitRequest;
 import io.althing.api.v1.CommitResponse;
 import io.althing.api.v1.ConsumeRequest;
 import io.althing.api.v1.ConsumeResponse;
+import io.althing.api.v1.DeadLettersResponse;
 import io.althing.api.v1.DeleteGroupRequest;
 import io.althing.api.v1.DeleteTopicRequest;
+import io.althing.api.v1.DiscardDeadLettersRequest;
 import io.althing.api.v1.ExtendRequest;
 import io.althing.api.v1.ExtendResponse;
 import io.althing.api.v1.FetchRequest;
@@ -24,6 +26,7 @@ import io.althing.api.v1.PublishRequest;
 import io.althing.api.v1.PublishResponse;
 import io.althing.api.v1.ReplayDeadLettersRequest;
 import io.althing.api.v1.ReplayDeadLettersResponse;
+import io.althing.api.v1.ReplaySelectedRequest;
 import io.althing.api.v1.SaveGroupRequest;
 import io.althing.api.v1.SaveTopicRequest;
 import io.althing.api.v1.SeekRequest;
@@ -32,6 +35,8 @@ import io.althing.api.v1.SettleResponse;
 import io.althing.api.v1.Settlement;
 import io.althing.api.v1.TakeRequest;
 import io.althing.api.v1.TakeResponse;
+import io.althing.api.v1.TraceMessageRequest;
+import io.althing.api.v1.TraceMessageResponse;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessageSearch;
 import io.althing.feature.messaging.state.MessagingOperation;
@@ -39,6 +44,7 @@ import io.althing.feature.messaging.state.MessagingOperation.Take;
 import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.feature.messaging.state.MessagingResponse;
 import io.althing.feature.messaging.state.MessagingResponse.Acknowledged;
+import io.althing.feature.messaging.state.MessagingResponse.Discarded;
 import io.althing.feature.messaging.state.MessagingResponse.Extended;
 import io.althing.feature.messaging.state.MessagingResponse.Published;
 import io.althing.feature.messaging.state.MessagingResponse.Replayed;
@@ -283,7 +289,13 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
     public void settle(SettleRequest request, StreamObserver<SettleResponse> call) {
         respond(call, caller -> {
             var operations = request.getSettleList().stream()
-                    .map(each -> MessagingMessages.settle(request.getTopic(), request.getGroup(), each))
+                    .map(each -> MessagingMessages.settle(
+                            request.getTopic(),
+                            request.getGroup(),
+                            MessagingMessages.outcome(each),
+                            each.getDelayMillis(),
+                            each.getHandlesList().stream().map(Handle::parse).toList(),
+                            access.reports(each.getHandlesCount(), each.getError(), each.getConsumer())))
                     .toArray(MessagingOperation[]::new);
             return access.send(caller, operations).thenApply(results -> {
                 var response = SettleResponse.newBuilder()
@@ -340,9 +352,10 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
                     request.getTopic(), isById, isById ? request.getId() : request.getKey(), 0, Long.MAX_VALUE);
             return access.read(caller, MessagingAccess.toRead(request.getTopic()), reader -> {
                 var found = MessageSearch.find(reader, query, request.getPage(), PageLimit.of(request.getLimit()));
-                var response = FindMessagesResponse.newBuilder().setNextPage(found.token());
-                found.messages().forEach(each -> response.addMessages(MessagingMessages.wire(each)));
-                return response.build();
+                return FindMessagesResponse.newBuilder()
+                        .addAllMessages(MessagingMessages.wire(reader, request.getTopic(), found.messages()))
+                        .setNextPage(found.token())
+                        .build();
             });
         });
     }
@@ -382,6 +395,35 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
                             .setNextOffset(replayed.nextOffset())
                             .build());
         });
+    }
+
+    @Override
+    public void replaySelected(ReplaySelectedRequest request, StreamObserver<DeadLettersResponse> call) {
+        var replay =
+                new MessagingOperation.ReplaySelected(request.getTopic(), request.getGroup(), request.getOffsetsList());
+        respond(call, caller -> access.send(caller, Replayed.class, replay).thenApply(done -> counted(done.count())));
+    }
+
+    @Override
+    public void discardDeadLetters(DiscardDeadLettersRequest request, StreamObserver<DeadLettersResponse> call) {
+        var discard = new MessagingOperation.DiscardDeadLetters(
+                request.getGroup(), request.getOffsetsList(), request.getBeforeOffset());
+        respond(call, caller -> access.send(caller, Discarded.class, discard).thenApply(done -> counted(done.count())));
+    }
+
+    private static DeadLettersResponse counted(int count) {
+        return DeadLettersResponse.newBuilder().setCount(count).build();
+    }
+
+    @Override
+    public void trace(TraceMessageRequest request, StreamObserver<TraceMessageResponse> call) {
+        respond(
+                call,
+                caller -> access.read(
+                        caller,
+                        MessagingAccess.toRead(request.getTopic()),
+                        reader -> MessageTrace.of(
+                                reader, request, new MessagingListing(access, reader, caller)::mayUse)));
     }
 
     @Override

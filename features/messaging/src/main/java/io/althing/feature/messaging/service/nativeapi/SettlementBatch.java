@@ -1,9 +1,11 @@
 package io.althing.feature.messaging.service.nativeapi;
 
 import io.althing.api.v1.Settlement;
+import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingOperation.Take;
 import io.althing.feature.messaging.state.MessagingRequest;
+import io.althing.feature.messaging.state.model.FailureReport;
 import io.althing.feature.messaging.state.model.Handle;
 import io.althing.platform.error.RequestException;
 import java.util.ArrayList;
@@ -17,14 +19,21 @@ import java.util.Map;
 ///
 /// Not thread-safe.
 final class SettlementBatch {
+    /// A batch is full when its errors and consumers have this many characters.
+    private static final int FULL_TEXT_LENGTH = 64 << 10;
+
     private record Kind(Settlement.Outcome outcome, long delayMillis) {}
 
+    private final MessagingAccess access;
     private final String topic;
     private final String group;
     private final Map<Kind, List<Handle>> handlesByKind = new LinkedHashMap<>();
+    private final Map<Kind, List<FailureReport>> reportsByKind = new LinkedHashMap<>();
     private int count;
+    private int textLength;
 
-    SettlementBatch(String topic, String group) {
+    SettlementBatch(MessagingAccess access, String topic, String group) {
+        this.access = access;
         this.topic = topic;
         this.group = group;
     }
@@ -36,6 +45,7 @@ final class SettlementBatch {
     /// Returns whether the request stays within its limits if this settlement is added.
     boolean fits(Settlement settlement) {
         return count + settlement.getHandlesCount() <= Take.MESSAGES_MAX
+                && textLength < FULL_TEXT_LENGTH
                 && handlesByKind.size() < MessagingRequest.OPERATIONS_MAX;
     }
 
@@ -48,8 +58,18 @@ final class SettlementBatch {
         var handles = settlement.getHandlesList().stream().map(Handle::parse).toList();
         // Validate the outcome and the number of handles before the batch is changed.
         operation(kind, handles).validate();
-        handlesByKind.computeIfAbsent(kind, _ -> new ArrayList<>()).addAll(handles);
+        var all = handlesByKind.computeIfAbsent(kind, _ -> new ArrayList<>());
+        var reports = reportsByKind.computeIfAbsent(kind, _ -> new ArrayList<>());
         count += handles.size();
+        for (FailureReport report : access.reports(handles.size(), settlement.getError(), settlement.getConsumer())) {
+            if (reports.isEmpty() && !all.isEmpty()) {
+                // The feature level has just risen, so the earlier handles have no report.
+                reports.add(FailureReport.of(all.size(), "", ""));
+            }
+            reports.add(report);
+            textLength += report.error().length() + report.consumer().length();
+        }
+        all.addAll(handles);
     }
 
     /// Returns the operations of the request, and empties the batch.
@@ -59,10 +79,13 @@ final class SettlementBatch {
                 .toArray(MessagingOperation[]::new);
         handlesByKind.clear();
         count = 0;
+        reportsByKind.clear();
+        textLength = 0;
         return operations;
     }
 
     private MessagingOperation operation(Kind kind, List<Handle> handles) {
-        return MessagingMessages.settle(topic, group, kind.outcome(), kind.delayMillis(), handles);
+        var reports = reportsByKind.getOrDefault(kind, List.of());
+        return MessagingMessages.settle(topic, group, kind.outcome(), kind.delayMillis(), handles, reports);
     }
 }

@@ -282,6 +282,11 @@ public final class MessagingTables {
             .since(FeatureLevel.SECOND)
             .retention(Retention.automatic("The last receipt of the producer is deleted."));
 
+    public static final Table<FailedMessage.Key, FailedMessage> FAILURES = Table.of(
+                    29, "failures", FailedMessage.Key.class, FailedMessage.class)
+            .since(FeatureLevel.SECOND)
+            .retention(Retention.automatic("The message is acknowledged or deleted."));
+
     public static final List<Table<?, ?>> ALL = List.of(
             TOPICS,
             GROUPS,
@@ -306,7 +311,8 @@ public final class MessagingTables {
             KEY_HASHES,
             ID_HASHES,
             RECEIPTS,
-            ANSWERED);
+            ANSWERED,
+            FAILURES);
 
     private MessagingTables() {}
 }

@@ -19,12 +19,15 @@ public final class RedisExecution {
 
     final RedisDatabase database;
     final RedisRights rights;
+    final String client;
     final List<SubscriberCount> subscribers;
     boolean isInScript;
     private long randomState;
 
     /// @param seed the start of the random numbers, which must be the same at all members
-    public RedisExecution(RedisDatabase database, RedisRights rights, List<SubscriberCount> subscribers, long seed) {
+    public RedisExecution(
+            RedisDatabase database, RedisRights rights, List<SubscriberCount> subscribers, long seed, String client) {
+        this.client = client;
         this.randomState = seed;
         this.subscribers = subscribers;
         this.database = database;
@@ -128,6 +131,7 @@ public final class RedisExecution {
     RedisValue findOrNew(RedisKey key, RedisValue.Type type) {
         return database.find(key, type) instanceof RedisValue found
                 ? found
-                : new RedisValue(type, Bytes.EMPTY, 0, workspace().calendarMillis(), isInScript, 0);
+                : new RedisValue(
+                        type, Bytes.EMPTY, 0, workspace().calendarMillis(), isInScript, 0, isInScript ? client : "");
     }
 }

@@ -152,7 +152,14 @@ final class StringCommands {
         boolean isClaimed = isClaim || run.isInScript && RedisNumbers.integerOf(text) == null;
         run.database.put(
                 key,
-                new RedisValue(STRING, text, expiresAtMillis, run.workspace().calendarMillis(), isClaimed, 0));
+                new RedisValue(
+                        STRING,
+                        text,
+                        expiresAtMillis,
+                        run.workspace().calendarMillis(),
+                        isClaimed,
+                        0,
+                        isClaimed ? run.client : ""));
     }
 
     private static RedisReply setExpiring(RedisExecution run, RedisWords words, String unit) {
@@ -279,6 +286,7 @@ final class StringCommands {
     private static void putCounter(RedisExecution run, RedisKey key, @Nullable RedisValue old, Bytes count) {
         long createdMillis = old == null ? run.workspace().calendarMillis() : old.createdMillis();
         run.database.put(
-                key, new RedisValue(STRING, count, old == null ? 0 : old.expiresAtMillis(), createdMillis, false, 0));
+                key,
+                new RedisValue(STRING, count, old == null ? 0 : old.expiresAtMillis(), createdMillis, false, 0, ""));
     }
 }

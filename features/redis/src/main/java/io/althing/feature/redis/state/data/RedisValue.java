@@ -1,5 +1,6 @@
 package io.althing.feature.redis.state.data;
 
+import io.althing.platform.encoding.Since;
 import io.althing.store.data.Bytes;
 import java.util.Locale;
 
@@ -14,8 +15,15 @@ import java.util.Locale;
 /// @param isClaimed whether the key was created in the way that lock libraries use: with `NX`, or
 ///     by a script
 /// @param head the position of the first element of a list
+/// @param client the client that has claimed the key; otherwise empty
 public record RedisValue(
-        Type type, Bytes text, long expiresAtMillis, long createdMillis, boolean isClaimed, long head) {
+        Type type,
+        Bytes text,
+        long expiresAtMillis,
+        long createdMillis,
+        boolean isClaimed,
+        long head,
+        @Since(2) String client) {
     public enum Type {
         STRING,
         HASH,
@@ -30,14 +38,14 @@ public record RedisValue(
     }
 
     public RedisValue withText(Bytes next) {
-        return new RedisValue(type, next, expiresAtMillis, createdMillis, isClaimed, head);
+        return new RedisValue(type, next, expiresAtMillis, createdMillis, isClaimed, head, client);
     }
 
     public RedisValue withExpiry(long nextMillis) {
-        return new RedisValue(type, text, nextMillis, createdMillis, isClaimed, head);
+        return new RedisValue(type, text, nextMillis, createdMillis, isClaimed, head, client);
     }
 
     public RedisValue withHead(long next) {
-        return new RedisValue(type, text, expiresAtMillis, createdMillis, isClaimed, next);
+        return new RedisValue(type, text, expiresAtMillis, createdMillis, isClaimed, next, client);
     }
 }

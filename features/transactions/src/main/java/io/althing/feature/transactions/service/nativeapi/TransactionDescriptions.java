@@ -51,16 +51,18 @@ final class TransactionDescriptions {
         this.caller = caller;
     }
 
-    TransactionDescription describe(String id) {
+    /// @param whole the name of a branch that is never shortened; empty for none
+    TransactionDescription describe(String id, String whole) {
         var transaction = access.find(reader, caller, id);
         var branches = new ArrayList<BranchDescription>();
         var dataBytes = new AtomicLong();
         reader.forEachBranch(id, each -> {
             boolean withData = dataBytes.addAndGet(dataBytes(each)) <= DATA_BYTES_MAX;
-            branches.add(describe(each, transaction.retry(), withData));
+            branches.add(describe(
+                    each, transaction.retry(), withData || each.spec().name().equals(whole)));
         });
         if (dataBytes.get() > DATA_BYTES_MAX) {
-            branches.replaceAll(TransactionDescriptions::withoutData);
+            branches.replaceAll(each -> each.getSpec().getName().equals(whole) ? each : withoutData(each));
         }
         return TransactionDescription.newBuilder()
                 .setRevision(reader.revision())
@@ -75,7 +77,7 @@ final class TransactionDescriptions {
         long bytes = 0;
         for (String id : ids) {
             if (access.find(reader, caller, id).state().isOver() && bytes <= SEVERAL_BYTES_MAX) {
-                var description = describe(id);
+                var description = describe(id, "");
                 bytes += description.getSerializedSize();
                 if (bytes <= SEVERAL_BYTES_MAX || response.getTransactionsCount() == 0) {
                     response.addTransactions(description);

@@ -185,22 +185,26 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
                         caller, reader -> new TransactionDescriptions(access, reader, caller).countOutcomes(request)));
     }
 
-    private CompletableFuture<TransactionDescription> describe(Caller caller, String id, Consistency consistency) {
+    private CompletableFuture<TransactionDescription> describe(
+            Caller caller, GetTransactionRequest request, Consistency consistency) {
         return access.read(
-                caller, consistency, reader -> new TransactionDescriptions(access, reader, caller).describe(id));
+                caller,
+                consistency,
+                reader -> new TransactionDescriptions(access, reader, caller)
+                        .describe(request.getId(), request.getBranch()));
     }
 
     @Override
     public void get(GetTransactionRequest request, StreamObserver<TransactionDescription> call) {
         String id = request.getId();
         if (request.getWaitMillis() <= 0) {
-            respond(call, caller -> describe(caller, id, Consistency.LINEARIZABLE));
+            respond(call, caller -> describe(caller, request, Consistency.LINEARIZABLE));
             return;
         }
         Caller caller = AuthenticationInterceptor.currentCaller();
         var waiting = context.waitingCalls().movable(call, waitingCallMetrics);
         Consumer<Consistency> respond = consistency ->
-                Background.logFailure(describe(caller, id, consistency).whenComplete((description, failure) -> {
+                Background.logFailure(describe(caller, request, consistency).whenComplete((description, failure) -> {
                     if (failure == null) {
                         waiting.onNext(description);
                     } else {

@@ -1,4 +1,4 @@
-package io.althing.feature.messaging.state;
+package io.althing.feature.messaging.state.entry;
 
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.store.module.Workspace;
@@ -6,25 +6,25 @@ import java.time.Duration;
 
 /// Computes the end times of delays that clients request, and caps the delays. Without a cap, an
 /// end time could overflow to a negative number, and its timer would always look due but never run.
-final class Delays {
+public final class Delays {
     /// The longest time to wait for a consumer's acknowledgement, or before a sender is asked about
     /// a prepared message.
-    static final long ANSWER_MAX = Duration.ofDays(1).toMillis();
+    public static final long ANSWER_MAX = Duration.ofDays(1).toMillis();
 
-    static final long RETRY_MAX = MessagingOperation.Publish.DELAY_MILLIS_MAX;
+    public static final long RETRY_MAX = 365 * 86_400_000L;
 
-    static final long RETENTION_MAX = 100 * MessagingOperation.Publish.DELAY_MILLIS_MAX;
+    public static final long RETENTION_MAX = 100 * RETRY_MAX;
 
     private Delays() {}
 
     /// Returns the end time of a delay that starts now, with the delay capped at `delayMillisMax`.
-    static long end(Workspace keys, long delayMillis, long delayMillisMax) {
+    public static long end(Workspace keys, long delayMillis, long delayMillisMax) {
         return keys.timeAfter(Math.clamp(delayMillis, 0, delayMillisMax));
     }
 
     /// Returns the steady time at which the retention of messages ends that were stored at a
     /// timestamp.
-    static long retentionEnd(Workspace keys, long storedMillis, Topic topic) {
+    public static long retentionEnd(Workspace keys, long storedMillis, Topic topic) {
         return keys.time().endOf(storedMillis, Math.clamp(topic.retentionMillis(), 0, RETENTION_MAX));
     }
 }
