@@ -207,7 +207,7 @@ class EveryFieldTest {
     static List<Object> fields(ReceivedMessage of) {
         List<Object> all = new ArrayList<>(List.of(of.text(), of.id(), of.orderKey(), of.tag(), of.keys()));
         all.addAll(List.of(of.properties(), of.sentAt(), of.storedAt(), of.queue(), of.offset()));
-        all.addAll(List.of(of.attempt(), of.expiresAt()));
+        all.addAll(List.of(of.attempt(), of.expiresAt(), of.failure()));
         return all;
     }
 
