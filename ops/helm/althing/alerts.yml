@@ -307,7 +307,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }}: no consumer of {{ $labels.group }} could process {{ $value }} message(s)"
-          runbook: "`ctl topic read {{ $labels.group }}.dead-letters` shows them, and `ctl group replay` delivers them again."
+          runbook: "`ctl topic read {{ $labels.group }}.dead-letters` shows their errors. Then use `ctl group replay` or `ctl group discard`."
       - alert: AlthingStateLockOld
         expr: max by (job) (althing_stack_oldest_lock_seconds{job=~"althing.*"}) > 7200
         labels: {severity: warning}

@@ -64,6 +64,9 @@ function Problem(props: { of: readonly [Finding, ...Finding[]] }) {
           <a href={linkOf(each)}><bdi>{subjectOf(each)}</bdi></a>{textOf(each)}
         </div>
       ))}
+      {(first.check === 'dead-letters' || first.check === 'transactions') && (
+        <div><a href={linkOf(first)}>{t('attention.repair')}</a></div>
+      )}
       <div class="quiet">{t('attention.next')} <WithCode text={isChinese ? first.chineseAdvice : first.advice} /></div>
     </li>
   );

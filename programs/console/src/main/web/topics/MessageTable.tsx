@@ -165,7 +165,7 @@ export function MessageTable(props: {
         </table>
       </div>
       {opened && (
-        <Dialog title={`${topic}/${opened.position.queue}/${opened.position.offset}`} close={() => setOpened(null)} wide>
+        <Dialog title={t('topics.message', { ...opened.position })} close={() => setOpened(null)} wide>
           <ValueView value={opened.message.body} />
           {group ? opened.failure && <Failure of={opened.failure} /> : <Trace topic={topic} of={opened} />}
           <div class="buttons"><button type="button" onClick={() => setOpened(null)}>{t('close')}</button></div>

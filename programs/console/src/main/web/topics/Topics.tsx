@@ -47,7 +47,7 @@ function Row(props: { of: TopicDescription; isChosen: boolean; choose: () => voi
           <bdi>{visible(of.name)}</bdi>
         </button>
       </td>
-      <td>{t(`topic.${of.type}`)}</td>
+      <td>{t(groupOfDeadLetters(of.name) ? 'topic.deadLetters' : `topic.${of.type}`)}</td>
       <td class="number">{count(of.queues)}</td>
       {/* Dead letters that were processed or discarded leave gaps in the offsets. */}
       <td class="number">{groupOfDeadLetters(of.name) && offsets > 1 && '≤ '}{count(offsets)}</td>
@@ -98,6 +98,7 @@ export function Topics() {
           <button type="button" class="aside" onClick={() => setAdding(true)}>{t('topics.add')}</button>
         </h2>
         {found.failure && <p class="failure" role="alert">{found.failure}</p>}
+        {chosen && found.items && !topic && <p class="warn">{t('topics.missing', { name: visible(chosen) })}</p>}
         {found.items?.length === 0 && <Empty text={t('topics.none')} commands="topics" />}
         {found.items && found.items.length > 0 && (
           <div class="wide-table">

@@ -1,4 +1,4 @@
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { api, type BranchDescription, type TransactionDescription } from '#api';
 import { visible } from '../api/bytes';
 import { ValueView } from '../keys/ValueView';
@@ -40,10 +40,14 @@ export function ResolveDialog(props: {
   run: (reason: string) => Promise<void>;
   close: () => void;
 }) {
-  const { summary: { id, state }, branches } = props.transaction;
+  const { summary: { id, state, kind, deadlineMillis }, branches } = props.transaction;
   const { spec } = props.of;
   const [reason, setReason] = useState('');
+  const done = branches.filter((each) => each.result.length > 0 || (each.shortened && each.state === 'BRANCH_DONE'));
   const isBackward = state === 'ROLLING_BACK';
+  const [wasBackward] = useState(isBackward);
+  // A reason for doing the work must not confirm that it was undone.
+  useEffect(() => void (isBackward !== wasBackward && setReason('')), [isBackward]);
   const call = isBackward && spec.backward.target ? spec.backward : spec.forward;
   return (
     <FormDialog
@@ -58,9 +62,13 @@ export function ResolveDialog(props: {
         <bdi class="mono">{visible(`${call.target} ${call.action}`)}</bdi>
       </p>
       {isBackward && props.of.state === 'BRANCH_PENDING' && <p class="warn">{t('resolve.unsure')}</p>}
+      {isBackward && !wasBackward && <p class="failure" role="alert">{t('resolve.turned')}</p>}
+      {!isBackward && kind === 'SAGA' && deadlineMillis > 0 && (
+        <p class="warn">{t('resolve.deadline', { time: new Date(deadlineMillis).toLocaleString() })}</p>
+      )}
       <h3>{t('resolve.input')}</h3>
       <Data id={id} of={props.of} part="input" />
-      {branches.filter((each) => each.result.length > 0 || (each.shortened && each.state === 'BRANCH_DONE')).map((each) => (
+      {done.map((each) => (
         <BranchData
           key={each.spec.name}
           title={t('resolve.result', { branch: visible(each.spec.name) })}

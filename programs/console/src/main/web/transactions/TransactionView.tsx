@@ -92,7 +92,7 @@ function Course(props: { of: TransactionSummary }) {
         {isOver(of) && <Age millis={of.endedMillis} />}
       </li>
       {!isOver(of) && of.deadlineMillis > 0 && (
-        <li>{t('transactions.deadline', { time: new Date(of.deadlineMillis).toISOString() })}</li>
+        <li>{t('transactions.deadline', { time: new Date(of.deadlineMillis).toLocaleString() })}</li>
       )}
     </ol>
   );

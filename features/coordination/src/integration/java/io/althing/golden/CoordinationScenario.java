@@ -18,10 +18,10 @@ import io.althing.feature.coordination.state.CoordinationRequest.Release;
 import io.althing.feature.coordination.state.CoordinationRequest.RenewWorkerNumber;
 import io.althing.feature.coordination.state.CoordinationRequest.ResizeSemaphore;
 import io.althing.feature.coordination.state.CoordinationRequest.TakePermits;
+import io.althing.feature.coordination.state.CoordinationTables.SessionClient;
 import io.althing.feature.coordination.state.OwnerId;
 import io.althing.feature.coordination.state.ResourceRequest;
 import io.althing.feature.coordination.state.ResourceType;
-import io.althing.feature.coordination.state.SessionClient;
 import java.util.List;
 
 /// Every operation and table of the feature `coordination`.

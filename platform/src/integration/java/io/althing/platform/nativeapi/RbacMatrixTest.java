@@ -1012,6 +1012,10 @@ class RbacMatrixTest {
                                 .build())
                 .forEach((method, request) ->
                         rules.put("althing.v1.Messaging/" + method, new Rule(Needs.READ_AND_WRITE, request)));
+        messageReadingRules(rules);
+    }
+
+    private static void messageReadingRules(Map<String, Rule> rules) {
         rules.put(
                 "althing.v1.Messaging/Fetch",
                 new Rule(Needs.READ, FetchRequest.newBuilder().setTopic("k").build()));

@@ -488,6 +488,7 @@ class ConsoleCoordinationTest {
             page.getByLabel("Percent of the other clients").fill("10");
             button(page, "Confirm").click();
             Locator canary = page.locator("[data-canary=canary]");
+            assertThat(canary).containsText("Canary, release");
             assertThat(canary).isVisible();
             ConfigsGrpc.newBlockingStub(channel).report(refusal(namespace, session("orders-1")));
             assertThat(canary).containsText("<b>no number</b>");

@@ -5,9 +5,9 @@ import static io.althing.acceptance.console.ConsoleBrowser.button;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import io.althing.api.mapping.LocalProcess;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
-import io.althing.client.concurrent.LocalProcess;
 import io.althing.client.coordination.SessionOptions;
 import io.althing.client.messaging.GroupSettings;
 import io.althing.client.messaging.NewMessage;
@@ -88,11 +88,11 @@ class ConsoleIncidentsTest {
         assertThat(page.locator("dialog")).hasCount(0);
     }
 
-    /// Opens the overview, waits for its findings, and returns the links of one check.
+    /// Opens the overview, waits for its findings, and returns the last link of one check.
     private static Locator alert(String check) {
         show("overview");
         assertThat(page.locator("[data-check=members]")).isVisible();
-        return page.locator("[data-check=" + check + "] a");
+        return page.locator("[data-check=" + check + "] a").last();
     }
 
     private static Locator message(String text) {
@@ -187,6 +187,30 @@ class ConsoleIncidentsTest {
             assertThat(part("course")).containsText("committed");
         }
         assertThat(alert("transactions")).hasCount(0);
+    }
+
+    @Test
+    void aSagaThatRollsBackWhileThePersonWorksAsksToUndoTheWork() {
+        var step = Branch.of("book", Target.worker("hotel", "book")).undoneBy(Target.worker("hotel", "cancel"));
+        althing.transactions()
+                .with(TransactionOptions.of("shop").timeout(Duration.ofHours(1)))
+                .start(Saga.of("trip-1").step(step))
+                .await();
+        alert("transactions");
+        show("transactions?id=trip-1");
+        button(page, "Finish by hand").click();
+        Locator dialog = page.locator("dialog");
+        dialog.getByLabel("Reason").fill("booked by phone");
+
+        althing.transactionAdmin()
+                .decide("trip-1", false, "the guest has cancelled")
+                .await();
+
+        assertThat(dialog).containsText("Undo the work of book: worker:hotel cancel");
+        assertThat(dialog.getByLabel("Reason")).isEmpty();
+        dialog.getByLabel("Reason").fill("cancelled by phone");
+        submitDialog();
+        assertThat(part("course")).containsText("rolled back");
     }
 
     @Test

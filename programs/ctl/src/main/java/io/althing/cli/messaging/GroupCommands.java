@@ -149,7 +149,7 @@ public final class GroupCommands {
             arguments.list(
                     "--offset",
                     "N",
-                    "only the dead letter with this offset in GROUP.dead-letters; can be repeated",
+                    "only this offset in GROUP.dead-letters; can be repeated",
                     Long.class,
                     value -> offsets = value.stream().distinct().toList());
         }
@@ -188,7 +188,7 @@ public final class GroupCommands {
         @Override
         protected void execute(Althing althing) {
             if (selection.offsets.isEmpty() == (before.get() <= 0)) {
-                throw CommandFailure.misused("select the dead letters with either --offset or --before");
+                throw CommandFailure.misused("select dead letters with either --offset or --before");
             }
             commonOptions.confirm(
                     "delete these dead letters of " + EscapedText.cell(group.get()) + " for good",

@@ -315,7 +315,7 @@ class ClassicClientTest {
                         .consumer())
                 .isNotEmpty();
         Polling.await(
-                "the trace shows the dead letter",
+                "the trace shows a dead letter",
                 () -> althing.messagingAdmin().trace(original.getFirst()).await().stream()
                         .anyMatch(each -> each.state() == GroupProgress.State.DEAD_LETTER
                                 && each.failure().isPresent()));

@@ -1,7 +1,7 @@
 package io.althing.client.config;
 
+import io.althing.api.mapping.LocalProcess;
 import io.althing.api.v1.ConfigClient;
-import io.althing.client.concurrent.LocalProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

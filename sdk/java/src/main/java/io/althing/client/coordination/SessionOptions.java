@@ -1,6 +1,6 @@
 package io.althing.client.coordination;
 
-import io.althing.client.concurrent.LocalProcess;
+import io.althing.api.mapping.LocalProcess;
 import java.time.Duration;
 
 /// The options of a session.

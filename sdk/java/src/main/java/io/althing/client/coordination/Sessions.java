@@ -1,9 +1,9 @@
 package io.althing.client.coordination;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.althing.api.mapping.LocalProcess;
 import io.althing.api.v1.OpenSessionRequest;
 import io.althing.api.v1.SessionsGrpc;
-import io.althing.client.concurrent.LocalProcess;
 import io.althing.client.lease.Leases;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.RetryMode;

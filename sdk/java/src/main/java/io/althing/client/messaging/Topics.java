@@ -1,5 +1,6 @@
 package io.althing.client.messaging;
 
+import io.althing.api.mapping.LocalProcess;
 import io.althing.api.v1.CommitRequest;
 import io.althing.api.v1.CommitResponse;
 import io.althing.api.v1.KeyTransactionsGrpc;
@@ -10,7 +11,6 @@ import io.althing.api.v1.ReadKeysRequest;
 import io.althing.api.v1.ReadKeysResponse;
 import io.althing.api.v1.Settlement;
 import io.althing.api.v1.TopicMessage;
-import io.althing.client.concurrent.LocalProcess;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.OrderedCalls;
 import io.althing.client.rpc.RetryMode;

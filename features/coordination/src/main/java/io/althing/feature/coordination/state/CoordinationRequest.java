@@ -2,6 +2,7 @@ package io.althing.feature.coordination.state;
 
 import static io.althing.feature.coordination.state.CoordinationReason.require;
 
+import io.althing.feature.coordination.state.CoordinationTables.SessionClient;
 import io.althing.platform.encoding.Since;
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;

@@ -39,6 +39,9 @@ public final class CoordinationTables {
             String user,
             @Since(2) @Nullable SessionClient client) {}
 
+    /// Tells operators where the client of a session runs. A text is empty if it is not known.
+    public record SessionClient(String host, String application, String address) {}
+
     record WorkerKey(Bytes pool, int number) {}
 
     record SessionWorker(long session, WorkerKey worker) {}

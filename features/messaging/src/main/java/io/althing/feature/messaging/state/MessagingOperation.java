@@ -475,7 +475,7 @@ public sealed interface MessagingOperation extends Validated
         }
     }
 
-    /// Like [ReplayDeadLetters], for the dead letters with these offsets.
+    /// Like [ReplayDeadLetters], for only dead letters with these offsets.
     @Since(2)
     record ReplaySelected(String topic, String group, List<Long> offsets) implements OfSubscription {
         @Override
@@ -486,7 +486,7 @@ public sealed interface MessagingOperation extends Validated
         }
     }
 
-    /// Deletes the dead letters with these offsets, or else the oldest [#SELECTED_MAX] before an offset.
+    /// Deletes only dead letters with these offsets, or else the oldest [#SELECTED_MAX] before an offset.
     /// Result: [MessagingResponse.Discarded].
     @Since(2)
     record DiscardDeadLetters(String group, List<Long> offsets, long beforeOffset) implements MessagingOperation {

@@ -370,7 +370,7 @@ final class MessagingWriter {
             var found = reader.message(replay.topic(), replay.group(), new Position(Position.DEAD_LETTERS, offset));
             if (found != null) {
                 if (!replay.topic().equals(found.message().properties().get(Message.ORIGINAL_TOPIC))) {
-                    throw Refusal.Kind.INVALID_ARGUMENT.because("the dead letter " + offset + " is not from "
+                    throw Refusal.Kind.INVALID_ARGUMENT.because("dead letter " + offset + " is not from "
                             + replay.topic() + ": use the topic in its property " + Message.ORIGINAL_TOPIC);
                 }
                 messages.add(found);

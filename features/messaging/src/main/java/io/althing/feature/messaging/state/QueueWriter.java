@@ -173,7 +173,7 @@ final class QueueWriter {
     /// Appends a message to the group's dead-letter topic, and creates that topic if needed. If
     /// that topic is being deleted, the message is dropped.
     ///
-    /// @return the offset of the dead letter; -1 if it was dropped
+    /// @return the offset of the new message; -1 if it was dropped
     long addDeadLetter(String group, Message message) {
         String name = ConsumerGroup.deadLetters(group);
         var entry = TOPICS.get(keys, name);

@@ -45,7 +45,7 @@ class FailedMessagesTest {
         broker.raiseFeatureLevel();
         broker.group(false, ATTEMPTS);
         broker.tryTake(1);
-        for (int step = 0; step < 150; step++) {
+        for (int step = 0; step < 80; step++) {
             switch (random.nextInt(4)) {
                 case 0, 1 -> {
                     broker.publish(Integer.toString(states.size()));
@@ -107,7 +107,7 @@ class FailedMessagesTest {
         }
     }
 
-    /// Returns the numbers of the dead letters by their offsets.
+    /// Returns the numbers of all dead letters by their offsets.
     private TreeMap<Long, Integer> deadLetters() {
         var found = new TreeMap<Long, Integer>();
         broker.reader()

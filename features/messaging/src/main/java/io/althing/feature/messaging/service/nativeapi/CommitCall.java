@@ -2,24 +2,68 @@ package io.althing.feature.messaging.service.nativeapi;
 
 import io.althing.api.v1.CommitRequest;
 import io.althing.api.v1.CommitResponse;
+import io.althing.api.v1.PublishRequest;
 import io.althing.feature.coordination.state.CoordinationReason;
+import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingResponse;
 import io.althing.feature.messaging.state.MessagingResponse.Published;
 import io.althing.feature.messaging.state.model.MessagingRefusal;
+import io.althing.node.Outcome;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.ModuleRequests;
 import io.althing.platform.state.Refusal;
 import io.althing.store.auth.Caller;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Implements `Messaging.Commit`, which applies all parts of a request in one log entry.
 public final class CommitCall {
     private CommitCall() {}
+
+    static CompletableFuture<CommitResponse> serve(ProtocolContext context, Caller caller, CommitRequest request) {
+        var converter = CommitCommands.of(context);
+        Supplier<CompletableFuture<CommitResponse>> send =
+                () -> send(converter, caller, request, command -> write(context, command));
+        return converter.featureLevel() >= FeatureLevel.SECOND
+                ? send.get()
+                : requireNewNumbers(context, caller, request).thenCompose(_ -> send.get());
+    }
+
+    /// At feature level 1, the state machine drops a message whose number was used, and applies the
+    /// rest of its commit. So this member refuses such a commit if it knows the number.
+    private static CompletableFuture<Boolean> requireNewNumbers(
+            ProtocolContext context, Caller caller, CommitRequest request) {
+        return context.cacheFirstReads().read(caller, () -> {
+            for (PublishRequest each : request.getMessagesList()) {
+                String producer = RequestIdentities.producer(caller, each.getProducer());
+                if (!producer.isEmpty()
+                        && MessagingAccess.of(context)
+                                .readNow(reader -> reader.isInWindow(producer, each.getSequence()))) {
+                    throw MessagingRefusal.numberUsed("an earlier request had the number " + each.getSequence());
+                }
+            }
+            return true;
+        });
+    }
+
+    private static CompletableFuture<CommandResult> write(ProtocolContext context, Command command) {
+        var result = new CompletableFuture<CommandResult>();
+        context.member().write(command, outcome -> {
+            switch (outcome) {
+                case Outcome.Answered<CommandResult>(var answer) -> result.complete(answer);
+                case Outcome.Unavailable<CommandResult> unavailable ->
+                    result.completeExceptionally(RequestErrors.of(unavailable));
+            }
+        });
+        return result;
+    }
 
     /// Proposes a request, and converts its result.
     ///

@@ -51,8 +51,6 @@ import io.althing.feature.messaging.state.MessagingResponse.Replayed;
 import io.althing.feature.messaging.state.MessagingResponse.Saved;
 import io.althing.feature.messaging.state.model.Handle;
 import io.althing.feature.messaging.state.model.MessageQuery;
-import io.althing.feature.messaging.state.model.MessagingRefusal;
-import io.althing.node.Outcome;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
@@ -65,8 +63,6 @@ import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.FeatureLevel;
-import io.althing.store.command.Command;
-import io.althing.store.command.CommandResult;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -211,40 +207,7 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
 
     @Override
     public void commit(CommitRequest request, StreamObserver<CommitResponse> call) {
-        respond(call, caller -> {
-            var converter = CommitCommands.of(context);
-            Supplier<CompletableFuture<CommitResponse>> send =
-                    () -> CommitCall.send(converter, caller, request, this::write);
-            return converter.featureLevel() >= FeatureLevel.SECOND
-                    ? send.get()
-                    : requireNewNumbers(caller, request).thenCompose(_ -> send.get());
-        });
-    }
-
-    /// At feature level 1, the state machine drops a message whose number was used, and applies the
-    /// rest of its commit. So this member refuses such a commit if it knows the number.
-    private CompletableFuture<Boolean> requireNewNumbers(Caller caller, CommitRequest request) {
-        return context.cacheFirstReads().read(caller, () -> {
-            for (PublishRequest each : request.getMessagesList()) {
-                String producer = RequestIdentities.producer(caller, each.getProducer());
-                if (!producer.isEmpty() && access.readNow(reader -> reader.isInWindow(producer, each.getSequence()))) {
-                    throw MessagingRefusal.numberUsed("an earlier request had the number " + each.getSequence());
-                }
-            }
-            return true;
-        });
-    }
-
-    private CompletableFuture<CommandResult> write(Command command) {
-        var result = new CompletableFuture<CommandResult>();
-        context.member().write(command, outcome -> {
-            switch (outcome) {
-                case Outcome.Answered<CommandResult>(var answer) -> result.complete(answer);
-                case Outcome.Unavailable<CommandResult> unavailable ->
-                    result.completeExceptionally(RequestErrors.of(unavailable));
-            }
-        });
-        return result;
+        respond(call, caller -> CommitCall.serve(context, caller, request));
     }
 
     @Override

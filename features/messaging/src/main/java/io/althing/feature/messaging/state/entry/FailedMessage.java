@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// Records that a message has failed in a group. The original message and its dead letter each have
 /// such a row, because either of them can be deleted first.
 ///
-/// @param counterpart the dead letter of an original, or the original of a dead letter; null if
+/// @param counterpart an original's dead letter, or the original of a dead letter; null if
 ///     there is none, or if it is not known
 public record FailedMessage(
         State state, DeliveryFailure failure, @Nullable MessageKey counterpart) {

@@ -1,4 +1,4 @@
-package io.althing.client.concurrent;
+package io.althing.api.mapping;
 
 import java.io.IOException;
 import java.net.InetAddress;
