@@ -62,6 +62,7 @@ public final class RunningMember implements Member, AutoCloseable {
     private final ReadService reads;
     private final WriteAuthorization authorization;
     private final MemberStandby standby;
+    private final PendingReplies pending = new PendingReplies();
     private volatile boolean isDisconnected;
 
     RunningMember(MemberOptions options, Environment environment, DataDirectory directory, Store store, Journal journal)
@@ -233,7 +234,7 @@ public final class RunningMember implements Member, AutoCloseable {
     @Override
     public void keepAlive(List<Long> leaseIds, Consumer<Outcome<List<Long>>> reply) {
         if (isPrimary()) {
-            components.leases.keepAlive(leaseIds, reply);
+            pending.start(reply, once -> components.leases.keepAlive(leaseIds, once));
         } else {
             reply.accept(notPrimary());
         }
@@ -242,7 +243,7 @@ public final class RunningMember implements Member, AutoCloseable {
     @Override
     public void timeToLive(long leaseId, Consumer<Outcome<Optional<LeaseLife>>> reply) {
         if (isPrimary()) {
-            components.leases.timeToLive(leaseId, reply);
+            pending.start(reply, once -> components.leases.timeToLive(leaseId, once));
         } else {
             reply.accept(notPrimary());
         }
@@ -274,7 +275,15 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public void health(Consumer<ClusterHealth> reply) {
-        core.post(() -> components.periodicTasks.health.request(reply));
+        pending.start(
+                reply, this::healthAfterStop, once -> core.post(() -> components.periodicTasks.health.request(once)));
+    }
+
+    /// A member that has stopped knows no leader, and is connected to no member.
+    private ClusterHealth healthAfterStop() {
+        var members = members().stream()
+                .map(each -> new ClusterHealth.MemberHealth(each.id(), !each.isLearner(), false, false, 0, 0));
+        return new ClusterHealth(0, core.leadership().term(), members.toList());
     }
 
     @Override
@@ -286,8 +295,8 @@ public final class RunningMember implements Member, AutoCloseable {
     @Override
     public void changeMembers(
             @Nullable Caller caller, MembershipChange command, Consumer<Outcome<CommandResult>> reply) {
-        components.periodicTasks.changes.request(
-                caller, command, environment.monotonicClock().nanoTime(), reply);
+        long nowNanos = environment.monotonicClock().nanoTime();
+        pending.start(reply, once -> components.periodicTasks.changes.request(caller, command, nowNanos, once));
     }
 
     @Override
@@ -347,7 +356,10 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public void skip(ApplyStep step, boolean ignoresAbsent, Consumer<SkipResult> reply) {
-        core.post(() -> components.periodicTasks.skips.request(step, ignoresAbsent, reply));
+        pending.start(
+                reply,
+                () -> new SkipResult.Refused("this member has stopped during the request: repeat it"),
+                once -> core.post(() -> components.periodicTasks.skips.request(step, ignoresAbsent, once)));
     }
 
     @Override
@@ -389,6 +401,7 @@ public final class RunningMember implements Member, AutoCloseable {
     @Override
     public void close() {
         reads.stop();
+        pending.stop();
         components.stop();
         DataDirectory.release(directory.lock());
     }
@@ -399,6 +412,7 @@ public final class RunningMember implements Member, AutoCloseable {
         isDisconnected = true;
         reads.stop();
         components.disconnect();
+        pending.stop();
     }
 
     /// Simulates a crash for tests: releases the data directory without flushing anything, so that
