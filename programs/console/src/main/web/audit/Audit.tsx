@@ -11,10 +11,10 @@ import { t } from '../text';
 
 const STEP = 100;
 
-/** Groups of actions by their prefix. */
-const GROUPS = [
-  '', 'user.', 'role.', 'team.', 'request.', 'auth.', 'member.', 'leader.', 'alarm.', 'lock.', 'compact', 'defragment',
-];
+/** Returns the choices of the filter: all actions, then each group, such as `user.`, before its actions. */
+function choices(actions: readonly string[]): string[] {
+  return [...new Set(['', ...actions.flatMap((each) => [each.slice(0, each.indexOf('.') + 1), each])])];
+}
 
 /** Converts the value of a date field, which is in local time. */
 function millis(local: string): number {
@@ -90,6 +90,7 @@ export function AuditRows(props: { records: readonly AuditRecord[] }) {
 export function Audit() {
   const [name, setName] = useState('');
   const [group, setGroup] = useState('');
+  const [actions, setActions] = useState<readonly string[]>([]);
   const [from, setFrom] = useState('');
   const [to, setTo] = useState('');
   const [records, setRecords] = useState<readonly AuditRecord[] | null>(null);
@@ -108,6 +109,7 @@ export function Audit() {
       if (isOver()) return;
       setRecords([...known, ...page.records]);
       setMore(page.more);
+      if (known.length === 0) setActions(page.actions);
       setFailure('');
     } catch (error) {
       if (!isOver()) failed(error);
@@ -135,7 +137,7 @@ export function Audit() {
         <label>
           {t('audit.what')}
           <select value={group} onChange={(event) => setGroup(event.currentTarget.value)}>
-            {GROUPS.map((each) => <option key={each} value={each}>{each || t('locks.all')}</option>)}
+            {choices(actions).map((each) => <option key={each} value={each}>{each || t('locks.all')}</option>)}
           </select>
         </label>
         <label>

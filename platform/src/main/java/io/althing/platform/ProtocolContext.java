@@ -36,6 +36,7 @@ import io.althing.platform.read.StateAccess;
 import io.althing.platform.read.StateReaders;
 import io.althing.platform.scope.ScopedThreads;
 import io.althing.platform.state.TypedStateMachine;
+import io.althing.platform.usage.LoginAudit;
 import io.althing.platform.usage.RefusalAudit;
 import io.althing.platform.usage.UserMeters;
 import io.althing.platform.waiting.CallbackExecutor;
@@ -92,6 +93,7 @@ public final class ProtocolContext implements AutoCloseable {
     private final Map<String, ClientAuthentication> authentications = new ConcurrentSkipListMap<>();
     private final SlowRequests slowRequests;
     private final UserMeters userMeters;
+    private final LoginAudit loginAudit;
     private final HotKeys hotKeys = new HotKeys(System.nanoTime());
     private final RevisionTimes revisionTimes = new RevisionTimes();
     private final CompletableFuture<Void> modulesReady;
@@ -136,6 +138,7 @@ public final class ProtocolContext implements AutoCloseable {
                 member.metrics().refusedPutsByUser,
                 System::nanoTime);
         userMeters.auditWith(RefusalAudit.of(member));
+        this.loginAudit = new LoginAudit(() -> member.store().auth(), System::nanoTime, RefusalAudit.writerOf(member));
         long sampleMillis = UserMeters.SAMPLE_PERIOD.toMillis();
         Background.scheduleWithFixedDelay(
                 timers, userMeters::sample, sampleMillis, sampleMillis, TimeUnit.MILLISECONDS);
@@ -308,7 +311,13 @@ public final class ProtocolContext implements AutoCloseable {
         return authentications.computeIfAbsent(
                 protocol,
                 _ -> new ClientAuthentication(
-                        protocol, member, tokenProvider, diagnosisLogins, passwordHasher, () -> find(IdTokens.class)));
+                        protocol,
+                        member,
+                        tokenProvider,
+                        diagnosisLogins,
+                        passwordHasher,
+                        loginAudit,
+                        () -> find(IdTokens.class)));
     }
 
     /// Writes the metric that shows which protocols admit clients without a login.

@@ -54,6 +54,12 @@ public record WriteAdmission(
     /// In a cluster with teams, the reserve ends here for the owners who have filled the quota.
     private static final int LARGE_OWNERS_PERCENT = 102;
 
+    @Limit(
+            of = "percentage of the audit log for all failed logins, or for one owner's refusals",
+            per = Limit.Per.OWNER,
+            beyond = "not recorded")
+    private static final int REJECTIONS_PERCENT = 25;
+
     /// Creates a check that does not know about earlier writes to full disks.
     public WriteAdmission(StorageQuota quota, MemoryPool leases, StoreView store, long memberId) {
         this(quota, leases, store, memberId, new DiskReserveUse());
@@ -128,8 +134,14 @@ public record WriteAdmission(
             return false;
         }
         var usage = store.usage().ofAudit(user, action);
+        long rejectionBytesMax = quota.auditBytesMax() / 100 * REJECTIONS_PERCENT;
+        boolean isShareFull = isRejection(action) && rejectionBytesMax > 0 && usage.ownBytes() >= rejectionBytesMax;
         // Expired records are deleted by the next record, so they must not keep it out.
-        return !usage.hasExpired() && !quota.hasAuditSpace(usage.bytes(), usage.ownBytes());
+        return !usage.hasExpired() && (isShareFull || !quota.hasAuditSpace(usage.bytes(), usage.ownBytes()));
+    }
+
+    private static boolean isRejection(AuditAction action) {
+        return action.isRefusal() || action.isFailedLogin();
     }
 
     /// Returns whether an administrator may need a command to keep the cluster running or secure.
@@ -137,7 +149,7 @@ public record WriteAdmission(
         return switch (plain) {
             case Command.ModuleRequest request -> !request.takesSpace();
             case Command.Batch _, AuthChange.SignIn _ -> false;
-            default -> !action.isRefusal();
+            default -> !isRejection(action);
         };
     }
 

@@ -365,4 +365,24 @@ class WriteAdmissionTest {
         assertThat(limitOf("ann", admission)).isEqualTo(GrowthLimit.RESERVE_FULL);
         assertThat(limitOf("bob", admission)).isEqualTo(GrowthLimit.NONE);
     }
+
+    @Test
+    void failedLoginsAndTheRefusalsOfAUserEachFillOnlyAQuarterOfTheAuditLog() {
+        apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        addUsers();
+        var admission =
+                new WriteAdmission(new StorageQuota(0, Map.of(StorageQuota.AUDIT, 10_000L)), leases, store, SELF);
+        Map.of(AuditAction.LOGIN_FAILED, Caller.ANONYMOUS, AuditAction.REFUSED, Caller.of("ann"))
+                .forEach((type, caller) -> {
+                    long beforeBytes = store.usage().auditBytes();
+                    Command record = new Command.RecordAudit(new AuditAction(type, "ann", ""))
+                            .onBehalfOf(caller.withOrigin(new RequestOrigin(1, SELF, "")));
+                    for (int i = 0; i < 100 && !admission.isAuditLogFull(record); i++) {
+                        apply(record);
+                    }
+                    assertThat(store.usage().auditBytes() - beforeBytes).isBetween(2_500L, 2_700L);
+                });
+        assertThat(admission.isAuditLogFull(audited("ann", FIRST.request("put a 1"))))
+                .isFalse();
+    }
 }

@@ -68,7 +68,11 @@ final class AuditLogWriter {
 
     /// Refused requests have shares of their own, so that they do not count against the changes of
     /// the same user. So have the sign-ins of each user, which members send in their own name.
+    /// All failed logins have one share together.
     private static String shareName(String owner, AuditAction action, boolean isKeptByTime) {
+        if (action.isFailedLogin()) {
+            return AuditAction.LOGIN_FAILED;
+        }
         if (isKeptByTime && action.type().equals(SIGN_IN)) {
             return SIGN_IN + " " + action.subject();
         }

@@ -157,7 +157,7 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
         ServerCall<Q, A> reported = identity.caller.isAnonymous() ? askingForLogin(call) : call;
         return start(
                 policy.isAudited(method) ? audited(identity, call, headers) : identity,
-                member.store().auth().hasTeams() ? auditingRefusal(reported, meter, headers) : reported,
+                auditingRefusal(reported, meter, headers),
                 headers,
                 next);
     }

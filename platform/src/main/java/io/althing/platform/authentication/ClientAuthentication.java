@@ -8,6 +8,7 @@ import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.usage.ClientMeter;
+import io.althing.platform.usage.LoginAudit;
 import io.althing.store.auth.AccessToken;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
@@ -37,6 +38,7 @@ public final class ClientAuthentication {
     private final TokenProvider tokenProvider;
     private final DiagnosisLogins diagnosisLogins;
     private final PasswordHasher passwordHasher;
+    private final LoginAudit loginAudit;
     private final Supplier<Optional<IdTokens>> idTokens;
 
     public ClientAuthentication(
@@ -45,8 +47,10 @@ public final class ClientAuthentication {
             TokenProvider tokenProvider,
             DiagnosisLogins diagnosisLogins,
             PasswordHasher passwordHasher,
+            LoginAudit loginAudit,
             Supplier<Optional<IdTokens>> idTokens) {
         this.idTokens = idTokens;
+        this.loginAudit = loginAudit;
         this.diagnosisLogins = diagnosisLogins;
         this.protocol = protocol;
         this.anonymousUser = User.ANONYMOUS_PREFIX + protocol;
@@ -149,7 +153,12 @@ public final class ClientAuthentication {
                     if (outcome instanceof Outcome.Unavailable<?> unavailable) {
                         throw RequestErrors.explained(unavailable);
                     }
-                    return caller(token, certificateUser);
+                    try {
+                        return caller(token, certificateUser);
+                    } catch (RequestException refused) {
+                        loginFailed("", address);
+                        throw refused;
+                    }
                 });
             }
             return token != null && idTokens.get().orElse(null) instanceof IdTokens provider && provider.isOne(token)
@@ -216,16 +225,30 @@ public final class ClientAuthentication {
             String password,
             Predicate<String> isKnown,
             Consumer<CheckedPassword> then) {
+        Consumer<CheckedPassword> audited = checked -> {
+            if (checked.check() != PasswordCheck.CORRECT) {
+                loginFailed(user, address);
+            }
+            then.accept(checked);
+        };
         if (AccessTokens.isSecret(password)) {
-            then.accept(checkToken(auth, user, password));
+            audited.accept(checkToken(auth, user, password));
             return;
         }
         User known = auth.user(user);
         passwordHasher.verify(user, address, password, known == null ? "" : known.passwordHash(), isKnown, check -> {
             Caller caller =
                     known != null && check == PasswordCheck.CORRECT ? Caller.loggedIn(known, 0) : Caller.ANONYMOUS;
-            then.accept(new CheckedPassword(check, caller));
+            audited.accept(new CheckedPassword(check, caller));
         });
+    }
+
+    /// Reports a failed login to the audit log. A protocol calls this only for secrets that it
+    /// verifies itself, such as signatures.
+    ///
+    /// @param user the name that the client has sent; empty for none
+    public void loginFailed(String user, String address) {
+        loginAudit.record(protocol, user, address);
     }
 
     CheckedPassword checkToken(AuthState auth, String user, String secret) {

@@ -28,6 +28,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -61,7 +62,11 @@ final class AuditService extends AuditGrpc.AuditImplBase {
             int limit = PageLimit.of(request.getLimit());
             long before = request.getBefore() <= 0 ? Long.MAX_VALUE : request.getBefore();
             ArrayDeque<Supplier<AuditRecord>> last = new ArrayDeque<>();
+            var actions = new TreeSet<String>();
             store.readAuditLog(0, (place, record) -> {
+                if (request.getBefore() <= 0 && isVisible.test(record.team())) {
+                    actions.add(record.action().type());
+                }
                 if (place < before && isVisible.test(record.team()) && matches(request.getFilter(), record)) {
                     last.addFirst(() -> message(place, record));
                     if (last.size() > limit + 1) {
@@ -79,6 +84,7 @@ final class AuditService extends AuditGrpc.AuditImplBase {
                     ListAuditResponse.newBuilder()
                             .addAllRecords(last.stream().map(Supplier::get).toList())
                             .setMore(hasMore)
+                            .addAllActions(actions)
                             .build());
         });
     }

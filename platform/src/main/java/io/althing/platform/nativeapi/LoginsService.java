@@ -264,7 +264,10 @@ final class LoginsService extends LoginsGrpc.LoginsImplBase {
                     () -> hasher.verify(user.name(), address, oldPassword, user.passwordHash(), check -> {
                         switch (check) {
                             case CORRECT -> queue(call, () -> hasher.hash(payer, newPassword, save));
-                            case WRONG -> call.onError(invalid("the current password is wrong"));
+                            case WRONG -> {
+                                context.authentication("native").loginFailed(user.name(), address);
+                                call.onError(invalid("the current password is wrong"));
+                            }
                             case THROTTLED -> call.onError(invalid("too many wrong passwords: wait a few seconds"));
                         }
                     }));

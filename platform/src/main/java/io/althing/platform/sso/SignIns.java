@@ -5,6 +5,7 @@ import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AccessTokens;
+import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.authentication.IdTokens;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
@@ -55,6 +56,7 @@ final class SignIns implements IdTokens, AutoCloseable {
     record SignedIn(String user, String secret, long expiresMillis) {}
 
     private final Member member;
+    private final ClientAuthentication authentication;
     private final Executor blocking;
     private final ProviderOptions options;
     private final OpenIdProvider provider;
@@ -68,6 +70,7 @@ final class SignIns implements IdTokens, AutoCloseable {
 
     SignIns(ProtocolContext context, ProviderOptions options) {
         this.member = context.member();
+        this.authentication = context.authentication("native");
         this.blocking = context.blockingExecutor();
         this.options = options;
         this.provider = new OpenIdProvider(options);
@@ -214,9 +217,13 @@ final class SignIns implements IdTokens, AutoCloseable {
         }
         return CompletableFuture.completedFuture(address)
                 .thenApplyAsync(_ -> task.get(), blocking)
-                .whenComplete((_, _) -> {
+                .whenComplete((_, failure) -> {
                     synchronized (running) {
                         running.remove(address);
+                    }
+                    ErrorKind kind = failure == null ? null : RequestErrors.kindOf(failure);
+                    if (kind == ErrorKind.UNAUTHENTICATED || kind == ErrorKind.PERMISSION_DENIED) {
+                        authentication.loginFailed("", address);
                     }
                 });
     }

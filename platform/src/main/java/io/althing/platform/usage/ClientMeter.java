@@ -134,6 +134,11 @@ public final class ClientMeter implements AutoCloseable {
         }
     }
 
+    /// Keeps a refusal of the current request out of the audit log.
+    public void expectRefusal() {
+        lastCaller = Caller.ANONYMOUS;
+    }
+
     /// Charges a further request of a stream or of a batch to the same user.
     ///
     /// @throws RequestException as [#admit] does

@@ -5,6 +5,7 @@ import io.althing.node.Member;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.AuditAction;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.RequestOrigin;
 import io.althing.store.command.Command;
 import io.althing.store.data.Limit;
@@ -19,7 +20,7 @@ import java.util.function.Supplier;
 ///
 /// Each record is a write to the cluster, so their rate is limited for each team, for each user
 /// outside of the teams, and for the whole member. The next record of a team or user says how many
-/// were left out. A cluster without teams records no refusals.
+/// were left out.
 public final class RefusalAudit {
 
     @Limit(
@@ -71,11 +72,20 @@ public final class RefusalAudit {
     /// Creates the instance that writes to the audit log of a member's cluster. A record is lost if
     /// the cluster cannot take it.
     public static RefusalAudit of(Member member) {
-        return new RefusalAudit(() -> member.store().auth(), System::nanoTime, (caller, address, action) -> {
-            var origin = new RequestOrigin(
-                    System.currentTimeMillis(), member.status().memberId(), address);
-            member.write(new Command.RecordAudit(action).onBehalfOf(caller.withOrigin(origin)), _ -> {});
-        });
+        return new RefusalAudit(() -> member.store().auth(), System::nanoTime, writerOf(member));
+    }
+
+    /// Returns the writer for a member. At feature level 1, each record displaces an older one, so
+    /// it writes only what version 1.0 does: the refusals in a cluster with teams.
+    public static Writer writerOf(Member member) {
+        return (caller, address, action) -> {
+            if (member.store().membership().featureLevel() >= FeatureLevel.SECOND
+                    || (action.isRefusal() && member.store().auth().hasTeams())) {
+                var origin = new RequestOrigin(
+                        System.currentTimeMillis(), member.status().memberId(), address);
+                member.write(new Command.RecordAudit(action).onBehalfOf(caller.withOrigin(origin)), _ -> {});
+            }
+        };
     }
 
     /// Records a refusal, unless too many have been recorded.
@@ -83,7 +93,7 @@ public final class RefusalAudit {
     /// @param request names the protocol's request; it must contain no secrets and no values
     public void record(Caller caller, String address, String request) {
         AuthState now = auth.get();
-        if (!now.isEnabled() || !(caller.user() instanceof String user) || now.user(user) == null || !now.hasTeams()) {
+        if (!now.isEnabled() || !(caller.user() instanceof String user) || now.user(user) == null) {
             return;
         }
         long before = admit(now, now.payerOf(user));

@@ -272,4 +272,26 @@ class UserMetersTest {
                 .hasSize(RefusalAudit.RECORDS_MAX + 2)
                 .endsWith("bob ", "ann 5 earlier refusals were not recorded");
     }
+
+    @Test
+    void aFloodOfFailedLoginsCausesFewRecords() {
+        List<String> records = new ArrayList<>();
+        var audit = new LoginAudit(
+                () -> auth, () -> now, (_, _, action) -> records.add(action.subject() + " " + action.detail()));
+        for (int i = 0; i < 10_000; i++) {
+            audit.record("etcd", "guess" + i, "10.0.0.1");
+        }
+        audit.record("etcd", "ann", "10.0.0.1");
+        assertThat(records).hasSize(15).endsWith("(unknown) over etcd, attempt 8192", "ann over etcd, attempt 1");
+
+        for (int i = 0; i < 10_000; i++) {
+            audit.record("etcd", "ann", "address " + i);
+        }
+        now += LoginAudit.REFILL_NANOS;
+        audit.record("redis", "ann", "10.0.0.2");
+        audit.record("redis", "ann", "10.0.0.3");
+        assertThat(records)
+                .hasSize(LoginAudit.BURST_MAX + 1)
+                .endsWith("ann over redis, attempt 1; 9815 earlier failed logins were not recorded");
+    }
 }

@@ -107,6 +107,12 @@ class AuditTest {
         Ran refused = ann.run("audit");
         assertThat(refused.code()).isEqualTo(1);
         assertThat(refused.err()).contains("althing/audit/").contains("--user");
+        Waiting.until(() -> !among("Audit/List").isEmpty());
+        assertThat(json("--by", "ann"))
+                .as("the requests with which ctl connects are not recorded")
+                .singleElement()
+                .asString()
+                .contains("request.refused");
     }
 
     @Test

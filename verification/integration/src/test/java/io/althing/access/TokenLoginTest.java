@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.gson.JsonParser;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
+import io.althing.client.admin.AuditFilter;
 import io.althing.client.error.AuthenticationException;
 import io.althing.store.command.AuthChange;
 import io.althing.testkit.process.Polling;
@@ -21,6 +22,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -274,5 +277,38 @@ class TokenLoginTest {
             root.logins().revokeToken(USER, "mounted").await();
             assertThatThrownBy(() -> program.logins().tokensOf("").await()).isInstanceOf(AuthenticationException.class);
         }
+    }
+
+    @Test
+    void aFailedLoginIsAuditedInEveryProtocolWithoutItsSecret() throws Exception {
+        String secret = "althing_" + "7".repeat(64);
+        assertThat(logins(secret)).doesNotContainValue(true);
+        assertThat(bearers(secret)).doesNotContainValue(true);
+        // The member applies the writes of anonymous callers in their order, so this record is the last.
+        try (var redis = new RespClient(cluster.port("redis"))) {
+            redis.call("AUTH", "a-password-as-a-name", "wrong");
+        }
+        Supplier<List<String>> records =
+                () -> root.audit().newest(AuditFilter.ALL.action("login.failed"), 1000).await().entries().stream()
+                        .map(entry -> entry.subject() + " " + entry.address() + " " + entry.detail())
+                        .toList();
+        Polling.await("the last record", () -> records.get().contains("(unknown) 127.0.0.1 over redis, attempt 1"));
+        assertThat(records.get())
+                .containsAll(Stream.of(
+                                "etcd",
+                                "nacos",
+                                "consul",
+                                "kubernetes",
+                                "spring",
+                                "metrics",
+                                "terraform",
+                                "redis",
+                                "zookeeper",
+                                "apollo",
+                                "rocketmq")
+                        .map(protocol -> "other 127.0.0.1 over " + protocol + ", attempt 1")
+                        .toList())
+                .contains("(unknown) 127.0.0.1 over native, attempt 1")
+                .noneMatch(text -> text.contains(secret) || text.contains("a-password"));
     }
 }

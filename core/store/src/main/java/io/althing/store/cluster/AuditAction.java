@@ -14,6 +14,10 @@ public record AuditAction(String type, String subject, String detail) {
     /// The type of the record for a request that was refused for a missing permission.
     public static final String REFUSED = "request.refused";
 
+    /// The type of the record for a wrong password, token or signature. It has no user. Members
+    /// propose it only from feature level 2 on.
+    public static final String LOGIN_FAILED = "login.failed";
+
     public AuditAction {
         subject = cut(subject);
         detail = cut(detail);
@@ -21,6 +25,10 @@ public record AuditAction(String type, String subject, String detail) {
 
     public boolean isRefusal() {
         return type.equals(REFUSED);
+    }
+
+    public boolean isFailedLogin() {
+        return type.equals(LOGIN_FAILED);
     }
 
     private static String cut(String text) {

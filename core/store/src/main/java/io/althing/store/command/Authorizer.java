@@ -250,6 +250,7 @@ public final class Authorizer {
                         moduleRequest);
             case AuthChange.OfLogins change -> checkLogins(caller, change);
             case AuthChange change -> authorizeUser(caller, _ -> TeamDelegation.allows(authState, caller, change));
+            case Command.RecordAudit(var action) when action.isFailedLogin() -> null;
             // A member records a refused request in the name of its user. No client can send this command.
             case Command.RecordAudit(var action) -> action.isRefusal() ? checkAuthenticated(caller) : checkRoot(caller);
             case Command.MoveLeader _, Command.AcceptClockJump _ -> checkRoot(caller);

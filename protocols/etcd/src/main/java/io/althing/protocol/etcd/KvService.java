@@ -1,5 +1,6 @@
 package io.althing.protocol.etcd;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
@@ -10,6 +11,7 @@ import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.CacheFirstReads;
+import io.althing.platform.usage.UsageInterceptor;
 import io.althing.protocol.etcd.message.DuplicateKeyCheck;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.EtcdRequests;
@@ -52,6 +54,9 @@ import java.util.function.Function;
 
 /// Implements the gRPC service `etcdserverpb.KV`: reads, writes, transactions and compaction.
 final class KvService extends KVGrpc.KVImplBase {
+    /// The SDK counts this key when it connects, only to see that a member responds.
+    private static final ByteString PROBE_KEY = ByteString.copyFromUtf8("\0");
+
     private static final long COMPACTION_POLL_MILLIS = 20;
 
     private final Member member;
@@ -83,6 +88,11 @@ final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> call) {
+        if (request.getCountOnly()
+                && request.getRangeEnd().isEmpty()
+                && request.getKey().equals(PROBE_KEY)) {
+            UsageInterceptor.currentMeter().expectRefusal();
+        }
         UnaryResponses.checked(call, () -> {
             RangeQuery query = EtcdRequests.query(request);
             read(

@@ -155,6 +155,8 @@ public final class AccessKeys {
             return caller;
         }
         if (user == null || !isSignedBy(user, request, signature)) {
+            authentication.loginFailed(
+                    user == null ? "" : user.name(), request.client().address());
             throw unauthenticated("the signature is not valid: set apollo.access-key.secret of the application \""
                     + application + "\" to the access key of the user with this name");
         }

@@ -6,12 +6,14 @@ import io.althing.feature.consul.state.acl.AclView;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.authentication.AccessTokens;
 import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.read.CacheFirstReads;
 import io.althing.store.auth.Caller;
@@ -90,10 +92,18 @@ public final class ConsulAuthenticator {
                     .thenApply(known -> authentication.require(
                             access,
                             known.orElseThrow(() -> outcome instanceof Outcome.Answered<?>
-                                    ? RequestErrors.invalidToken()
+                                    ? unknown(token, client)
                                     : RequestErrors.noLeader()),
                             client.meter())));
         });
+    }
+
+    private RequestException unknown(String token, ClientConnection client) {
+        // The platform has already reported a wrong access token.
+        if (!AccessTokens.isSecret(token)) {
+            authentication.loginFailed("", client.address());
+        }
+        return RequestErrors.invalidToken();
     }
 
     /// Returns the user of the ACL token with this secret. The user must still exist, so that an

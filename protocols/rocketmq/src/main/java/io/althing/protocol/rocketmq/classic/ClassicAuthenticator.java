@@ -32,12 +32,12 @@ final class ClassicAuthenticator {
     /// if the caller is not admitted.
     Caller require(RemotingFrame request, ClientConnection client) {
         Caller caller = member.store().auth().isEnabled() && request.fields().containsKey(SIGNATURE)
-                ? signer(request)
+                ? signer(request, client.address())
                 : authentication.caller(null, client.certificateUser());
         return authentication.require(ACCESS, caller, client.meter());
     }
 
-    private Caller signer(RemotingFrame request) {
+    private Caller signer(RemotingFrame request, String address) {
         var signed = new ByteArrayOutputStream();
         new TreeMap<>(request.fields()).forEach((name, value) -> {
             if (!name.equals(SIGNATURE)) {
@@ -49,6 +49,7 @@ final class ClassicAuthenticator {
         Caller signer =
                 SigningSecrets.signerInBase64(user, member.tokenTime(), signed.toByteArray(), request.text(SIGNATURE));
         if (signer == null) {
+            authentication.loginFailed(request.text("AccessKey", ""), address);
             throw RemotingResult.FORBIDDEN.because("the signature is not valid: the access key must be the name of a"
                     + " user, and the secret the one that this cluster shows for it, or one of its tokens");
         }

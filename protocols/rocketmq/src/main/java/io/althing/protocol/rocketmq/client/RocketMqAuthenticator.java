@@ -9,6 +9,7 @@ import io.althing.platform.usage.UsageInterceptor;
 import io.althing.protocol.rocketmq.wire.StatusException;
 import io.althing.store.auth.Caller;
 import io.grpc.ServerInterceptor;
+import java.net.InetSocketAddress;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -84,6 +85,11 @@ public final class RocketMqAuthenticator {
         Caller signer = SigningSecrets.signer(
                 auth.user(parts.group(1)), member.tokenTime(), headers.dateTime(), parts.group(2));
         if (signer == null) {
+            authentication.loginFailed(
+                    parts.group(1),
+                    headers.address() instanceof InetSocketAddress tcp
+                            ? tcp.getAddress().getHostAddress()
+                            : "");
             throw unauthorized("the signature is not valid: the access key must be the name of a user, and the secret"
                     + " the one that this cluster shows for it, or one of its tokens");
         }

@@ -161,6 +161,7 @@ final class LoginRequests {
         }
         byte[] challenge = saslLogin == null ? null : saslLogin.next(token == null ? new byte[0] : token);
         if (saslLogin == null || challenge == null) {
+            environment.authentication().loginFailed("", client.address());
             return FAILED;
         }
         String user = saslLogin.user();
