@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { api, type IssuedToken, type TokenInfo } from '#api';
-import { credential, login, logout, reason, user } from '../api/gateway';
+import { login, logout, reason, user } from '../api/gateway';
 import { Confirm, Dialog } from '../parts/Dialog';
 import { InputDialog } from '../parts/InputDialog';
 import { useRefresh } from '../parts/useRefresh';
@@ -10,14 +10,8 @@ const REFRESH_MILLIS = 10_000;
 const DAY_SECONDS = 86_400;
 const HOUR_SECONDS = 3_600;
 
-/** Ends the session at the cluster too, if the login is one. A token for programs stays valid. */
 export async function signOut(): Promise<void> {
-  try {
-    if (credential().startsWith('althing_')) await api.logins.revokeToken({});
-  } catch {
-    // The session has ended already, or the cluster is unavailable. The tab forgets it anyway.
-  }
-  logout();
+  await logout();
   location.reload();
 }
 

@@ -1,6 +1,6 @@
 import { signal } from '../signals';
 import { t } from '../text';
-import { adopt, ask, isLoginNeeded, reason } from './gateway';
+import { adopt, askOnce, isLoginNeeded, reason, user } from './gateway';
 
 /**
  * Single sign-on: the authorisation code flow with PKCE. This tab keeps the state and the verifier while the
@@ -24,21 +24,42 @@ function redirectUri(): string {
 }
 
 export async function isSignOnOffered(): Promise<boolean> {
-  return (await ask<{ enabled: boolean }>('/sso/status')).enabled;
+  return (await askOnce<{ enabled: boolean }>('/sso/status')).enabled;
 }
 
-/** Leaves the console for the provider's page. */
+/**
+ * Leaves the console for the provider's page. After an ended login, the page may hold unsaved input. The provider
+ * then opens in a second tab, which passes its response back.
+ */
 export async function beginSignOn(): Promise<void> {
+  // Browsers open a tab only directly after the click.
+  const tab = user.value ? window.open() : window;
   try {
-    const { url, state, verifier } = await ask<{ url: string; state: string; verifier: string }>('/sso/begin', {
+    if (!tab) throw new Error(t('signOn.blocked'));
+    const { url, state, verifier } = await askOnce<{ url: string; state: string; verifier: string }>('/sso/begin', {
       redirect_uri: redirectUri(),
     });
     const pending: Pending = { state, verifier, page: location.hash };
-    sessionStorage.setItem(PENDING, JSON.stringify(pending));
-    location.assign(url);
+    if (tab === window) {
+      sessionStorage.setItem(PENDING, JSON.stringify(pending));
+    } else {
+      tab.opener = null;
+      awaitSecondTab(pending);
+    }
+    tab.location.assign(url);
   } catch (error) {
+    if (tab !== window) tab?.close();
     signOnFailure.value = reason(error);
   }
+}
+
+function awaitSecondTab(pending: Pending): void {
+  const channel = new BroadcastChannel(`${PENDING}.${pending.state}`);
+  channel.onmessage = (event: MessageEvent<string>) => {
+    channel.postMessage('received');
+    channel.close();
+    void redeem(new URLSearchParams(event.data), pending);
+  };
 }
 
 /** Completes a sign-in if the provider has just sent the browser back. Call it before the first request. */
@@ -51,20 +72,30 @@ export async function finishSignOn(): Promise<void> {
   history.replaceState(null, '', location.pathname + (pending?.page ?? ''));
   window.dispatchEvent(new HashChangeEvent('hashchange'));
   if (!pending || pending.state !== answer.get('state')) {
-    // Otherwise a link could sign the person in as another user.
+    // Only the tab that began a sign-in may finish it. Otherwise a link could sign the person in as another user.
     signOnFailure.value = t('signOn.foreign');
+    const channel = new BroadcastChannel(`${PENDING}.${answer.get('state')}`);
+    channel.onmessage = () => {
+      signOnFailure.value = t('signOn.passed');
+      window.close();
+    };
+    channel.postMessage(answer.toString());
     return;
   }
+  await redeem(answer, pending);
+}
+
+async function redeem(answer: URLSearchParams, pending: Pending): Promise<void> {
   try {
     const code = answer.get('code');
     const why = answer.get('error_description') ?? answer.get('error') ?? '';
     if (!code) throw new Error(t('signOn.refused', { why }));
-    const session = await ask<{ user: string; token: string }>('/sso/finish', {
+    const session = await askOnce<{ user: string; token: string }>('/sso/finish', {
       code,
       verifier: pending.verifier,
       redirect_uri: redirectUri(),
     });
-    adopt(session.user, session.token);
+    adopt(session.user, session.token, true);
   } catch (error) {
     signOnFailure.value = reason(error);
     isLoginNeeded.value = true;

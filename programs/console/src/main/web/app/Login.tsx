@@ -26,7 +26,6 @@ export function Login() {
       {isOffered && (
         <p>
           <button type="button" class="primary" onClick={() => void beginSignOn()}>{t('signOn.action')}</button>
-          {user.value && <small> {t('signOn.leaves')}</small>}
         </p>
       )}
       {signOnFailure.value && <p class="failure" role="alert">{signOnFailure.value}</p>}

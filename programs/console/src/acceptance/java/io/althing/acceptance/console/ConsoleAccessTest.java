@@ -7,11 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -222,5 +225,44 @@ class ConsoleAccessTest {
     /// The browser itself reports refused requests.
     private void assertNoOtherErrors() {
         assertThat(browser.errors).allSatisfy(complaint -> assertThat(complaint).matches(REFUSED_CALL));
+    }
+
+    @Test
+    void aLoginOutlastsItsFirstTokenButNotItsPassword() throws Exception {
+        gateway.close();
+        cluster.close();
+        cluster = TestCluster.start(1, "--bcrypt-cost=4", "--auth-token-ttl=10");
+        gateway = new GatewayClient(cluster.url(0));
+        letAnnReadApps();
+        gateway.post("/v3/auth/enable", Map.of());
+        try (Page usual = open("keys?prefix=app/");
+                Page withoutSession = open("keys?prefix=app/");
+                Althing root = cluster.connect(AlthingOptions.defaults().login("root", "root"))) {
+            // A cluster that takes no writes refuses this request.
+            withoutSession.route(
+                    "**/logins/create-token", route -> route.fulfill(new Route.FulfillOptions().setStatus(400)));
+            List<Page> pages = List.of(usual, withoutSession);
+            for (Page page : pages) {
+                login(page, "ann", "ann");
+                page.getByRole(AriaRole.TREEITEM).click();
+                button(page, "Edit").click();
+                page.locator(".editor textarea").fill("draft");
+            }
+            String first = token(withoutSession);
+            Polling.await(
+                    "the first tokens expire",
+                    Duration.ofMinutes(1),
+                    () -> !token(withoutSession).equals(first));
+            button(usual, "Save").click();
+            assertThat(usual.locator("[data-test=value]")).hasText("draft");
+            assertThat(withoutSession.getByRole(AriaRole.DIALOG)).isHidden();
+
+            root.access().changePassword("ann", "new").await();
+            for (Page page : pages) {
+                assertThat(page.getByRole(AriaRole.DIALOG)).containsText("Your login has expired.");
+            }
+            assertThat(withoutSession.locator(".editor textarea")).hasValue("draft");
+        }
+        assertNoOtherErrors();
     }
 }

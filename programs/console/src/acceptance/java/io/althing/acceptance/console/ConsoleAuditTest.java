@@ -115,7 +115,9 @@ class ConsoleAuditTest {
 
             Locator user = page.getByRole(AriaRole.TEXTBOX, new Page.GetByRoleOptions().setName("User"));
             user.fill("root");
-            assertThat(table.locator("tr")).hasCount(1);
+            assertThat(table.locator("td.mono")).hasText(new String[] {"user.add", "token.create"});
+            assertThat(page.locator("[data-test=audit] option"))
+                    .containsText(new String[] {"auth.enable", "token.create"});
             user.fill("");
             page.locator("[data-test=audit] select").selectOption("role.");
             assertThat(table).not().containsText("user.add");

@@ -44,6 +44,7 @@ class ConsoleSignInTest {
 
             assertThat(page).hasURL(account);
             manageAToken(page);
+            keepADraftAcrossASignIn(page, root);
             button(page, "Log out sso.ann").click();
             assertThat(button(page, "Use single sign-on")).isVisible();
             assertThat(root.logins().tokensOf("sso.ann").await())
@@ -52,15 +53,32 @@ class ConsoleSignInTest {
 
             page.navigate(cluster.url(0) + "/ui/?code=of-an-attacker&state=any#/account");
             assertThat(page.getByRole(AriaRole.ALERT)).containsText("not started in this tab");
-            assertThat(provider.requests("/token")).isOne();
+            assertThat(provider.requests("/token")).isEqualTo(2);
             ConsoleBrowser.picture(page, "sign-in");
 
             changeThePassword(page, account);
             try (Althing bob = cluster.connect(AlthingOptions.defaults().login("bob", "new"))) {
-                assertThat(bob.logins().tokensOf("").await()).isEmpty();
+                assertThat(bob.logins().tokensOf("").await())
+                        .as("only the session of the new password")
+                        .hasSize(1);
             }
             assertThat(browser.errors).allMatch(error -> error.matches("Failed to load resource: .* 40[0-3] .*"));
         }
+    }
+
+    private static void keepADraftAcrossASignIn(Page page, Althing root) {
+        button(page, "Create token").click();
+        Locator name = page.getByRole(AriaRole.DIALOG).getByLabel("Name");
+        name.fill("draft");
+        root.logins()
+                .tokensOf("sso.ann")
+                .await()
+                .forEach(session ->
+                        root.logins().revokeToken("sso.ann", session.name()).await());
+        button(page, "Use single sign-on").click();
+        assertThat(button(page, "Use single sign-on")).isHidden();
+        assertThat(name).hasValue("draft");
+        button(page, "Cancel").click();
     }
 
     private static void manageAToken(Page page) throws IOException {

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// written, so only one chunk is in memory.
 public final class Snapshot implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 60;
+    private static final int RENEWALS_MAX = 3;
 
     /// One event of the download: either a chunk of data or the end of the stream.
     private record Arrival(
@@ -37,21 +38,34 @@ public final class Snapshot implements AutoCloseable {
 
     static Snapshot of(Rpc rpc) {
         Snapshot snapshot = new Snapshot();
+        snapshot.open(rpc, RENEWALS_MAX);
+        return snapshot;
+    }
+
+    private void open(Rpc rpc, int renewals) {
         rpc.open(
                 MaintenanceGrpc.getSnapshotMethod(),
                 new ClientCall.Listener<SnapshotResponse>() {
+                    private boolean hasData;
+
                     @Override
                     public void onMessage(SnapshotResponse message) {
-                        snapshot.arrivals.add(new Arrival(message, null));
+                        hasData = true;
+                        arrivals.add(new Arrival(message, null));
                     }
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        snapshot.arrivals.add(new Arrival(null, status));
+                        if (!hasData
+                                && renewals > 0
+                                && Rpc.tokenRefusal(String.valueOf(status.getDescription())) != null) {
+                            rpc.lost(stream, status, () -> open(rpc, renewals - 1), 0);
+                        } else {
+                            arrivals.add(new Arrival(null, status));
+                        }
                     }
                 },
-                snapshot::opened);
-        return snapshot;
+                this::opened);
     }
 
     private void opened(OpenStream<SnapshotRequest> opened) {

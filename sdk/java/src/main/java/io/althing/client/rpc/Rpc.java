@@ -1,6 +1,8 @@
 package io.althing.client.rpc;
 
 import io.althing.client.error.AlthingException;
+import io.althing.client.error.OverloadedException;
+import io.althing.client.error.UnavailableException;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.AuthenticateResponse;
@@ -209,11 +211,11 @@ public final class Rpc {
         } else if (tokenCache != null) {
             tokenCache.renew(null, (fetched, failure) -> {
                 if (fetched == null) {
-                    listener.onClose(
-                            Status.UNAUTHENTICATED
-                                    .withDescription("cannot log in")
-                                    .withCause(failure),
-                            new Metadata());
+                    // A login that found no member says nothing about the password, so the stream may be reopened.
+                    boolean isPassing =
+                            failure instanceof UnavailableException || failure instanceof OverloadedException;
+                    Status status = isPassing ? Status.UNAVAILABLE : Status.UNAUTHENTICATED;
+                    listener.onClose(status.withDescription("cannot log in").withCause(failure), new Metadata());
                 } else {
                     open(method, listener, opened, isForLeader, fetched);
                 }
