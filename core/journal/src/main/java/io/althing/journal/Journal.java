@@ -76,7 +76,7 @@ public final class Journal implements AutoCloseable {
             fresh.index.clear(start.position().index() + 1);
             return fresh.open();
         } catch (IOException e) {
-            throw new JournalException("cannot create a journal in " + directory + ": " + e.getMessage(), e);
+            throw new JournalException("cannot create a journal in " + directory + ": " + e, e);
         }
     }
 

@@ -7,10 +7,10 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.althing.api.mapping.Spelling;
 import io.althing.format.json.JsonTrees;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
-import io.althing.platform.settings.Spelling;
 import java.util.List;
 import java.util.regex.Pattern;
 

@@ -1,5 +1,6 @@
 package io.althing.platform.secret;
 
+import io.althing.store.engine.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -68,7 +69,7 @@ final class DatedKeys implements MasterKeys {
         } catch (NoSuchFileException e) {
             throw new IOException("cannot read master keys: there is no such file as " + e.getFile(), e);
         } catch (IOException e) {
-            throw new IOException("cannot read the master keys in " + file + ": " + e.getMessage(), e);
+            throw new IOException("cannot read the master keys in " + file + ": " + FileErrors.explain(e), e);
         } catch (DateTimeParseException e) {
             throw new IOException(
                     "the master keys in " + file + " must be named by the day from which they are used, such as"
@@ -90,7 +91,10 @@ final class DatedKeys implements MasterKeys {
             } catch (IOException e) {
                 // Keep the old keys but store the new time, so that each change of the file is logged only once.
                 loaded = new Loaded(modified, known.keys);
-                LOG.log(System.Logger.Level.WARNING, "event=secret_keys_unreadable reason=\"{0}\"", e.getMessage());
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "event=secret_keys_unreadable reason=\"{0}\"",
+                        FileErrors.explain(e));
             }
         }
         return loaded.keys;

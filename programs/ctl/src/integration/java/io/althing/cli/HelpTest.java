@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.cli.CliRunner.Ran;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -121,7 +123,31 @@ class HelpTest {
     }
 
     @Test
+    void aMistypedOptionGetsASuggestion() {
+        assertThat(cliRunner.run("get", "a", "--prefx").err()).contains("did you mean --prefix?");
+        assertThat(cliRunner.run("get", "--tiemout=3").err()).contains("did you mean --timeout?");
+        assertThat(cliRunner.run("--endpoint", "a:1", "get", "a").err()).contains("did you mean --endpoints?");
+        assertThat(cliRunner.run("put", "a", "-x").err()).doesNotContain("did you mean");
+    }
+
+    @Test
+    void aTimeoutIsExplainedWithoutInternalsOrAdviceForALocalCluster() throws Exception {
+        try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            for (String scheme : List.of("http", "https")) {
+                String endpoint = scheme + "://127.0.0.1:" + silent.getLocalPort();
+                assertThat(cliRunner
+                                .run("get", "a", "--timeout=1", "--endpoints", endpoint)
+                                .err())
+                        .contains(endpoint, "in time", "firewall")
+                        .doesNotContain("althing up", "CallOptions", "_nanos");
+            }
+        }
+    }
+
+    @Test
     void aMistypedCommandGetsASuggestion() {
+        assertThat(cliRunner.run("gte", "a").err()).contains("did you mean get?");
+        assertThat(cliRunner.run("user", "dad").err()).contains("did you mean add?");
         assertThat(cliRunner.run("topc", "list").err())
                 .contains("unknown command 'topc'; did you mean top or topic? See `althing ctl --help`");
         assertThat(cliRunner.run("topic", "lst").err())

@@ -1,5 +1,6 @@
 package io.althing.cli;
 
+import io.althing.api.mapping.Spelling;
 import io.althing.cli.admin.AlarmCommands;
 import io.althing.cli.admin.AuditCommand;
 import io.althing.cli.admin.AuthCommands;
@@ -11,7 +12,9 @@ import io.althing.cli.admin.RoleCommands;
 import io.althing.cli.admin.StandbyCommands;
 import io.althing.cli.admin.TeamCommands;
 import io.althing.cli.admin.UserCommands;
+import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CommonOptions;
 import io.althing.cli.command.CompletionCommand;
 import io.althing.cli.command.ContextCommands;
 import io.althing.cli.command.Subcommand;
@@ -81,8 +84,9 @@ public final class Cli {
                     + " is not UTF-8; run the command with LC_ALL=C.UTF-8");
             code = CommandFailure.MISUSED;
         } else if (at < arguments.size() && arguments.get(at).startsWith("-")) {
-            printError(arguments.get(at) + " must follow a command: only options that all commands have may precede it;"
-                    + " see `althing ctl --help`");
+            CommandSpec common = Arguments.specOf(new CommonOptions(terminal));
+            printError(arguments.get(at) + " must follow a command: only options that all commands have may precede it"
+                    + advice(similarOptions(common, arguments.get(at)), "althing ctl"));
             code = CommandFailure.MISUSED;
         } else if (at < arguments.size()) {
             CommandLine root = root(arguments.get(at));
@@ -153,7 +157,7 @@ public final class Cli {
         if (meant.isPresent()) {
             meant.get().addTo(root, terminal);
         } else {
-            // The command is unknown. Register all names, so that picocli can suggest similar ones.
+            // The command is unknown. Register all names, to suggest similar ones.
             all.forEach(each -> each.mentionIn(root));
         }
         // Treat an argument that begins with @ as a plain value, not as a file of further arguments.
@@ -309,16 +313,34 @@ public final class Cli {
     private int misused(ParameterException e, String[] arguments) {
         CommandSpec command = e.getCommandLine().getCommandSpec();
         if (e instanceof UnmatchedArgumentException unmatched && isUnknownCommand(command, unmatched)) {
-            List<String> similar = unmatched.getSuggestions().stream().limit(2).toList();
-            printError("unknown command '" + unmatched.getUnmatched().getFirst() + "'; "
-                    + (similar.isEmpty() ? "see" : "did you mean " + String.join(" or ", similar) + "? See")
-                    + " `" + command.qualifiedName() + " --help`");
+            String word = unmatched.getUnmatched().getFirst();
+            List<String> similar =
+                    Spelling.corrections(word, command.subcommands().keySet());
+            printError("unknown command '" + word + "'"
+                    + advice(similar.isEmpty() ? unmatched.getSuggestions() : similar, command.qualifiedName()));
             return CommandFailure.MISUSED;
         }
-        boolean isDash = Arrays.stream(arguments).anyMatch(each -> isUnknownOption(command, each));
-        String hint = isDash ? "; put values that begin with a dash after `--`" : "";
-        printError(e.getMessage() + hint + "; see `" + command.qualifiedName() + " --help`");
+        List<String> unknown = Arrays.stream(arguments)
+                .takeWhile(each -> !each.equals("--"))
+                .filter(each -> isUnknownOption(command, each))
+                .toList();
+        List<String> similar = unknown.isEmpty() ? List.of() : similarOptions(command, unknown.getFirst());
+        String hint = !unknown.isEmpty() && similar.isEmpty() ? "; put values that begin with a dash after `--`" : "";
+        printError(e.getMessage() + hint + advice(similar, command.qualifiedName()));
         return CommandFailure.MISUSED;
+    }
+
+    private static List<String> similarOptions(CommandSpec command, String argument) {
+        String name = argument.split("=", 2)[0];
+        // All options of one letter are equally similar.
+        return name.length() <= 2
+                ? List.of()
+                : Spelling.corrections(name, command.optionsMap().keySet());
+    }
+
+    private static String advice(List<String> similar, String command) {
+        String names = String.join(" or ", similar.stream().limit(2).toList());
+        return (similar.isEmpty() ? "; see `" : "; did you mean " + names + "? See `") + command + " --help`";
     }
 
     private static boolean isUnknownCommand(CommandSpec command, UnmatchedArgumentException e) {

@@ -36,6 +36,7 @@ import io.althing.server.config.PlaintextListener;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.listener.ClientListener;
 import io.althing.server.listener.RunningProtocols;
+import io.althing.store.engine.FileErrors;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -178,7 +179,7 @@ public final class AlthingServer implements AutoCloseable {
             return new AlthingServer(runtime, member, protocols, clients, archiver, forecastStep, siteLinks);
         } catch (IOException e) {
             // Leave out the cause, so that a port in use is not taken for a failure of the disk.
-            throw new MemberStartException(String.valueOf(e.getMessage()));
+            throw new MemberStartException(FileErrors.explain(e));
         } finally {
             undo.forEach(Runnable::run);
         }

@@ -3,6 +3,7 @@ package io.althing.server;
 import io.althing.platform.error.RequestErrors;
 import io.althing.server.config.UsageException;
 import io.althing.server.tls.CommandTls;
+import io.althing.store.engine.FileErrors;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -70,7 +71,7 @@ record EndpointOptions(
         try {
             return CommandTls.of(files, isInsecure);
         } catch (IOException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
+            throw new UsageException(FileErrors.explain(e));
         }
     }
 

@@ -27,6 +27,7 @@ import io.althing.server.config.Settings;
 import io.althing.server.config.UsageException;
 import io.althing.server.telemetry.LogSetup;
 import io.althing.store.engine.EngineFailure;
+import io.althing.store.engine.FileErrors;
 import io.althing.store.memory.HeapShare;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -208,15 +209,18 @@ public final class Main {
         } catch (IllegalArgumentException e) {
             throw new UsageException("agent: " + e.getMessage() + " (see `althing agent --help`)");
         } catch (IOException e) {
-            throw new UsageException("the agent cannot start: " + e.getMessage());
+            throw new UsageException("the agent cannot start: " + FileErrors.explain(e));
         }
         awaitSignal();
     }
 
     /// Logs settings that have no effect.
     private static void logSettings(Settings settings, System.Logger log) {
-        if (settings.isFromFile()) {
-            log.log(System.Logger.Level.INFO, "event=config source=file note=\"flags and environment are ignored\"");
+        if (!settings.replacedByFile().isEmpty()) {
+            log.log(
+                    System.Logger.Level.WARNING,
+                    "event=config flags={0} note=\"ignored beside --config-file, as in etcd: set them in that file\"",
+                    String.join(",", settings.replacedByFile()));
         }
         if (!settings.ignoredFlags().isEmpty()) {
             log.log(
@@ -256,7 +260,7 @@ public final class Main {
             try {
                 Quarantine.markDamaged(new LocalDisk(), dataDirectory, reason);
             } catch (IOException e) {
-                log.log(System.Logger.Level.ERROR, "event=damage_not_noted reason=\"" + e.getMessage() + "\"");
+                log.log(System.Logger.Level.ERROR, "event=damage_not_noted reason=\"" + FileErrors.explain(e) + "\"");
             }
         }
 

@@ -15,6 +15,7 @@ import io.althing.server.listener.ClientListener;
 import io.althing.server.tls.ClientTls;
 import io.althing.server.tls.NettyPeerTls;
 import io.althing.server.tls.TlsOptions;
+import io.althing.store.engine.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -69,7 +70,7 @@ record Prerequisites(@Nullable ClientTls tls, @Nullable BackupStorage backupStor
         try {
             return step.take();
         } catch (IOException e) {
-            missing.add(String.valueOf(e.getMessage()));
+            missing.add(FileErrors.explain(e));
             return null;
         }
     }
@@ -135,7 +136,7 @@ record Prerequisites(@Nullable ClientTls tls, @Nullable BackupStorage backupStor
                     socket.bind(NettyChannels.resolve(endpoint.address()));
                 }
             } catch (IOException e) {
-                missing.add("cannot listen for " + use + " on " + endpoint + ": " + e.getMessage());
+                missing.add("cannot listen for " + use + " on " + endpoint + ": " + FileErrors.explain(e));
             }
         }
     }
@@ -151,7 +152,7 @@ record Prerequisites(@Nullable ClientTls tls, @Nullable BackupStorage backupStor
                 socket.bind(address);
             }
         } catch (IOException e) {
-            throw new IOException("cannot listen for " + protocol + " on " + url + ": " + e.getMessage(), e);
+            throw new IOException("cannot listen for " + protocol + " on " + url + ": " + FileErrors.explain(e), e);
         }
     }
 

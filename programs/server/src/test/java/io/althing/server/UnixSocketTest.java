@@ -93,7 +93,7 @@ class UnixSocketTest {
         }
         assertThatThrownBy(() -> new CtlRunner().run(List.of("get", "key", "--endpoints", endpoint)))
                 .isInstanceOf(CommandFailure.class)
-                .hasMessageContaining(endpoint + " (io exception: there is no such socket)");
+                .hasMessageContaining(endpoint + " (there is no such socket)");
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -214,5 +215,41 @@ class OpsFilesTest {
 
     private static Process tool(String name, String... arguments) throws IOException {
         return ChildProgram.of(ForeignPrograms.find(name), arguments).startPiped();
+    }
+
+    /// Runs the unit's command with a Java that prints its arguments.
+    private String startUnit(String javaVersion) throws IOException {
+        Path home = directory.resolve(javaVersion);
+        Path bin = Files.createDirectories(home.resolve("bin"));
+        Files.copy(ROOT.resolve("althing"), bin.resolve("althing"), StandardCopyOption.COPY_ATTRIBUTES);
+        Files.createSymbolicLink(bin.resolve("java"), Path.of("/bin/echo"));
+        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + javaVersion + "\"\n");
+        for (String file : List.of("PLATFORM", "althing.jar", "althing.aot")) {
+            Files.writeString(home.resolve(file), "any\n");
+        }
+        String command = after(line(Files.readString(OPS.resolve("systemd/althing.service")), "ExecStart="), "=");
+        String variables = "export JVM_OPTIONS='-Xmx2g -Da' ALTHING_JVM_OPTIONS=-Db ALTHING_JAVA_HOME=/opt/althing; ";
+        return ChildProgram.of(
+                        "/bin/sh",
+                        "-c",
+                        (variables + command + " 2>&1 || true").replace("/opt/althing", home.toString()))
+                .run()
+                .orThrow();
+    }
+
+    @Test
+    void theUnitPassesItsVariablesOnAndExplainsAnOldJava() throws IOException {
+        assertThat(startUnit("25")).contains("-Xmx2g -Da -Db", "althing.aot", "althing.jar serve --data-dir");
+        assertThat(startUnit("17")).contains("is not a JRE 25");
+    }
+
+    @Test
+    void theGuideForProductionNamesEveryKindOfCallThatMembersRefuseByDefault() throws IOException {
+        List<String> flags = Files.readAllLines(ROOT.resolve("docs/reference/flags.md")).stream()
+                .filter(row -> row.matches(".*-networks`.*by default none.*"))
+                .map(row -> after(row.split("`", -1)[1], "--"))
+                .toList();
+        assertThat(flags).contains("participant-networks");
+        assertThat(ROOT.resolve("docs/operate/production.md")).content().contains(flags);
     }
 }

@@ -9,6 +9,7 @@ import io.althing.node.CorruptDataException;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
 import io.althing.raft.membership.MemberId;
+import io.althing.store.engine.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -82,7 +83,7 @@ public record DataDirectory(
             return new DataDirectory(root, journal, fresh, options.bootstrap(), true, lock);
         } catch (IOException e) {
             release(lock);
-            throw new MemberStartException("cannot use data directory " + root + ": " + e.getMessage(), e);
+            throw new MemberStartException("cannot use data directory " + root + ": " + FileErrors.explain(e), e);
         } catch (MemberStartException e) {
             release(lock);
             throw e;
@@ -101,7 +102,7 @@ public record DataDirectory(
             checkIsUnused(disk, root, root.resolve("journal"));
             return Optional.empty();
         } catch (IOException e) {
-            throw new MemberStartException("cannot read " + file + ": " + e.getMessage(), e);
+            throw new MemberStartException("cannot read " + file + ": " + FileErrors.explain(e), e);
         }
     }
 
@@ -130,13 +131,14 @@ public record DataDirectory(
         try {
             disk.createDirectories(root);
         } catch (IOException e) {
-            throw new MemberStartException("cannot use data directory " + root + ": " + e.getMessage(), e);
+            throw new MemberStartException("cannot use data directory " + root + ": " + FileErrors.explain(e), e);
         }
         try {
             return disk.lock(root.resolve("lock"));
         } catch (IOException e) {
             throw new MemberStartException(
-                    "cannot lock data directory " + root + ": " + e.getMessage() + "; is another member running there?",
+                    "cannot lock data directory " + root + ": " + FileErrors.explain(e)
+                            + "; is another member running there?",
                     e);
         }
     }
@@ -192,7 +194,8 @@ public record DataDirectory(
         try {
             write(disk, root, journal, fresh, bootstrap);
         } catch (IOException e) {
-            throw new MemberStartException("cannot write " + root.resolve("identity") + ": " + e.getMessage(), e);
+            throw new MemberStartException(
+                    "cannot write " + root.resolve("identity") + ": " + FileErrors.explain(e), e);
         }
         return new DataDirectory(root, journal, fresh, bootstrap, isNew, lock);
     }

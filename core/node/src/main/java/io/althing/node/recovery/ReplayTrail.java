@@ -3,6 +3,7 @@ package io.althing.node.recovery;
 import io.althing.journal.disk.Disk;
 import io.althing.node.ApplyStep;
 import io.althing.node.MemberStartException;
+import io.althing.store.engine.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ public final class ReplayTrail {
         try {
             this.file = disk.map(path, ENDED_RUNS_AT + Integer.BYTES);
         } catch (IOException e) {
-            throw new MemberStartException("cannot use " + path + ": " + e.getMessage(), e);
+            throw new MemberStartException("cannot use " + path + ": " + FileErrors.explain(e), e);
         }
         this.lastIndex = lastIndex;
         if (unfinished() instanceof ApplyStep step) {

@@ -7,6 +7,7 @@ import io.althing.node.SkipState;
 import io.althing.node.request.CommandBatch;
 import io.althing.raft.log.EntryKind;
 import io.althing.raft.log.LogEntry;
+import io.althing.store.engine.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +56,7 @@ public final class SkippedCommands {
                     : List.of();
             return new SkippedCommands(disk, file, steps, appliedIndex);
         } catch (IOException | IllegalArgumentException e) {
-            throw new MemberStartException("cannot use " + file + ": " + e.getMessage(), e);
+            throw new MemberStartException("cannot use " + file + ": " + FileErrors.explain(e), e);
         }
     }
 

@@ -32,7 +32,7 @@ record DirectoryCheckpoint(Path directory, List<Engine.CheckpointFile> files) im
                 // A read may return less than asked for.
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + path + ": " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot read " + path + ": " + FileErrors.explain(e), e);
         }
         return buffer.hasRemaining() ? Arrays.copyOf(bytes, buffer.position()) : bytes;
     }
@@ -42,7 +42,7 @@ record DirectoryCheckpoint(Path directory, List<Engine.CheckpointFile> files) im
         try {
             DurableFiles.delete(directory);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + directory + ": " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot delete " + directory + ": " + FileErrors.explain(e), e);
         }
     }
 }

@@ -77,7 +77,8 @@ public final class RocksDbDirectory implements EngineDirectory {
             lastEngine = opened;
             return opened;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot prepare " + directory + " for the store: " + e.getMessage(), e);
+            throw new UncheckedIOException(
+                    "cannot prepare " + directory + " for the store: " + FileErrors.explain(e), e);
         }
     }
 
@@ -126,7 +127,7 @@ public final class RocksDbDirectory implements EngineDirectory {
             Files.createDirectories(place);
             return new DirectoryStaging(place);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot create " + place + ": " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot create " + place + ": " + FileErrors.explain(e), e);
         }
     }
 
@@ -154,7 +155,8 @@ public final class RocksDbDirectory implements EngineDirectory {
             Files.createDirectories(directory.resolve(REPLACED + timeMillis));
             DurableFiles.sync(directory);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot keep the old store in " + directory + ": " + e.getMessage(), e);
+            throw new UncheckedIOException(
+                    "cannot keep the old store in " + directory + ": " + FileErrors.explain(e), e);
         }
     }
 
@@ -167,7 +169,8 @@ public final class RocksDbDirectory implements EngineDirectory {
                 }
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete an old store in " + directory + ": " + e.getMessage(), e);
+            throw new UncheckedIOException(
+                    "cannot delete an old store in " + directory + ": " + FileErrors.explain(e), e);
         }
     }
 
@@ -219,7 +222,8 @@ public final class RocksDbDirectory implements EngineDirectory {
                     out.write(buffer, offset + buffer.position());
                 }
             } catch (IOException e) {
-                throw new UncheckedIOException("cannot write " + staging.resolve(file) + ": " + e.getMessage(), e);
+                throw new UncheckedIOException(
+                        "cannot write " + staging.resolve(file) + ": " + FileErrors.explain(e), e);
             }
         }
 
@@ -249,7 +253,7 @@ public final class RocksDbDirectory implements EngineDirectory {
             try {
                 DurableFiles.delete(staging);
             } catch (IOException e) {
-                throw new UncheckedIOException("cannot delete " + staging + ": " + e.getMessage(), e);
+                throw new UncheckedIOException("cannot delete " + staging + ": " + FileErrors.explain(e), e);
             }
         }
 
@@ -268,7 +272,8 @@ public final class RocksDbDirectory implements EngineDirectory {
                     channel.close();
                 }
             } catch (IOException e) {
-                throw new UncheckedIOException("cannot close " + staging.resolve(open) + ": " + e.getMessage(), e);
+                throw new UncheckedIOException(
+                        "cannot close " + staging.resolve(open) + ": " + FileErrors.explain(e), e);
             }
             channel = null;
         }

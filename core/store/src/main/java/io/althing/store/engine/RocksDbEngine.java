@@ -281,7 +281,7 @@ final class RocksDbEngine implements Engine {
         } catch (RocksDBException e) {
             throw new EngineFailure("cannot make a checkpoint in " + target, e);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot make a checkpoint in " + target + ": " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot make a checkpoint in " + target + ": " + FileErrors.explain(e), e);
         } finally {
             closeLock.leave();
         }

@@ -23,7 +23,7 @@ final class RocksDbFiles {
         try {
             return !names(directory, TABLE).isEmpty();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read directory " + directory + ": " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot read directory " + directory + ": " + FileErrors.explain(e), e);
         }
     }
 

@@ -27,6 +27,10 @@ public final class CommandFailure extends RuntimeException {
     public static final int MISUSED = 2;
     public static final int INCOMPLETE = 3;
 
+    /// Matches the SDK's report that nothing listens at an address that `althing up` could serve.
+    private static final String NO_LOCAL_MEMBER =
+            "(?s).*http://(127\\.0\\.0\\.1|localhost):\\d+ \\(Connection refused.*";
+
     private static final long serialVersionUID = 1;
 
     private final int exitCode;
@@ -60,7 +64,10 @@ public final class CommandFailure extends RuntimeException {
         String what = String.valueOf(failure.getMessage());
         String next = switch (failure) {
             case UnavailableException _ ->
-                "give --endpoints where members serve; `althing up` starts a local cluster, `althing status` shows it";
+                "give --endpoints where members serve"
+                        + (what.matches(NO_LOCAL_MEMBER)
+                                ? "; `althing up` starts a local cluster, `althing status` shows it"
+                                : ", check the members' logs and the firewall, or allow more time with --timeout");
             case AuthenticationException _ -> "log in with --user NAME, or with `ctl login`";
             case AccessDeniedException _ -> "log in with --user NAME as a user with this permission";
             case CompactedException _ -> "omit --rev, or use a later revision";

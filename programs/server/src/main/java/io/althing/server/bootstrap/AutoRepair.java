@@ -11,6 +11,7 @@ import io.althing.node.transport.ClusterInfo;
 import io.althing.node.transport.ReplacementRequest;
 import io.althing.raft.membership.MemberId;
 import io.althing.server.config.ServerConfig;
+import io.althing.store.engine.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -59,7 +60,7 @@ public final class AutoRepair {
             return successor;
         } catch (IOException e) {
             throw new MemberStartException(
-                    damage.getMessage() + "; the damaged files cannot be moved aside: " + e.getMessage(), e);
+                    damage.getMessage() + "; the damaged files cannot be moved aside: " + FileErrors.explain(e), e);
         }
     }
 
@@ -87,7 +88,7 @@ public final class AutoRepair {
         } catch (IOException e) {
             String advice = "start this member again when a majority is healthy. If most members are damaged, start"
                     + " an intact member with --force-new-cluster";
-            throw refusal(config, damage, String.valueOf(e.getMessage()), advice);
+            throw refusal(config, damage, FileErrors.explain(e), advice);
         }
     }
 

@@ -7,6 +7,7 @@ import io.althing.node.Member;
 import io.althing.node.condition.DiskState;
 import io.althing.node.maintenance.MemberVolumes;
 import io.althing.server.config.ServerConfig;
+import io.althing.store.engine.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +51,8 @@ public final class DiskProbe {
             writeProbe(config.storage().journalDirectory());
             return new Result(DiskState.OK, "");
         } catch (IOException e) {
-            return new Result(isFull ? DiskState.FULL : DiskState.FAILED, "a test write failed: " + e.getMessage());
+            return new Result(
+                    isFull ? DiskState.FULL : DiskState.FAILED, "a test write failed: " + FileErrors.explain(e));
         }
     }
 

@@ -23,6 +23,7 @@ import io.althing.server.ctl.SnapshotRestoreCommand;
 import io.althing.store.StoreSnapshot;
 import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.data.StoreSize;
+import io.althing.store.engine.FileErrors;
 import io.althing.store.engine.RocksDbDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -132,7 +133,7 @@ public final class ForcedNewCluster {
             // The check below reports this damage.
         } catch (IOException e) {
             throw new MemberStartException(
-                    "cannot read " + config.storage().journalDirectory() + ": " + e.getMessage(), e);
+                    "cannot read " + config.storage().journalDirectory() + ": " + FileErrors.explain(e), e);
         }
         var forced = new ForcedNewCluster(config, old);
         CorruptDataException damage = forced.recovery.findDamage(forced.random);
@@ -170,7 +171,7 @@ public final class ForcedNewCluster {
             });
             replaceFiles(root, staging, file);
         } catch (IOException e) {
-            throw new MemberStartException("cannot create a new cluster in " + root + ": " + e.getMessage(), e);
+            throw new MemberStartException("cannot create a new cluster in " + root + ": " + FileErrors.explain(e), e);
         }
     }
 

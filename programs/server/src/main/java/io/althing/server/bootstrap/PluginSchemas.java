@@ -4,6 +4,7 @@ import io.althing.node.MemberStartException;
 import io.althing.platform.encoding.Schema;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.engine.FileErrors;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
 import java.io.IOException;
@@ -74,7 +75,7 @@ public final class PluginSchemas {
             current = stateMachine.schema().lines();
             stored = Files.exists(file) ? Files.readAllLines(file) : List.of();
         } catch (IllegalArgumentException | IOException e) {
-            throw new MemberStartException(refusal + e.getMessage(), e);
+            throw new MemberStartException(refusal + FileErrors.explain(e), e);
         }
         // Additions to a plugin's schema need no new feature level (version of the stored format), because a plugin
         // cannot define one.
@@ -98,7 +99,7 @@ public final class PluginSchemas {
                 Files.write(next, each.getValue(), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
                 Files.move(next, each.getKey(), StandardCopyOption.ATOMIC_MOVE);
             } catch (IOException e) {
-                throw new MemberStartException("cannot write " + each.getKey() + ": " + e.getMessage(), e);
+                throw new MemberStartException("cannot write " + each.getKey() + ": " + FileErrors.explain(e), e);
             }
         }
     }

@@ -20,6 +20,7 @@ import io.althing.server.config.ServerConfig;
 import io.althing.server.config.StandbyOptions;
 import io.althing.store.cluster.SiteState;
 import io.althing.store.cluster.Successor;
+import io.althing.store.engine.FileErrors;
 import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -160,8 +161,8 @@ public final class SiteLinks implements AutoCloseable {
             }
             lastFailure = "";
         } catch (IOException | RuntimeException e) {
-            if (!String.valueOf(e.getMessage()).equals(lastFailure)) {
-                lastFailure = String.valueOf(e.getMessage());
+            if (!FileErrors.explain(e).equals(lastFailure)) {
+                lastFailure = FileErrors.explain(e);
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "event=successor_unknown why=\"{0}\" note=\"this cluster cannot see in its backup"

@@ -1,6 +1,6 @@
 package io.althing.server.config;
 
-import io.althing.platform.settings.Spelling;
+import io.althing.api.mapping.Spelling;
 import io.althing.store.cluster.FeatureLevel;
 import java.util.Arrays;
 import java.util.Locale;
@@ -160,7 +160,7 @@ public enum Setting {
             "distributed-tracing-sampling-rate",
             "0",
             "requests per million that are traced when the client sends no trace context"),
-    CONFIG_FILE("config-file", "", "YAML file with these settings; flags and environment are ignored then"),
+    CONFIG_FILE("config-file", "", "YAML file with these settings; flags and ETCD_ variables are ignored then"),
     ALLOW_PLAINTEXT(
             "allow-plaintext",
             "false",
@@ -203,14 +203,18 @@ public enum Setting {
             return what + " " + given + " was removed: omit it, and admit these clients with `ctl auth allow-anonymous "
                     + flag.split("[-.]", -1)[0] + " ROLE`";
         }
-        Stream<String> names = Stream.of(
+
+        String hint = Spelling.nearest(flag, allFlags())
+                .map(nearest -> "; did you mean " + nearest + "?")
+                .orElse("");
+        return "unknown " + what + " " + given + hint + " (see `althing serve --help`)";
+    }
+
+    static Stream<String> allFlags() {
+        return Stream.of(
                         Arrays.stream(values()).map(setting -> setting.flag),
                         ProtocolFlags.all().stream().map(ProtocolFlags.Flag::name),
                         EtcdOnlyFlags.all().stream().map(EtcdOnlyFlags.Flag::name))
                 .flatMap(each -> each);
-        String hint = Spelling.nearest(flag, names)
-                .map(nearest -> "; did you mean " + nearest + "?")
-                .orElse("");
-        return "unknown " + what + " " + given + hint + " (see `althing serve --help`)";
     }
 }

@@ -1,11 +1,13 @@
 package io.althing.server.config;
 
+import io.althing.api.mapping.Spelling;
 import io.althing.platform.settings.PathSetting;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// The raw values of a member's settings, before they are validated.
 ///
 /// A flag takes precedence over an environment variable, which takes precedence over the default.
-/// If a configuration file is given, it replaces all flags and environment variables.
+/// As in etcd, a configuration file replaces all flags and `ETCD_` variables. `ALTHING_` variables
+/// add to the file, and must not contradict it.
 public final class Settings {
     private static final String ALTHING_PREFIX = "ALTHING_";
     private static final String ETCD_PREFIX = "ETCD_";
@@ -43,7 +46,11 @@ public final class Settings {
     private final TreeMap<String, String> etcdOnly = new TreeMap<>();
     private final TreeSet<String> unknownVariables = new TreeSet<>();
     private final ConfigErrors configErrors;
-    private boolean isFromFile;
+
+    /// The values of all three maps above, by the name of the flag.
+    private final TreeMap<String, String> all = new TreeMap<>();
+
+    private final TreeSet<String> replacedByFile = new TreeSet<>();
 
     private Settings(ConfigErrors configErrors) {
         this.configErrors = configErrors;
@@ -59,12 +66,31 @@ public final class Settings {
         settings.fromFlags(arguments);
         String file = settings.value(Setting.CONFIG_FILE);
         if (!file.isEmpty()) {
-            settings = new Settings(settings.configErrors);
-            settings.isFromFile = true;
-            settings.fromFile(file, SettingsFile.read(path(Setting.CONFIG_FILE, file)));
+            settings = settings.replacedBy(file, environment);
         }
         settings.checkEtcdOnly();
         return settings;
+    }
+
+    private Settings replacedBy(String file, Map<String, String> environment) throws UsageException {
+        Settings merged = new Settings(configErrors);
+        merged.unknownVariables.addAll(unknownVariables);
+        merged.fromFile(file, SettingsFile.read(path(Setting.CONFIG_FILE, file)));
+        variables(environment, ALTHING_PREFIX).forEach((name, value) -> {
+            String flag = withoutExperimentalPrefix(Setting.flagOf(name));
+            if (merged.all.getOrDefault(flag, value).equals(value)) {
+                merged.set(flag, value);
+            } else {
+                configErrors.add(ALTHING_PREFIX + name + " and " + flag + " in " + file
+                        + " have different values: remove one of them");
+            }
+        });
+        all.forEach((flag, value) -> {
+            if (!value.equals(merged.all.get(flag)) && !flag.equals(Setting.CONFIG_FILE.flag)) {
+                merged.replacedByFile.add(flag);
+            }
+        });
+        return merged;
     }
 
     /// Returns the errors found so far. The code that parses the values adds its errors to the same
@@ -73,8 +99,9 @@ public final class Settings {
         return configErrors;
     }
 
-    public boolean isFromFile() {
-        return isFromFile;
+    /// Returns the names of the flags and `ETCD_` variables that have no effect because of the file.
+    public List<String> replacedByFile() {
+        return List.copyOf(replacedByFile);
     }
 
     String value(Setting setting) {
@@ -127,22 +154,37 @@ public final class Settings {
     }
 
     private void fromEnvironment(Map<String, String> environment) {
-        // ETCD_ is read first, so that ALTHING_ overrides it. The variables are sorted, so that messages do not
-        // depend on the order of the environment.
+        // ETCD_ is read first, so that ALTHING_ overrides it.
         for (String prefix : List.of(ETCD_PREFIX, ALTHING_PREFIX)) {
-            for (Map.Entry<String, String> variable : new TreeMap<>(environment).entrySet()) {
-                String name = variable.getKey();
-                boolean isMeant = name.startsWith(prefix) && !OTHER_VARIABLES.contains(name);
-                // An empty variable counts as absent, as in etcd.
-                if (!isMeant || variable.getValue().isEmpty()) {
-                    continue;
+            variables(environment, prefix).forEach((name, value) -> {
+                if (!set(Setting.flagOf(name), value) && !SERVICE.matcher(name).matches()) {
+                    unknownVariable(prefix, name);
                 }
-                String rest = name.substring(prefix.length());
-                if (!set(Setting.flagOf(rest), variable.getValue())
-                        && !SERVICE.matcher(rest).matches()) {
-                    unknownVariables.add(name);
-                }
+            });
+        }
+    }
+
+    /// Returns the variables with a prefix, by the rest of their names. They are sorted, so that
+    /// messages do not depend on the order of the environment.
+    private static SortedMap<String, String> variables(Map<String, String> environment, String prefix) {
+        var found = new TreeMap<String, String>();
+        environment.forEach((name, value) -> {
+            // An empty variable counts as absent, as in etcd.
+            if (name.startsWith(prefix) && !OTHER_VARIABLES.contains(name) && !value.isEmpty()) {
+                found.put(name.substring(prefix.length()), value);
             }
+        });
+        return found;
+    }
+
+    private void unknownVariable(String prefix, String name) {
+        List<String> meant =
+                Spelling.corrections(Setting.flagOf(name), Setting.allFlags().toList());
+        if (prefix.equals(ALTHING_PREFIX) && !meant.isEmpty()) {
+            configErrors.add("unknown variable " + prefix + name + "; did you mean " + prefix
+                    + meant.getFirst().toUpperCase(Locale.ROOT).replace('-', '_') + "?");
+        } else {
+            unknownVariables.add(prefix + name);
         }
     }
 
@@ -188,17 +230,15 @@ public final class Settings {
         Setting setting = Setting.of(name);
         if (setting != null) {
             given.put(setting, value);
-            return true;
-        }
-        if (ProtocolFlags.of(name) != null) {
+        } else if (ProtocolFlags.of(name) != null) {
             ofProtocols.put(name, value);
-            return true;
-        }
-        if (EtcdOnlyFlags.of(name) != null) {
+        } else if (EtcdOnlyFlags.of(name) != null) {
             etcdOnly.put(name, value);
-            return true;
+        } else {
+            return false;
         }
-        return false;
+        all.put(name, value);
+        return true;
     }
 
     private void checkEtcdOnly() {

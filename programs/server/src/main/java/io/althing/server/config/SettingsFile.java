@@ -1,5 +1,6 @@
 package io.althing.server.config;
 
+import io.althing.store.engine.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ public final class SettingsFile {
             }
             return parse(file.toString(), Files.readString(file));
         } catch (IOException e) {
-            throw new UsageException("cannot read config file " + file + ": " + e.getMessage());
+            throw new UsageException("cannot read config file " + file + ": " + FileErrors.explain(e));
         }
     }
 

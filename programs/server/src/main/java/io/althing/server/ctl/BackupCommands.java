@@ -9,6 +9,7 @@ import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.terminal.ByteSize;
 import io.althing.cli.terminal.Terminal;
+import io.althing.store.engine.FileErrors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

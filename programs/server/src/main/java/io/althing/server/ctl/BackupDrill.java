@@ -16,6 +16,7 @@ import io.althing.store.command.CommandResult;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.engine.FileErrors;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import io.althing.cli.command.CommandFailure;
 import io.althing.cli.terminal.Terminal;
 import io.althing.node.MemberStartException;
 import io.althing.store.engine.EngineFailure;
+import io.althing.store.engine.FileErrors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

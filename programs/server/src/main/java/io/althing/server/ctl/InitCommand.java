@@ -114,10 +114,14 @@ final class InitCommand {
             PrivateFiles.write(member.resolve(ProductionPlan.MASTER_KEY_FILE), masterKey);
             PrivateFiles.write(member.resolve(ProductionPlan.SETTINGS_FILE), plan.settingsText(host));
             PrivateFiles.write(member.resolve("althing.env"), """
-                    # The systemd unit reads this file.
+                    # The systemd unit reads this file. Add settings here, or change those in althing.yaml.
                     ALTHING_CONFIG_FILE=%s
                     # The member's heap. The page on sizing says how much your data needs.
                     JVM_OPTIONS=-Xmx1g
+                    # Members call applications only in these networks: for transactions, health checks and Kubernetes.
+                    #ALTHING_PARTICIPANT_NETWORKS=10.0.0.0/8
+                    #ALTHING_HEALTH_CHECK_NETWORKS=10.0.0.0/8
+                    #ALTHING_WEBHOOK_NETWORKS=10.0.0.0/8
                     """.formatted(
                             plan.configFolder().resolve(ProductionPlan.SETTINGS_FILE)));
         }

@@ -11,6 +11,7 @@ import io.althing.client.admin.Snapshot;
 import io.althing.protocol.etcd.snapshot.EncryptedSnapshot;
 import io.althing.protocol.etcd.snapshot.SnapshotFile;
 import io.althing.protocol.etcd.snapshot.SnapshotSummary;
+import io.althing.store.engine.FileErrors;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;

@@ -11,6 +11,7 @@ import io.althing.node.encryption.FileCipher;
 import io.althing.protocol.etcd.snapshot.EncryptedSnapshot;
 import io.althing.protocol.etcd.snapshot.SnapshotFile;
 import io.althing.protocol.etcd.snapshot.SnapshotSummary;
+import io.althing.store.engine.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -20,6 +20,7 @@ import io.althing.store.Store;
 import io.althing.store.auth.Team;
 import io.althing.store.data.Bytes;
 import io.althing.store.engine.EngineFailure;
+import io.althing.store.engine.FileErrors;
 import io.althing.store.engine.RocksDbDirectory;
 import java.io.BufferedInputStream;
 import java.io.IOException;

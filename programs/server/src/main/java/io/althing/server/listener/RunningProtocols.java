@@ -19,6 +19,7 @@ import io.althing.platform.usage.UserMeters;
 import io.althing.platform.usage.UserMetrics;
 import io.althing.server.config.EnabledProtocol;
 import io.althing.server.traffic.ProtocolTraffic;
+import io.althing.store.engine.FileErrors;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
@@ -83,7 +84,8 @@ public final class RunningProtocols implements AutoCloseable {
             } catch (IOException e) {
                 closeAll(started);
                 context.close();
-                throw new MemberStartException("protocol " + each.name() + " cannot start: " + e.getMessage(), e);
+                throw new MemberStartException(
+                        "protocol " + each.name() + " cannot start: " + FileErrors.explain(e), e);
             }
             if (!each.module().isBuiltIn()) {
                 LOG.log(

@@ -1,5 +1,6 @@
 package io.althing.server.tls;
 
+import io.althing.store.engine.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ final class CertificateReloader {
                     System.Logger.Level.WARNING,
                     "event=certificates_unusable side={0} reason=\"{1}\" note=\"the previous ones stay in use\"",
                     connectionKind.label,
-                    e.getMessage());
+                    FileErrors.explain(e));
         }
         return latest;
     }

@@ -1,5 +1,6 @@
 package io.althing.server.tls;
 
+import io.althing.store.engine.FileErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +56,7 @@ public final class Pem {
         } catch (NoSuchFileException e) {
             throw new IOException("there is no file " + file, e);
         } catch (AccessDeniedException e) {
-            throw new IOException("this process may not read " + file, e);
+            throw new IOException(FileErrors.explain(e), e);
         }
     }
 

@@ -145,9 +145,9 @@ class EtcdFlagCompatibilityTest {
                         "ALTHING_PROD_SERVICE_HOST", "10.0.0.2",
                         "ALTHING_PROD_PORT_2379_TCP", "tcp://10.0.0.2:2379",
                         "ALTHING_ENDPOINTS", "10.0.0.2:2379",
-                        "ALTHING_NMAE", "x"));
+                        "ALTHING_COLOUR", "x"));
         assertThat(settings.value(Setting.NAME)).isEqualTo("default");
-        assertThat(settings.unknownVariables()).containsExactly("ALTHING_NMAE", "ETCD_VERSION");
+        assertThat(settings.unknownVariables()).containsExactly("ALTHING_COLOUR", "ETCD_VERSION");
     }
 
     @Test

@@ -78,7 +78,7 @@ class ProtocolFlagsTest {
               length-max: 40
               listen-urls: [tcp://127.0.0.1:1, "tcp://[::1]:2"]
             """);
-        ServerConfig config = of(environment, "--config-file", file.toString());
+        ServerConfig config = of(Map.of(), "--config-file", file.toString());
         assertThat(lengthMax(config)).isEqualTo(40);
         assertThat(lines(config).listenUrls())
                 .extracting(ListenUrl::toString)

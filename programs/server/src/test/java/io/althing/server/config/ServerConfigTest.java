@@ -111,7 +111,7 @@ class ServerConfigTest {
     @Test
     void theErrorNamesAFileThatIsNotUsable(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("member.yaml");
-        assertRefused("cannot read config file " + file, "--config-file=" + file);
+        assertRefused("cannot read config file " + file + ": there is no " + file, "--config-file=" + file);
         Files.writeString(file, "name: [");
         assertRefused("config file " + file + " is not valid YAML", "--config-file=" + file);
         Files.writeString(file, "- name");
@@ -180,5 +180,22 @@ class ServerConfigTest {
         assertThatThrownBy(() -> ServerConfig.of(List.of(flags)))
                 .isInstanceOf(UsageException.class)
                 .hasMessageContaining(message);
+    }
+
+    @Test
+    void aVariableOfAlthingTakesEffectBesideAFileOrIsRefused(@TempDir Path directory) throws Exception {
+        String file =
+                Files.writeString(directory.resolve("member.yaml"), "name: f\n").toString();
+        ServerConfig config =
+                of(Map.of("ALTHING_CONFIG_FILE", file, "ALTHING_SNAPSHOT_COUNT", "7", "ALTHING_NAME", "f"));
+        assertThat(config.snapshots().flushEntries()).isEqualTo(7);
+        assertThatThrownBy(() -> of(Map.of("ALTHING_CONFIG_FILE", file, "ALTHING_NAME", "g")))
+                .hasMessageContaining("ALTHING_NAME and name in " + file + " have different values");
+        assertThatThrownBy(() -> of(Map.of("ALTHING_CONFIG_FILE", file, "ALTHING_BAKCUP_TO", "/a")))
+                .hasMessageContaining("did you mean ALTHING_BACKUP_TO?");
+        for (String ofClients :
+                List.of("PASSWORD", "CONTEXT", "TOKEN", "ACCESS_TOKEN", "AGENT_TOKEN", "LOCK", "HOME")) {
+            of(Map.of("ALTHING_" + ofClients, "a"));
+        }
     }
 }

@@ -170,14 +170,21 @@ final class StatusErrors {
         return status.getCause() instanceof FileNotFoundException;
     }
 
+    /// Describes a failed attempt for people, without the debugging details of gRPC and Netty.
     static String describe(Status status) {
-        String description = status.getDescription() == null ? null : message(status);
+        String text = message(status);
         Throwable cause = status.getCause();
-        String text = description == null ? status.getCode().name() : description;
-        if (isSocketMissing(status)) {
-            return text + ": there is no such socket";
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED && !text(status).matches("(etcdserver|althing): .*")) {
+            return text.contains("waiting_for_connection") ? "no connection in time" : "no response in time";
         }
-        return cause == null || cause.getMessage() == null ? text : text + ": " + cause.getMessage();
+        if (isSocketMissing(status)) {
+            return "there is no such socket";
+        }
+        if (cause == null || cause.getMessage() == null) {
+            return text;
+        }
+        String why = cause.getMessage().replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "");
+        return text.startsWith("io exception") ? why : text + ": " + why;
     }
 
     /// Returns the error's text without the prefix `althing: `. Members add that prefix for other
