@@ -135,13 +135,9 @@ public record WriteAdmission(
         }
         var usage = store.usage().ofAudit(user, action);
         long rejectionBytesMax = quota.auditBytesMax() / 100 * REJECTIONS_PERCENT;
-        boolean isShareFull = isRejection(action) && rejectionBytesMax > 0 && usage.ownBytes() >= rejectionBytesMax;
+        boolean isShareFull = action.isRefusal() && rejectionBytesMax > 0 && usage.ownBytes() >= rejectionBytesMax;
         // Expired records are deleted by the next record, so they must not keep it out.
         return !usage.hasExpired() && (isShareFull || !quota.hasAuditSpace(usage.bytes(), usage.ownBytes()));
-    }
-
-    private static boolean isRejection(AuditAction action) {
-        return action.isRefusal() || action.isFailedLogin();
     }
 
     /// Returns whether an administrator may need a command to keep the cluster running or secure.
@@ -149,7 +145,7 @@ public record WriteAdmission(
         return switch (plain) {
             case Command.ModuleRequest request -> !request.takesSpace();
             case Command.Batch _, AuthChange.SignIn _ -> false;
-            default -> !isRejection(action);
+            default -> !action.isRefusal();
         };
     }
 

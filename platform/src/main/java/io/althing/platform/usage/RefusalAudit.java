@@ -80,7 +80,7 @@ public final class RefusalAudit {
     public static Writer writerOf(Member member) {
         return (caller, address, action) -> {
             if (member.store().membership().featureLevel() >= FeatureLevel.SECOND
-                    || (action.isRefusal() && member.store().auth().hasTeams())) {
+                    || (!action.isFailedLogin() && member.store().auth().hasTeams())) {
                 var origin = new RequestOrigin(
                         System.currentTimeMillis(), member.status().memberId(), address);
                 member.write(new Command.RecordAudit(action).onBehalfOf(caller.withOrigin(origin)), _ -> {});

@@ -24,7 +24,7 @@ public record AuditAction(String type, String subject, String detail) {
     }
 
     public boolean isRefusal() {
-        return type.equals(REFUSED);
+        return type.equals(REFUSED) || isFailedLogin();
     }
 
     public boolean isFailedLogin() {
