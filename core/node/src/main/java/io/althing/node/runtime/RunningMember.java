@@ -62,7 +62,7 @@ public final class RunningMember implements Member, AutoCloseable {
     private final ReadService reads;
     private final WriteAuthorization authorization;
     private final MemberStandby standby;
-    private final PendingReplies pending = new PendingReplies();
+    private final PendingReplies pending;
     private volatile boolean isDisconnected;
 
     RunningMember(MemberOptions options, Environment environment, DataDirectory directory, Store store, Journal journal)
@@ -73,6 +73,7 @@ public final class RunningMember implements Member, AutoCloseable {
         this.journal = journal;
         this.components = new MemberComponents(this, options, environment, directory, store, journal);
         this.core = components.core;
+        this.pending = new PendingReplies(components);
         this.reads = new ReadService(components::store, environment, this::awaitLinearizable, this::isCaughtUp);
         this.authorization = new WriteAuthorization(this::store, this::awaitLinearizable, memory(HeapShare.WORK));
         this.standby = new MemberStandby(this, committedLog(), environment);
@@ -275,15 +276,7 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public void health(Consumer<ClusterHealth> reply) {
-        pending.start(
-                reply, this::healthAfterStop, once -> core.post(() -> components.periodicTasks.health.request(once)));
-    }
-
-    /// A member that has stopped knows no leader, and is connected to no member.
-    private ClusterHealth healthAfterStop() {
-        var members = members().stream()
-                .map(each -> new ClusterHealth.MemberHealth(each.id(), !each.isLearner(), false, false, 0, 0));
-        return new ClusterHealth(0, core.leadership().term(), members.toList());
+        pending.health(reply);
     }
 
     @Override
@@ -356,10 +349,7 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public void skip(ApplyStep step, boolean ignoresAbsent, Consumer<SkipResult> reply) {
-        pending.start(
-                reply,
-                () -> new SkipResult.Refused("this member has stopped during the request: repeat it"),
-                once -> core.post(() -> components.periodicTasks.skips.request(step, ignoresAbsent, once)));
+        pending.skip(step, ignoresAbsent, reply);
     }
 
     @Override
