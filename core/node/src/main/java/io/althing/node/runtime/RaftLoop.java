@@ -5,6 +5,7 @@ import io.althing.node.environment.BatchingQueue;
 import io.althing.node.environment.Cancellable;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.PeerMessage;
+import io.althing.node.metrics.HeartbeatRoundTrips;
 import io.althing.node.request.BulkAdmission;
 import io.althing.node.request.PendingBatch;
 import io.althing.node.request.ReadIndexQueue;

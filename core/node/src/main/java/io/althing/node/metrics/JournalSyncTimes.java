@@ -1,15 +1,15 @@
-package io.althing.node.runtime;
+package io.althing.node.metrics;
 
 /// Remembers when the latest entries became durable in this member's journal, for the latency
 /// metrics. Written on the journal thread, and read on the apply thread.
-final class JournalSyncTimes {
+public final class JournalSyncTimes {
     private static final int KEPT = 64;
 
     private final long[] lastIndexes = new long[KEPT];
     private final long[] atNanos = new long[KEPT];
     private int next;
 
-    synchronized void synced(long lastIndex, long nanos) {
+    public synchronized void synced(long lastIndex, long nanos) {
         lastIndexes[next] = lastIndex;
         atNanos[next] = nanos;
         next = (next + 1) % KEPT;
@@ -17,7 +17,7 @@ final class JournalSyncTimes {
 
     /// Returns when the entry at `index` became durable; 0 if it is not durable, or the time is no
     /// longer known.
-    synchronized long of(long index) {
+    public synchronized long of(long index) {
         long found = 0;
         for (int back = 1; back <= KEPT; back++) {
             int slot = Math.floorMod(next - back, KEPT);
