@@ -29,6 +29,10 @@ jobs:
           distribution: temurin
           java-version: '25'
           cache: maven
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: sdk/go/internal/driver/go.mod
+          cache-dependency-path: sdk/go/internal/driver/go.sum
       # .ci/run installs Consul, Helm, kubectl and other programs with micromamba.
       - uses: mamba-org/setup-micromamba@v2
         with:

@@ -18,7 +18,8 @@ jobs:
       matrix:
         # Each part names the folders whose tests it runs. TaggedTestsTest fails if a test is in no part.
         folders:
-          - core examples features platform programs sdk
+          - core examples features platform programs
+          - sdk
           - protocols
           - verification
     steps:
@@ -42,6 +43,11 @@ jobs:
         with:
           go-version-file: verification/acceptance/src/test/go/go.mod
           cache-dependency-path: verification/acceptance/src/test/go/go.sum
+      - uses: actions/setup-go@v6
+        if: contains(matrix.folders, 'sdk')
+        with:
+          go-version-file: sdk/go/internal/driver/go.mod
+          cache-dependency-path: sdk/go/internal/driver/go.sum
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -14,7 +14,7 @@
 
   <properties>
     <!-- Files outside this module that its tests read. -->
-    <tests.read>docs/operate/lost-root-password.md docs/use/java-sdk.md docs/use/transactions.md</tests.read>
+    <tests.read>docs/operate/lost-root-password.md docs/use/java-sdk.md docs/use/transactions.md sdk/go sdk/python</tests.read>
     <tests.forks>3</tests.forks>
     <tests.extended.skip>false</tests.extended.skip>
   </properties>

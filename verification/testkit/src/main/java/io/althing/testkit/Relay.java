@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// can switch it to another member or cut the connections.
 public final class Relay implements AutoCloseable {
     private static final int BACKLOG = 50;
+    private static final int BUFFER_BYTES = 16 << 10;
 
     /// The listening port. It comes from [FreePorts], because the operating system could reuse an
     /// ephemeral port for another connection while the relay is cut.
@@ -20,6 +21,7 @@ public final class Relay implements AutoCloseable {
 
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private volatile URI target;
+    private volatile Runnable beforeResponses = () -> {};
     private Listener listener;
 
     private record Listener(ServerSocket socket, Thread thread) {}
@@ -59,6 +61,12 @@ public final class Relay implements AutoCloseable {
         }
     }
 
+    /// Runs an action each time before bytes of the member are passed to a client. If the action
+    /// calls [#moveTo], the client never gets these bytes.
+    public void beforeResponses(Runnable action) {
+        beforeResponses = action;
+    }
+
     /// Accepts connections again after [#cut].
     public void restore() throws IOException {
         listener = listen();
@@ -79,16 +87,22 @@ public final class Relay implements AutoCloseable {
             Socket member = new Socket(target.getHost(), target.getPort());
             open.add(client);
             open.add(member);
-            Thread.ofVirtual().start(() -> pass(client, member));
-            Thread.ofVirtual().start(() -> pass(member, client));
+            Thread.ofVirtual().start(() -> pass(client, member, () -> {}));
+            Thread.ofVirtual().start(() -> pass(member, client, () -> beforeResponses.run()));
         } catch (IOException e) {
             close(client);
         }
     }
 
-    private void pass(Socket from, Socket to) {
+    private void pass(Socket from, Socket to, Runnable beforeWrite) {
         try {
-            from.getInputStream().transferTo(to.getOutputStream());
+            to.setTcpNoDelay(true);
+            byte[] buffer = new byte[BUFFER_BYTES];
+            var in = from.getInputStream();
+            for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+                beforeWrite.run();
+                to.getOutputStream().write(buffer, 0, length);
+            }
         } catch (IOException e) {
             // One side is closed; close the other, too.
         } finally {
