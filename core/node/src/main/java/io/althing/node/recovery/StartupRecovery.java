@@ -11,6 +11,7 @@ import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
 import io.althing.node.environment.Environment;
 import io.althing.node.membership.FeatureGate;
+import io.althing.node.request.ClusterClock;
 import io.althing.node.request.ClusterClock.LoggedTime;
 import io.althing.raft.RecoveredState;
 import io.althing.raft.log.EntryKind;
@@ -227,10 +228,17 @@ public final class StartupRecovery {
                 List.copyOf(window));
     }
 
+    /// Returns a clock that continues from the last time in the log.
+    public static ClusterClock clusterClock(
+            MemberOptions options, Environment environment, Journal journal, Store store) {
+        return new ClusterClock(
+                options.self(), environment.wallClock(), environment.monotonicClock(), lastTime(journal, store));
+    }
+
     /// Returns the cluster time of the last log entry that has a timestamp. The journal is searched
     /// before the store is asked, because only the entry itself says whether a jump of the cluster
     /// time is pending.
-    public static LoggedTime lastTime(Journal journal, Store store) {
+    private static LoggedTime lastTime(Journal journal, Store store) {
         AppliedPosition applied = store.applied();
         for (long index = journal.lastIndex();
                 index > journal.start().position().index();

@@ -94,7 +94,8 @@ final class MemberComponents {
         this.applyMonitor = newApplyMonitor();
         RecoveredState recovered = StartupRecovery.recovered(journal, store);
         Raft raft = newRaft(recovered);
-        this.clusterClock = newClusterClock(raft);
+        this.clusterClock = StartupRecovery.clusterClock(options, environment, journal, store);
+        clusterClock.voters(raft.status().configuration().voters());
         this.steadyClock =
                 new SteadyClock(environment.monotonicClock(), store.applied().index(), store.time());
         this.stamps = new EntryStamps(clusterClock, steadyClock);
@@ -146,16 +147,6 @@ final class MemberComponents {
                 periodicTasks.changes,
                 environment.monotonicClock()::nanoTime,
                 member::randomId);
-    }
-
-    private ClusterClock newClusterClock(Raft raft) {
-        var clock = new ClusterClock(
-                options.self(),
-                environment.wallClock(),
-                environment.monotonicClock(),
-                StartupRecovery.lastTime(journal, store));
-        clock.voters(raft.status().configuration().voters());
-        return clock;
     }
 
     private Raft newRaft(RecoveredState recovered) {
