@@ -14,6 +14,7 @@ import io.althing.client.Waiting;
 import io.althing.client.error.AuthenticationException;
 import io.althing.client.error.UnavailableException;
 import io.althing.client.watch.Watch;
+import io.althing.tasks.cluster.ClusterConnector;
 import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
@@ -145,6 +146,8 @@ class LongLoginTest {
         var drift = List.of("--stack=" + files, "--name=a", "--server=" + cluster.url(0), "--interval-seconds=1");
         try (Althing root = cluster.connect(ROOT);
                 var http = HttpClient.newHttpClient();
+                var workers =
+                        new ClusterConnector().connect(cluster.url(0), Map.of("ALTHING_TASKS_USER", "root:r00t"));
                 var _ = AgentProcess.start(discovery, login);
                 var _ = NodeAgent.start(NodeOptions.parse(node, login))) {
             var state = HttpRequest.newBuilder(URI.create(cluster.url(0) + "/terraform/state/a"))
@@ -156,6 +159,8 @@ class LongLoginTest {
 
                 awaitChange(() -> root.stack("a").describe().summary().drift());
             }
+            int job = workers.startJob("app", List.of(), Map.of()).id();
+            assertThat(workers.view(0, 0).job(job)).isPresent();
             var lease = HttpRequest.newBuilder(
                     URI.create(kubernetes + "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/a"));
             awaitChange(() -> send(http, lease));

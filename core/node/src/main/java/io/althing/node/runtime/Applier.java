@@ -6,7 +6,6 @@ import io.althing.node.environment.Environment;
 import io.althing.node.environment.MonotonicClock;
 import io.althing.node.environment.SerialScheduler;
 import io.althing.node.metrics.ApplyEvent;
-import io.althing.node.metrics.JournalSyncTimes;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.metrics.WriteLatencyMetrics;
 import io.althing.node.recovery.LogEntryHandler;

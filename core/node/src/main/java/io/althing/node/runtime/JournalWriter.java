@@ -6,7 +6,6 @@ import io.althing.node.environment.Environment;
 import io.althing.node.environment.PeerMessage;
 import io.althing.node.maintenance.DiskHealthMonitor;
 import io.althing.node.metrics.JournalSyncEvent;
-import io.althing.node.metrics.JournalSyncTimes;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.raft.HardState;
 import io.althing.raft.RaftEffect;

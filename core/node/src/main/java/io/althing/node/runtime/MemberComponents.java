@@ -13,7 +13,6 @@ import io.althing.node.lease.LeaseManager;
 import io.althing.node.maintenance.ClockMonitor;
 import io.althing.node.membership.ClusterMembership;
 import io.althing.node.membership.MemberReplacements;
-import io.althing.node.metrics.JournalSyncTimes;
 import io.althing.node.recovery.DataDirectory;
 import io.althing.node.recovery.JournalEndFile;
 import io.althing.node.recovery.ReplayTrail;

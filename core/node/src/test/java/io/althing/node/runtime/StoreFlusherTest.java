@@ -14,7 +14,6 @@ import io.althing.node.StorageQuota;
 import io.althing.node.condition.MemberCondition;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.SerialScheduler;
-import io.althing.node.metrics.JournalSyncTimes;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.raft.log.EntryKind;
 import io.althing.raft.log.LogEntry;

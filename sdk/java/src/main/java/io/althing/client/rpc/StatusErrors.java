@@ -174,7 +174,7 @@ final class StatusErrors {
     static String describe(Status status) {
         String text = message(status);
         Throwable cause = status.getCause();
-        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED && !text(status).matches("(etcdserver|althing): .*")) {
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED && text.matches("(?is).*deadline.*")) {
             return text.contains("waiting_for_connection") ? "no connection in time" : "no response in time";
         }
         if (isSocketMissing(status)) {

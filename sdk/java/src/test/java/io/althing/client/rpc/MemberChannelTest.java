@@ -38,4 +38,11 @@ class MemberChannelTest {
         member.failed(TOO_LATE);
         assertThat(member.toString()).contains("too late").doesNotContain("untrusted certificate");
     }
+
+    @Test
+    void aTimeoutIsDescribedWithoutTheDetailsOfGrpc() {
+        String details = "CallOptions deadline exceeded after 0.9s. [closed=[], open=[[waiting_for_connection]]]";
+        assertThat(StatusErrors.describe(Status.DEADLINE_EXCEEDED.withDescription(details)))
+                .isEqualTo("no connection in time");
+    }
 }
