@@ -2,6 +2,7 @@ import type { FunctionComponent } from 'preact';
 import { Access } from '../access/Access';
 import { Account } from '../account/Account';
 import { Audit } from '../audit/Audit';
+import { Changes } from '../changes/Changes';
 import { Cluster } from '../cluster/Cluster';
 import { Configs } from '../configs/Configs';
 import { Coordination } from '../coordination/Coordination';
@@ -40,6 +41,7 @@ const TWO_PEOPLE = `${ring(4.5, 5, 2)}${ring(11.5, 5, 2)}M1 13a3.5 4 0 0 1 7 0a3
 
 export const VIEWS: Record<Page, PageEntry> = {
   overview: { view: Overview, group: 'first', icon: 'M2 2h5v7H2zM9.5 2H14v4H9.5zM2 11.5h5V14H2zM9.5 8.5H14V14H9.5z' },
+  changes: { view: Changes, group: 'first', icon: 'M8 2v7M4.5 5.5h7M4.5 13h7' },
   keys: { view: Keys, group: 'data', icon: `${ring(5, 11, 3)}M7.2 8.8 14 2M11.5 4.5l2 2` },
   leases: { view: Leases, group: 'data', icon: `${ring(8, 8, 6)}M8 4.5V8l2.5 1.5` },
   coordination: { view: Coordination, group: 'data', icon: 'M3 7h10v7H3zM5 7V5a3 3 0 0 1 6 0v2' },

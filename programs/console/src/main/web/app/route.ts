@@ -7,7 +7,7 @@ import { batch, computed, signal } from '../signals';
 
 /** In the order of the navigation. */
 export const PAGES = [
-  'overview', 'keys', 'leases', 'coordination', 'shards', 'services', 'configs', 'topics', 'transactions',
+  'overview', 'changes', 'keys', 'leases', 'coordination', 'shards', 'services', 'configs', 'topics', 'transactions',
   'kubernetes', 'tasks', 'stacks', 'cluster', 'health', 'recovery', 'migrations', 'teams', 'access', 'account',
   'audit', 'lab',
 ] as const;

@@ -7,6 +7,7 @@ import { Confirm } from '../parts/Dialog';
 import { useRefresh } from '../parts/useRefresh';
 import { count, size, t } from '../text';
 import { Editor } from './Editor';
+import { FoldedHistory } from './HistoryView';
 import { ValueView } from './ValueView';
 
 const FOLLOW_MILLIS = 2_000;
@@ -141,6 +142,7 @@ export function ConsulEntry(props: { name: string; gone: () => void }) {
           <ValueView key={entry.modifyIndex} value={entry.value} />
         </>
       )}
+      {!edited && <FoldedHistory kind="consul-key" name={key} version={entry?.modifyIndex ?? 0} />}
       {deleted && (
         <Confirm
           title={t('delete.title')}

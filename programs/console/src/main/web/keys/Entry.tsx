@@ -75,7 +75,7 @@ export function Entry(props: { name: Uint8Array; gone: () => void }) {
         )}
       </div>
       {tab === 'history' ? (
-        <HistoryView name={props.name} version={latest} />
+        <HistoryView kind="key" name={props.name} version={latest} restored={() => void load()} />
       ) : entry && isEditing ? (
         <Editor
           entry={entry}

@@ -6,6 +6,7 @@ import { address, parameters } from '../app/route';
 import { paged, usePages } from '../coordination/usePages';
 import { Empty } from '../parts/Empty';
 import { count, duration, t } from '../text';
+import { FoldedHistory } from './HistoryView';
 import { isOfClient, topNode } from './spaces';
 import { ValueView } from './ValueView';
 
@@ -114,15 +115,17 @@ function rows({ acl, stat, ttlMillis }: Znode): readonly (readonly [string, stri
 function Entry(props: { path: string }) {
   const [node, setNode] = useState<Znode | null>(null);
   const [failure, setFailure] = useState('');
+  const [restores, setRestores] = useState(0);
   useEffect(() => {
     let over = false;
+    setFailure('');
     api.znodes.get({ path: props.path })
       .then((found) => !over && setNode(found))
       .catch((error: unknown) => !over && setFailure(reason(error)));
     return () => {
       over = true;
     };
-  }, [props.path]);
+  }, [props.path, restores]);
   return (
     <section class="panel" data-test="znode">
       {failure && <p class="failure" role="alert">{failure}</p>}
@@ -139,6 +142,7 @@ function Entry(props: { path: string }) {
           </tbody>
         </table>
       )}
+      <FoldedHistory kind="znode" name={props.path} restored={() => setRestores(restores + 1)} />
     </section>
   );
 }

@@ -5,6 +5,7 @@ import { serviceName } from '../app/names';
 import { parameters, replace } from '../app/route';
 import { isServiceInScope } from '../app/scope';
 import { usePages, type Page } from '../coordination/usePages';
+import { FoldedHistory } from '../keys/HistoryView';
 import { Empty } from '../parts/Empty';
 import { count, t } from '../text';
 import { Agents } from './Agents';
@@ -97,6 +98,7 @@ export function Services() {
         {found.hasMore && <button type="button" onClick={found.more}>{t('leases.show', { count: STEP })}</button>}
       </section>
       {chosen && <Instances key={chosen} service={chosen} />}
+      {chosen && <section class="panel"><FoldedHistory key={chosen} kind="service" name={chosen} /></section>}
       <Datacenters />
       <Agents />
     </>

@@ -14,6 +14,7 @@ import { accountEn } from './account';
 import { migrationsEn } from './migrations';
 import { recoveryEn } from './recovery';
 import { shardsEn } from './shards';
+import { changesEn } from './changes';
 import { teamsEn } from './teams';
 import { topicsEn } from './topics';
 import { transactionsEn } from './transactions';
@@ -37,6 +38,7 @@ export const en = {
   ...tasksEn,
   ...stacksEn,
   ...teamsEn,
+  ...changesEn,
   ...topicsEn,
   'nav.label': 'Pages',
   'nav.cluster': 'Cluster',
@@ -182,15 +184,6 @@ export const en = {
   'merge.back': 'Continue editing',
   'merge.save': 'Save merged',
   'diff.same': 'No difference.',
-  'history.revision': 'Revision',
-  'history.what': 'Change',
-  'history.created': 'created',
-  'history.changed': 'changed',
-  'history.deleted': 'deleted',
-  'history.at': 'Difference at revision {revision}',
-  'history.cut': 'Only the latest 500 changes are shown.',
-  'history.compacted': 'Changes before revision {revision} have been compacted.',
-  'history.all': 'This is the complete history: nothing has been compacted.',
   'delete.title': 'Delete this key?',
   'delete.body': '{key} is deleted, unless it has changed since you read it.',
   'delete.changed': 'It has changed since you read it: check it again.',

@@ -15,6 +15,7 @@ import { accountZh } from './account';
 import { migrationsZh } from './migrations';
 import { recoveryZh } from './recovery';
 import { shardsZh } from './shards';
+import { changesZh } from './changes';
 import { teamsZh } from './teams';
 import { topicsZh } from './topics';
 import { transactionsZh } from './transactions';
@@ -38,6 +39,7 @@ export const zh: Record<keyof typeof en, string> = {
   ...tasksZh,
   ...stacksZh,
   ...teamsZh,
+  ...changesZh,
   ...topicsZh,
   'nav.label': '页面',
   'nav.cluster': '集群',
@@ -178,15 +180,6 @@ export const zh: Record<keyof typeof en, string> = {
   'merge.back': '继续编辑',
   'merge.save': '保存合并结果',
   'diff.same': '没有差异。',
-  'history.revision': '修订号',
-  'history.what': '操作',
-  'history.created': '创建',
-  'history.changed': '修改',
-  'history.deleted': '删除',
-  'history.at': '修订号 {revision} 的差异',
-  'history.cut': '仅显示最近 500 次修改。',
-  'history.compacted': '修订号 {revision} 之前的已被压缩。',
-  'history.all': '这是全部历史：没有被压缩。',
   'delete.title': '删除此键？',
   'delete.body': '若读取后无人修改，{key} 将被删除。',
   'delete.changed': '读取后已被修改，请重新查看。',

@@ -90,22 +90,27 @@ public final class ProtocolContext implements AutoCloseable {
     private final TokenProvider tokenProvider;
     private final DiagnosisLogins diagnosisLogins;
     private final PasswordHasher passwordHasher;
-    private final Map<String, ClientAuthentication> authentications = new ConcurrentSkipListMap<>();
+    private final Map<String, ClientAuthentication> authentications;
     private final SlowRequests slowRequests;
     private final UserMeters userMeters;
     private final LoginAudit loginAudit;
-    private final HotKeys hotKeys = new HotKeys(System.nanoTime());
-    private final RevisionTimes revisionTimes = new RevisionTimes();
+    private final HotKeys hotKeys;
+    private final RevisionTimes revisionTimes;
     private final CompletableFuture<Void> modulesReady;
-    private final ExecutorService blockingExecutor = ScopedThreads.virtual("blocking task");
+    private final ExecutorService blockingExecutor;
     private final StateReaders stateReaders;
     private final CacheFirstReads cacheFirstReads;
     private final MemberControllers controllers;
-    private final Map<Class<?>, Object> shared = new HashMap<>();
+    private final Map<Class<?>, Object> shared;
 
     public ProtocolContext(Member member, ProtocolOptions options) {
         this.member = member;
         this.options = options;
+        this.authentications = new ConcurrentSkipListMap<>();
+        this.hotKeys = new HotKeys(System.nanoTime());
+        this.revisionTimes = new RevisionTimes();
+        this.blockingExecutor = ScopedThreads.virtual("blocking task");
+        this.shared = new HashMap<>();
         responseMemory().limit(options.allResponsesBytes(), options.oneResponseBytes());
         chargeStore(member);
         this.slowRequests = new SlowRequests(options.slowAfter().toNanos());
@@ -148,6 +153,36 @@ public final class ProtocolContext implements AutoCloseable {
         this.modulesReady = ModuleReadiness.await(member, timers);
     }
 
+    private ProtocolContext(ProtocolContext whole, String protocol) {
+        this.member = whole.member.forProtocol(protocol);
+        this.options = whole.options;
+        this.watchExecutor = whole.watchExecutor;
+        this.backgroundExecutor = whole.backgroundExecutor;
+        this.timers = whole.timers;
+        this.waitingCalls = whole.waitingCalls;
+        this.leaderLossMonitor = whole.leaderLossMonitor;
+        this.tokenProvider = whole.tokenProvider;
+        this.diagnosisLogins = whole.diagnosisLogins;
+        this.passwordHasher = whole.passwordHasher;
+        this.authentications = whole.authentications;
+        this.slowRequests = whole.slowRequests;
+        this.userMeters = whole.userMeters;
+        this.loginAudit = whole.loginAudit;
+        this.hotKeys = whole.hotKeys;
+        this.revisionTimes = whole.revisionTimes;
+        this.modulesReady = whole.modulesReady;
+        this.blockingExecutor = whole.blockingExecutor;
+        this.stateReaders = whole.stateReaders;
+        this.cacheFirstReads = whole.cacheFirstReads;
+        this.controllers = whole.controllers;
+        this.shared = whole.shared;
+    }
+
+    /// Returns a view of this context whose writes appear in the history under a protocol's name.
+    public ProtocolContext forProtocol(String protocol) {
+        return new ProtocolContext(this, protocol);
+    }
+
     /// Counts the memory of the store in the member's pools.
     private static void chargeStore(Member member) {
         member.memory(HeapShare.LEASES).measure(() -> member.store().memoryBytes());
@@ -187,7 +222,7 @@ public final class ProtocolContext implements AutoCloseable {
     /// Returns an object that writes, reads and subscribes to the state of a feature. It is cheap
     /// to create, so callers need not keep it.
     public <O> StateAccess<O> access(TypedStateMachine<O> stateMachine) {
-        return new StateAccess<>(stateMachine, stateReaders);
+        return new StateAccess<>(stateMachine, member, stateReaders);
     }
 
     /// Returns the object with which event loops and timers read this member's local state.

@@ -46,6 +46,11 @@ public interface Member {
     /// @param reply receives one result for each command
     void write(List<Command> commands, Consumer<Outcome<List<CommandResult>>> reply);
 
+    /// Returns a view of this member whose writes appear in the history under a protocol's name.
+    default Member forProtocol(String protocol) {
+        return this;
+    }
+
     /// Replicates a command like [#write], but may delay it by a few milliseconds so that it can
     /// share a log entry with this member's next command. Use this if the client does not wait for
     /// the effect, for example when it joins a long queue. The command keeps its place among the

@@ -40,10 +40,13 @@ final class FailureContainment {
             BiFunction<Command, Runnable, CommandResult> applier,
             long[] sharedSteps) {
         supervisor = ofEntry;
+        pendingState.author.beginEntry(modules, ofEntry, pendingState.time());
         var results = new ArrayList<CommandResult>(commands.size());
         long pipelineSteps = 0;
         for (int i = 0; i < commands.size(); i++) {
             supervisor.commandBegins(i);
+            pendingState.author.beginCommand(
+                    commands.get(i), i, pendingState.membership().featureLevel());
             if (i == 0 || !supervisor.followsPrevious(i)) {
                 pipelineSteps = 0;
             } else if (pipelineSteps >= WorkBudget.PIPELINE_STEPS_MAX

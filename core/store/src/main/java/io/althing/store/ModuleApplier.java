@@ -242,6 +242,13 @@ final class ModuleApplier implements ModuleWorkspace.CommandScope, ModulePermiss
     ///     or a client revoked it
     @Override
     public void endLease(long id, boolean isExpiry, @Nullable ModuleWorkspace by) {
+        boolean isCancelledTimer = by != null
+                && !by.module.grantsSessions()
+                && pendingState.lease(id) instanceof LeaseEntry lease
+                && lease.isOfModule;
+        if (!isCancelledTimer) {
+            pendingState.author.leaseEnds(isExpiry);
+        }
         pendingState.budget().withoutLimit(() -> {
             pendingState.endLease(id, by != null);
             for (ModuleWorkspace workspace : workspaces) {

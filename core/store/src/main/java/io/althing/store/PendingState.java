@@ -24,6 +24,7 @@ import io.althing.store.index.StoreIndex;
 import io.althing.store.keyspace.CompactedRevisions;
 import io.althing.store.keyspace.KeyspaceState;
 import io.althing.store.keyspace.LeaseEntry;
+import io.althing.store.keyspace.PendingAuthor;
 import io.althing.store.keyspace.PendingKeyspace;
 import io.althing.store.keyspace.PendingLeases;
 import io.althing.store.keyspace.RangeDeleter;
@@ -56,6 +57,7 @@ final class PendingState {
     private final List<PendingKeyspace> modules;
     private final PendingSource source;
     final AuditLogWriter audit;
+    final PendingAuthor author = new PendingAuthor();
     private final ByteWriter scratch = new ByteWriter(1024);
 
     /// The log whose entry is being applied: the cluster's own, or that of its primary.
@@ -196,11 +198,11 @@ final class PendingState {
         if (hasModuleChanges) {
             for (PendingKeyspace module : modules) {
                 if (module.hasChanges()) {
-                    module.endCommand(revision, batch(), log.hash(), scratch);
+                    module.endCommand(revision, author, batch(), log.hash(), scratch);
                 }
             }
         }
-        clients.endCommand(revision, batch(), log.hash(), scratch);
+        clients.endCommand(revision, author, batch(), log.hash(), scratch);
     }
 
     /// Returns whether the current command has changed any key. Uses a loop instead of a stream,

@@ -34,6 +34,7 @@ import io.althing.store.index.StoreIndex;
 import io.althing.store.index.StoreMaintenance;
 import io.althing.store.index.StoreOptions;
 import io.althing.store.keyspace.LeaseAttachment;
+import io.althing.store.keyspace.PendingAuthor;
 import io.althing.store.keyspace.VersionCache;
 import io.althing.store.module.ApplySupervisor;
 import io.althing.store.module.ClusterTime;
@@ -41,6 +42,7 @@ import io.althing.store.module.EntryTime;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.ReadOnlyKeys;
 import io.althing.store.module.StateMachineModules;
+import io.althing.store.query.ChangeScan;
 import io.althing.store.query.ResultSizeEstimator;
 import io.althing.store.watch.WatchHub;
 import java.util.Collection;
@@ -426,6 +428,16 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
 
     public Engine engine() {
         return engine;
+    }
+
+    @Override
+    public ChangeScan scanChanges(int keyspace) {
+        return new ChangeScan(
+                engine,
+                keyspace,
+                PendingAuthor.authoredKeys(modules, keyspace),
+                compactedRevision(keyspace),
+                revision());
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.althing.store.cluster.MemberRecord;
 import io.althing.store.cluster.MembershipState;
 import io.althing.store.command.GrantedLease;
 import io.althing.store.data.ByteWriter;
+import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.StoreInvariant;
 import io.althing.store.encoding.AuthRows;
@@ -99,7 +100,7 @@ public final class StoreImporter {
     }
 
     private void write(int keyspace, KeyChange keyChange, int place, long milestone) {
-        ChangeRows.write(batch, keyspace, keyChange, place, milestone, scratch);
+        ChangeRows.write(batch, keyspace, keyChange, place, milestone, Bytes.EMPTY, scratch);
         storeIndex.oldVersions().add(keyspace, keyChange.previous());
         wrote(keyChange.pair().key().length() + keyChange.pair().value().length());
     }

@@ -22,6 +22,7 @@ import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.index.CacheUsage;
 import io.althing.store.module.ClusterTime;
 import io.althing.store.module.KeyspaceView;
+import io.althing.store.query.ChangeScan;
 import io.althing.store.watch.WatchHub;
 import java.util.List;
 import java.util.SortedSet;
@@ -171,6 +172,10 @@ public interface StoreView {
     /// @param revision 0 or less for the latest revision
     /// @return [CommandResult.Hashed], or [CommandResult.Failed] with COMPACTED or FUTURE_REVISION
     CommandResult hash(long revision);
+
+    /// Opens a scan of the stored changes of a keyspace, the newest first. It reads from the disk,
+    /// and the caller must close it.
+    ChangeScan scanChanges(int keyspace);
 
     /// Reads the audit log, the oldest record first. This reads from the disk, so do not call it on
     /// a thread that others wait for.

@@ -83,6 +83,7 @@ import io.althing.api.v1.ListSessionsRequest;
 import io.althing.api.v1.ListTeamsRequest;
 import io.althing.api.v1.ListTopicsRequest;
 import io.althing.api.v1.ListTransactionsRequest;
+import io.althing.api.v1.ListVersionsRequest;
 import io.althing.api.v1.ListZnodesRequest;
 import io.althing.api.v1.ListZooKeeperSessionsRequest;
 import io.althing.api.v1.LockKeyRequest;
@@ -122,6 +123,7 @@ import io.althing.api.v1.ResizeRequest;
 import io.althing.api.v1.ResolveBranchRequest;
 import io.althing.api.v1.Resource;
 import io.althing.api.v1.ResourceBundle;
+import io.althing.api.v1.RestoreVersionRequest;
 import io.althing.api.v1.RetryBranchRequest;
 import io.althing.api.v1.ReviewClaimsRequest;
 import io.althing.api.v1.ReviewDraftRequest;
@@ -481,6 +483,17 @@ class RbacMatrixTest {
         for (String call : List.of("Kinds", "List", "History", "Restore", "Rollout")) {
             rules.put("althing.v1.Kubernetes/" + call, new Rule(Needs.LOGIN, Empty.getDefaultInstance()));
         }
+        rules.put("althing.v1.Changes/List", new Rule(Needs.LOGIN, Empty.getDefaultInstance()));
+        rules.put(
+                "althing.v1.Changes/Versions",
+                new Rule(
+                        Needs.READ,
+                        ListVersionsRequest.newBuilder().setName(bytes("k")).build()));
+        rules.put(
+                "althing.v1.Changes/Restore",
+                new Rule(
+                        Needs.READ_AND_WRITE,
+                        RestoreVersionRequest.newBuilder().setName(bytes("k")).build()));
         serviceRules(rules);
         configRules(rules);
         rules.put("althing.v1.Audit/List", new Rule(Needs.ROOT, ListAuditRequest.getDefaultInstance()));

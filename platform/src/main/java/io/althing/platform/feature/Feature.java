@@ -2,6 +2,7 @@ package io.althing.platform.feature;
 
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerSpec;
+import io.althing.platform.history.ChangeSource;
 import io.althing.platform.migration.MigrationTarget;
 import io.althing.platform.search.NameSource;
 import io.althing.platform.secret.StoredDataKey;
@@ -57,6 +58,11 @@ public interface Feature {
     /// Returns the sources through which the console's search finds the names of this feature's
     /// objects.
     default List<NameSource> nameSources() {
+        return List.of();
+    }
+
+    /// Returns the sources that explain this feature's changes in the list of recent changes.
+    default List<ChangeSource> changeSources(ProtocolContext context) {
         return List.of();
     }
 

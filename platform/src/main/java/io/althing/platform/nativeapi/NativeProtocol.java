@@ -5,12 +5,16 @@ import io.althing.node.Member;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.activity.ActivitySource;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpRoute;
+import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.Features;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.gateway.JsonGateway;
 import io.althing.platform.grpc.ErrorInterceptor;
 import io.althing.platform.grpc.JsonRoute;
+import io.althing.platform.history.ChangesService;
+import io.althing.platform.history.LeaderRecorder;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.search.SearchService;
@@ -21,6 +25,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// The native API at one member: the services of all features, and those of the cluster itself.
@@ -50,6 +55,12 @@ final class NativeProtocol implements Protocol, ActivitySource {
                 new LoginsService(context),
                 new TeamsService(member, context.userMeters(), features, context.blockingExecutor()),
                 new StandbysService(member),
+                new ChangesService(
+                        context,
+                        Features.installed().stream()
+                                .flatMap(feature -> feature.changeSources(context).stream())
+                                .toList(),
+                        Features.installed().stream().map(Feature::teamNames).toList()),
                 new SearchService(
                         member,
                         Features.installed().stream()
@@ -60,6 +71,7 @@ final class NativeProtocol implements Protocol, ActivitySource {
         features.forEach(feature -> all.addAll(feature.nativeServices()));
         this.definitions = all.stream().map(BindableService::bindService).toList();
         this.methods = new NativeMethods(definitions);
+        Background.scheduleWithFixedDelay(context.timers(), new LeaderRecorder(member), 1, 1, TimeUnit.SECONDS);
     }
 
     @Override

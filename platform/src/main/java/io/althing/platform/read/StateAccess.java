@@ -1,5 +1,6 @@
 package io.althing.platform.read;
 
+import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
@@ -44,16 +45,18 @@ public final class StateAccess<O> {
     private static final int LONG_READ_KEYS = 2_000;
 
     private final TypedStateMachine<O> stateMachine;
+    private final Member writer;
     private final StateReaders readers;
     private final boolean isLong;
     private final String readName;
 
-    public StateAccess(TypedStateMachine<O> stateMachine, StateReaders readers) {
-        this(stateMachine, readers, false);
+    public StateAccess(TypedStateMachine<O> stateMachine, Member writer, StateReaders readers) {
+        this(stateMachine, writer, readers, false);
     }
 
-    private StateAccess(TypedStateMachine<O> stateMachine, StateReaders readers, boolean isLong) {
+    private StateAccess(TypedStateMachine<O> stateMachine, Member writer, StateReaders readers, boolean isLong) {
         this.stateMachine = stateMachine;
+        this.writer = writer;
         this.readers = readers;
         this.isLong = isLong;
         this.readName = "read of " + stateMachine.name();
@@ -65,7 +68,7 @@ public final class StateAccess<O> {
     /// the reads start as short reads, and move to that thread when they exceed their budget.
     public StateAccess<O> sizedFor(Function<KeyspaceView, KeyRange> range) {
         Integer count = CacheFirstReads.ifCached(() -> readNow(keys -> keys.count(range.apply(keys))));
-        return new StateAccess<>(stateMachine, readers, count != null && count > LONG_READ_KEYS);
+        return new StateAccess<>(stateMachine, writer, readers, count != null && count > LONG_READ_KEYS);
     }
 
     /// Validates an operation, proposes it, and returns its response. The store checks the caller's
@@ -84,7 +87,7 @@ public final class StateAccess<O> {
             Caller caller, O operation, Class<R> response, BiFunction<R, Long, T> result) {
         try {
             return ModuleRequests.sendForResult(
-                    readers.member,
+                    writer,
                     stateMachine.command(caller, operation),
                     applied -> result.apply(
                             response.cast(ModuleRequests.accepted(applied.response())), applied.revision()));

@@ -90,13 +90,18 @@ class BrowsingTest {
         assertThat(ran.err()).contains("there are no keys");
     }
 
+    /// [ChangesTest] checks the lines that this method removes.
+    private String logWithoutAuthors(String key) {
+        return cliRunner.run("log", key).out().replaceAll("(?m)^\\d{4}-.*  via etcd\n", "");
+    }
+
     @Test
     void theHistoryShowsTheChangesOfEveryRevision(Althing althing) {
         long first = althing.kv().put("settings", "a\nb\nc").await().revision();
         long second = althing.kv().put("settings", "a\nB\nc").await().revision();
         long gone = althing.kv().delete("settings").await().revision();
         long last = althing.kv().put("settings", "new").await().revision();
-        assertThat(cliRunner.run("log", "settings").out()).isEqualTo(String.format("""
+        assertThat(logWithoutAuthors("settings")).isEqualTo(String.format("""
                         revision %d  version 1
                             +new
 
@@ -121,7 +126,7 @@ class BrowsingTest {
                 .contains("\"event\":\"put\"", "\"value\":\"new\"");
         Ran some = cliRunner.run("log", "settings", "--limit", "3");
         assertThat(some.out()).contains("-b\n").doesNotContain("+c");
-        assertThat(some.err()).contains("1 older");
+        assertThat(some.err()).contains("older revisions are not shown");
     }
 
     @Test
@@ -131,7 +136,7 @@ class BrowsingTest {
         long compacted = althing.kv().put("other", "x").await().revision();
         long last = althing.kv().put("conf", "3").await().revision();
         althing.kv().compact(compacted).await();
-        assertThat(cliRunner.run("log", "conf").out()).isEqualTo(String.format("""
+        assertThat(logWithoutAuthors("conf")).isEqualTo(String.format("""
                         revision %d  version 3
                             -2
                             +3
@@ -151,7 +156,7 @@ class BrowsingTest {
         long put = althing.kv().put("gone", "1").await().revision();
         althing.kv().delete("gone").await();
         long other = althing.kv().put("unrelated", "1").await().revision();
-        assertThat(cliRunner.run("log", "gone").out()).isEqualTo(String.format("""
+        assertThat(logWithoutAuthors("gone")).isEqualTo(String.format("""
                         revision %d  deleted
 
                         revision %d  version 1

@@ -75,7 +75,12 @@ class StableJsonTest {
             var ctl = CliRunner.of(cluster).with("XDG_CONFIG_HOME", folder.toString());
             ctl.run("context", "set", "prod", "--endpoints", "a:1", "--user", "b");
             compare("types.txt", command -> {
-                var ran = run(ctl, command.replace("MEMBER", cluster.url(0)).replace("SESSION", session));
+                long revision = cluster.member(0).store().revision();
+                var ran = run(
+                        ctl,
+                        command.replace("REVISION", Long.toString(revision))
+                                .replace("MEMBER", cluster.url(0))
+                                .replace("SESSION", session));
                 assertThat(ran.out()).as("%s: %s", command, ran.err()).isNotEmpty();
                 return parse(ran.out()).stream()
                         .map(StableJsonTest::types)

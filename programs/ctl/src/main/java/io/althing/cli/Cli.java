@@ -24,6 +24,7 @@ import io.althing.cli.coordination.IdCommands;
 import io.althing.cli.coordination.LockCommand;
 import io.althing.cli.coordination.SessionCommands;
 import io.althing.cli.importer.ImportCommand;
+import io.althing.cli.kv.ChangesCommand;
 import io.althing.cli.kv.DelCommand;
 import io.althing.cli.kv.EditCommand;
 import io.althing.cli.kv.GetCommand;
@@ -31,6 +32,7 @@ import io.althing.cli.kv.LeaseCommands;
 import io.althing.cli.kv.LogCommand;
 import io.althing.cli.kv.LsCommand;
 import io.althing.cli.kv.PutCommand;
+import io.althing.cli.kv.RevertCommand;
 import io.althing.cli.kv.TreeCommand;
 import io.althing.cli.kv.TxnCommand;
 import io.althing.cli.kv.WatchCommand;
@@ -202,8 +204,15 @@ public final class Cli {
                 Subcommand.of(
                         "log",
                         () -> new LogCommand(),
-                        "Show the history of a key since the last compaction, also of a deleted one; the newest"
-                                + " revision first."),
+                        "Show who changed a key, znode or service, when and how; also of a deleted one."),
+                Subcommand.of(
+                        "revert",
+                        () -> new RevertCommand(),
+                        "Restore the value that a key, znode or instance had at a revision."),
+                Subcommand.of(
+                        "changes",
+                        () -> new ChangesCommand(),
+                        "Show what has changed recently in all features, the newest first."),
                 Subcommand.of(
                         "watch",
                         () -> new WatchCommand(),

@@ -39,6 +39,8 @@ final class ComparedText {
     /// Which refusals the audit log records depends on time. Only the teams of their users count.
     private static final Pattern AUDITED_TEAM = Pattern.compile("\"user\":\"(bank|shop)");
 
+    private static final Pattern CHANGED_NAME = Pattern.compile("\"name\":\"([^\"]*)");
+
     /// The first group of each pattern is kept, and the rest is removed.
     private static final List<Pattern> VARYING = Stream.of(
                     // Random values, addresses and dates.
@@ -83,6 +85,16 @@ final class ComparedText {
                     .distinct()
                     .sorted()
                     .collect(Collectors.joining());
+        }
+        if (request.startsWith("Changes/List") && reply.isOk()) {
+            // The order of changes in different features depends on time, and so do the changes of health.
+            return CHANGED_NAME
+                    .matcher(text)
+                    .results()
+                    .map(name -> namesIn(new String(Base64.getDecoder().decode(name.group(1)), ISO_8859_1)))
+                    .distinct()
+                    .sorted()
+                    .collect(Collectors.joining(","));
         }
         if (request.matches("GET /nacos/\\S+/listener\\?.*") && reply.isOk()) {
             // Members report their listeners some seconds later. None may be in the other team's namespace.

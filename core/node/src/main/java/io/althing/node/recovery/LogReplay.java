@@ -108,6 +108,11 @@ public final class LogReplay implements AutoCloseable {
         }
 
         @Override
+        public String protocolOf(int next) {
+            return SkipMarks.protocolOf(batch.commands().get(next));
+        }
+
+        @Override
         public boolean followsPrevious(int next) {
             return batch.followers().get(next);
         }

@@ -43,11 +43,20 @@ public final class SkipMarks {
         if (isCommandSkipped(command)) {
             return new Command.CheckState();
         }
+        return CommandCodec.decode(command.position(endOfMarks(command)));
+    }
+
+    /// Returns the protocol of a command that may have marks; empty if it has no protocol.
+    public static String protocolOf(ByteBuffer command) {
+        return CommandCodec.protocolOf(command, endOfMarks(command));
+    }
+
+    private static int endOfMarks(ByteBuffer command) {
         int at = 0;
         while (isMark(command, at)) {
             at += MARK_BYTES;
         }
-        return CommandCodec.decode(command.position(at));
+        return at;
     }
 
     private static boolean isMark(ByteBuffer command, int at) {

@@ -8,6 +8,7 @@ import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.metrics.WriteLatencyMetrics;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.data.Bytes;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
 import io.althing.store.memory.MemoryPools;
@@ -120,27 +121,29 @@ public final class WriteQueue {
             long deadlineNanos,
             int commandMaxBytes,
             Consumer<Outcome<CommandResult>> reply) {
-        return submit(List.of(command), isDeferred, deadlineNanos, commandMaxBytes, List.of(reply));
+        return submit(List.of(command), Bytes.EMPTY, isDeferred, deadlineNanos, commandMaxBytes, List.of(reply));
     }
 
     /// Adds pipelined commands. They share a batch, and no command is applied before or without the
     /// earlier ones.
     ///
+    /// @param protocolMark says which protocol has received the commands; may be empty
     /// @param replies one for each command
     /// @return whether the core thread must be woken at once
     @CanIgnoreReturnValue
     public boolean submit(
             List<Command> commands,
+            Bytes protocolMark,
             boolean isDeferred,
             long deadlineNanos,
             int commandMaxBytes,
             List<Consumer<Outcome<CommandResult>>> replies) {
         var listener = nodeMetrics.writeLatencyMetrics.newListener();
-        var request = WriteRequest.of(commands, modules, isDeferred, deadlineNanos, replies, listener)
+        var request = WriteRequest.of(commands, protocolMark, modules, isDeferred, deadlineNanos, replies, listener)
                 .paidBy(memory::payerOf);
         boolean isTooLarge = false;
         for (int i = 0; i < commands.size(); i++) {
-            int bytes = request.commands().get(i).length;
+            int bytes = request.commands().get(i).length - protocolMark.length();
             isTooLarge |= bytes > commandMaxBytes && bytes > WriteRequest.guaranteedBytes(commands.get(i), modules);
         }
         // This limit is reached only if the core thread cannot keep up. Otherwise that thread refuses the senders

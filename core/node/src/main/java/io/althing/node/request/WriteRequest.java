@@ -8,6 +8,7 @@ import io.althing.store.command.CommandCodec;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.command.SiteChange;
+import io.althing.store.data.Bytes;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
 import io.althing.store.module.WorkClass;
@@ -72,6 +73,7 @@ record WriteRequest(
     /// command determines the sender.
     static WriteRequest of(
             List<Command> commands,
+            Bytes protocolMark,
             StateMachineModules modules,
             boolean isDeferred,
             long deadlineNanos,
@@ -81,7 +83,7 @@ record WriteRequest(
         int sizeBytes = 0;
         WorkClass workClass = WorkClass.LIVENESS;
         for (Command command : commands) {
-            byte[] bytes = CommandCodec.encode(command);
+            byte[] bytes = CommandCodec.encode(command, protocolMark);
             encoded.add(bytes);
             sizeBytes += bytes.length;
             // Never lower the priority of a lease expiry because of its size. Only the leader sends it, and it is

@@ -105,6 +105,11 @@ final class ApplyMonitor implements ApplySupervisor {
     }
 
     @Override
+    public String protocolOf(int position) {
+        return SkipMarks.protocolOf(encoded.get(position));
+    }
+
+    @Override
     public boolean followsPrevious(int position) {
         return followers.get(position);
     }

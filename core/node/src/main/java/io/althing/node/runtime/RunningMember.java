@@ -15,36 +15,30 @@ import io.althing.node.Outcome;
 import io.althing.node.SkipResult;
 import io.althing.node.StandbyControl;
 import io.althing.node.StorageQuota;
-import io.althing.node.WriteAdmission;
-import io.althing.node.condition.DiskReserveUse;
 import io.althing.node.condition.MemberCondition;
 import io.althing.node.environment.Environment;
-import io.althing.node.membership.FeatureGate;
 import io.althing.node.membership.MemberReplacements;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.node.recovery.DataDirectory;
-import io.althing.node.request.CollectedResults;
 import io.althing.node.request.ReadService;
-import io.althing.node.request.WriteAuthorization;
+import io.althing.node.request.WriteChecks;
 import io.althing.node.standby.MemberStandby;
 import io.althing.raft.membership.MemberId;
-import io.althing.store.SiteApplier;
 import io.althing.store.Store;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.SiteRole;
 import io.althing.store.command.Command;
+import io.althing.store.command.CommandCodec;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.command.MemoryBudget;
-import io.althing.store.command.ModuleRejection;
 import io.althing.store.command.RangePageQuery;
 import io.althing.store.command.RangeQuery;
-import io.althing.store.memory.HeapShare;
+import io.althing.store.data.Bytes;
 import io.althing.store.module.ClusterTime;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -53,17 +47,16 @@ import org.jspecify.annotations.Nullable;
 /// A running member: handles the requests of protocols and operators. [MemberStartup] starts it.
 public final class RunningMember implements Member, AutoCloseable {
     private final MemberOptions options;
-    private final DiskReserveUse diskReserve = new DiskReserveUse();
     private final Environment environment;
     private final DataDirectory directory;
     private final Journal journal;
     private final MemberComponents components;
     private final RaftLoop core;
     private final ReadService reads;
-    private final WriteAuthorization authorization;
+    private final WriteChecks writes;
     private final MemberStandby standby;
     private final PendingReplies pending;
-    private volatile boolean isDisconnected;
+    private final Bytes protocolMark;
 
     RunningMember(MemberOptions options, Environment environment, DataDirectory directory, Store store, Journal journal)
             throws MemberStartException {
@@ -71,14 +64,34 @@ public final class RunningMember implements Member, AutoCloseable {
         this.environment = environment;
         this.directory = directory;
         this.journal = journal;
+        this.protocolMark = Bytes.EMPTY;
         this.components = new MemberComponents(this, options, environment, directory, store, journal);
         this.core = components.core;
         this.pending = new PendingReplies(components);
         this.reads = new ReadService(components::store, environment, this::awaitLinearizable, this::isCaughtUp);
-        this.authorization = new WriteAuthorization(this::store, this::awaitLinearizable, memory(HeapShare.WORK));
+        this.writes = new WriteChecks(this, options.self().value(), environment.modules(), this::submit);
         this.standby = new MemberStandby(this, committedLog(), environment);
         core.readIndexQueue.holdUnless(standby::hasData);
         environment.condition().memory().chargeUsersTo(user -> store().auth().payerOf(user));
+    }
+
+    private RunningMember(RunningMember shared, String protocol) {
+        this.options = shared.options;
+        this.environment = shared.environment;
+        this.directory = shared.directory;
+        this.journal = shared.journal;
+        this.components = shared.components;
+        this.core = shared.core;
+        this.reads = shared.reads;
+        this.writes = shared.writes;
+        this.standby = shared.standby;
+        this.pending = shared.pending;
+        this.protocolMark = CommandCodec.protocolMark(protocol);
+    }
+
+    @Override
+    public Member forProtocol(String protocol) {
+        return new RunningMember(this, protocol);
     }
 
     void begin() throws MemberStartException {
@@ -102,70 +115,22 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public void write(Command command, Consumer<Outcome<CommandResult>> reply) {
-        authorize(command, reply, () -> enqueue(List.of(command), false, List.of(reply)));
+        writes.write(command, protocolMark, false, reply);
     }
 
     @Override
     public void write(List<Command> commands, Consumer<Outcome<List<CommandResult>>> reply) {
-        authorization.check(
-                commands, () -> enqueue(commands, false, CollectedResults.replies(commands.size(), reply)), reply);
+        writes.write(commands, protocolMark, reply);
     }
 
     @Override
     public void writeDeferred(Command command, Consumer<Outcome<CommandResult>> reply) {
-        authorize(command, reply, () -> enqueue(List.of(command), true, List.of(reply)));
+        writes.write(command, protocolMark, true, reply);
     }
 
-    private void authorize(Command command, Consumer<Outcome<CommandResult>> reply, Runnable propose) {
-        authorization.check(
-                List.of(command),
-                propose,
-                refusal -> reply.accept(
-                        switch (refusal) {
-                            case Outcome.Answered<List<CommandResult>>(var results) ->
-                                new Outcome.Answered<>(results.getFirst());
-                            case Outcome.Unavailable<List<CommandResult>> failure -> failure.retyped();
-                        }));
-    }
-
-    /// Submits commands to the write queue. Commands that raise or clear the quota alarm go first
-    /// in the same request, so that they are applied before the write.
-    private void enqueue(List<Command> commands, boolean isDeferred, List<Consumer<Outcome<CommandResult>>> replies) {
-        for (Command command : commands) {
-            ModuleRejection rejection = FeatureGate.refusal(command, store().membership(), environment.modules());
-            if (rejection != null) {
-                var refused = new CommandResult.ModuleResult(store().revision(), rejection);
-                replies.forEach(reply -> reply.accept(new Outcome.Answered<>(refused)));
-                return;
-            }
-        }
-        long self = options.self().value();
-        var admission =
-                new WriteAdmission(options.storage().quota(), memory(HeapShare.LEASES), store(), self, diskReserve);
-        if (isDisconnected) {
-            replies.forEach(reply -> reply.accept(new Outcome.Unavailable<>(Outcome.Reason.STOPPED, true)));
-            return;
-        }
-        if (!isPrimary() && !commands.stream().allMatch(SiteApplier::isForAnyRole)) {
-            replies.forEach(reply -> reply.accept(notPrimary()));
-            return;
-        }
-        List<Command> all = new ArrayList<>(commands.size());
-        for (Command command : commands) {
-            var failure = admission.refusal(
-                    command, user -> metrics().refusedPutsByUser.merge(user, 1L, Long::sum));
-            if (failure != null) {
-                var refused = new CommandResult.Failed(store().revision(), failure);
-                replies.forEach(reply -> reply.accept(new Outcome.Answered<>(refused)));
-                return;
-            }
-            all.addAll(admission.alarmCommands(command));
-        }
-        List<Consumer<Outcome<CommandResult>>> allReplies = new ArrayList<>(all.size() + replies.size());
-        all.forEach(_ -> allReplies.add(_ -> {}));
-        commands.forEach(command -> all.add(admission.limited(command)));
-        allReplies.addAll(replies);
-        if (core.writeQueue.submit(all, isDeferred, deadlineNanos(), options.commandMaxBytes(), allReplies)) {
+    private void submit(
+            List<Command> commands, Bytes mark, boolean isDeferred, List<Consumer<Outcome<CommandResult>>> replies) {
+        if (core.writeQueue.submit(commands, mark, isDeferred, deadlineNanos(), options.commandMaxBytes(), replies)) {
             core.wake();
         } else {
             core.wakeForDeferred();
@@ -210,7 +175,7 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public void awaitLinearizable(Consumer<Outcome<StoreView>> reply) {
-        if (isDisconnected) {
+        if (writes.isStopped()) {
             reply.accept(new Outcome.Unavailable<>(Outcome.Reason.STOPPED, true));
             return;
         }
@@ -399,7 +364,7 @@ public final class RunningMember implements Member, AutoCloseable {
     /// Stops taking part in the cluster, without any use of the disk. Use this method instead of
     /// [#close] after a failure. The owner of the environment must then close threads and files.
     public void disconnect() {
-        isDisconnected = true;
+        writes.stop();
         reads.stop();
         components.disconnect();
         pending.stop();

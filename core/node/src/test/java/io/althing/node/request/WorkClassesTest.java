@@ -58,7 +58,7 @@ class WorkClassesTest {
     }
 
     private static WorkClass classOf(Command command, int times) {
-        return WriteRequest.of(Collections.nCopies(times, command), MODULES, false, 0, List.of(), null)
+        return WriteRequest.of(Collections.nCopies(times, command), Bytes.EMPTY, MODULES, false, 0, List.of(), null)
                 .workClass();
     }
 

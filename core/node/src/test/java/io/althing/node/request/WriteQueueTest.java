@@ -70,7 +70,8 @@ class WriteQueueTest {
         submit(10);
         Command put = new Command.Put(Bytes.utf8("a"), Bytes.wrap(new byte[600 << 10]), 0, false, false, false);
         List<Outcome<List<CommandResult>>> together = new ArrayList<>();
-        writeQueue.submit(List.of(put, put), false, 10, COMMAND_MAX, CollectedResults.replies(2, together::add));
+        writeQueue.submit(
+                List.of(put, put), Bytes.EMPTY, false, 10, COMMAND_MAX, CollectedResults.replies(2, together::add));
         writeQueue.dispatch(4, 0);
         assertThat(sent).extracting(WriteQueueTest::keys).containsExactly(List.of("k"), List.of("a", "a"));
         apply(sent.get(1));
@@ -279,7 +280,8 @@ class WriteQueueTest {
     void theRestOfAPipelineThatIsGivenUpDoesNotHideWhatWasApplied() {
         Command put = new Command.Put(Bytes.utf8("a"), Bytes.EMPTY, 0, false, false, false);
         List<Outcome<List<CommandResult>>> together = new ArrayList<>();
-        writeQueue.submit(List.of(put, put), false, 10, COMMAND_MAX, CollectedResults.replies(2, together::add));
+        writeQueue.submit(
+                List.of(put, put), Bytes.EMPTY, false, 10, COMMAND_MAX, CollectedResults.replies(2, together::add));
         writeQueue.dispatch(4, 0);
         List<CommandResult> results =
                 List.of(new CommandResult.Put(5, null), new CommandResult.Failed(5, CommandResult.Failure.ENTRY_FULL));

@@ -8,6 +8,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.Flags;
 import io.althing.store.data.KeyRange;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,13 +44,42 @@ public final class CommandCodec {
     private static final int BATCH = 52;
     private static final int OTHER_USER = 53;
     private static final int LOGIN_PROOF = 54;
+    private static final int PROTOCOL = 127;
 
     private CommandCodec() {}
 
     public static byte[] encode(Command command) {
-        var out = new ByteWriter(expectedBytes(command.unwrap()));
+        return encode(command, Bytes.EMPTY);
+    }
+
+    /// Encodes a command after the result of [#protocolMark], which needs feature level 2.
+    public static byte[] encode(Command command, Bytes protocolMark) {
+        var out =
+                new ByteWriter(protocolMark.length() + expectedBytes(command.unwrap())).writeRaw(protocolMark.array());
         write(out, command);
         return out.toByteArray();
+    }
+
+    /// Returns the bytes that precede the commands of a protocol. They are no part of the decoded
+    /// command, because they never affect its result.
+    public static Bytes protocolMark(String protocol) {
+        byte[] name = Bytes.utf8(protocol).array();
+        int length = Math.min(name.length, Byte.MAX_VALUE);
+        return Bytes.wrap(new ByteWriter(2 + length)
+                .writeByte(PROTOCOL)
+                .writeByte(length)
+                .writeRaw(name, length)
+                .toByteArray());
+    }
+
+    /// Returns the protocol of the valid command that begins at `offset`; empty if it has none.
+    public static String protocolOf(ByteBuffer command, int offset) {
+        if (command.get(offset) != PROTOCOL) {
+            return "";
+        }
+        byte[] name = new byte[Byte.toUnsignedInt(command.get(offset + 1))];
+        command.get(offset + 2, name);
+        return new String(name, StandardCharsets.UTF_8);
     }
 
     private static void write(ByteWriter out, Command command) {
@@ -129,6 +159,10 @@ public final class CommandCodec {
 
     private static Command readCommand(ByteReader in) {
         int kind = in.readByte();
+        if (kind == PROTOCOL) {
+            in.skip(in.readByte());
+            kind = in.readByte();
+        }
         if (kind == AUDITED) {
             return new Command.Audited(
                     AuditRecord.readOrigin(in), AuditRecord.readAction(in), readWithUser(in.readByte(), in));

@@ -8,10 +8,12 @@ import io.althing.store.data.SupersededVersion;
 import io.althing.store.data.UnreadableDataException;
 import io.althing.store.watch.KeyChange;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// The decoded head of a row in the engine's changes column, which describes one change of one key.
 /// A row holds first the change's position and its references to other changes, then the key's
-/// metadata, and last the value. The *head* is everything before the value.
+/// metadata, and last the value. The *head* is everything before the value. From feature
+/// level 2 on, the head can begin with a [ChangeAuthor].
 ///
 /// A *milestone* is a version that lets a reader skip over many versions of a key when it searches
 /// for an old one.
@@ -38,30 +40,31 @@ public record ChangeRecord(
         int valueBytes,
         int stateBytes,
         int headBytes) {
-    /// The maximum size of a head: one byte for the kind, an account, two varints of type `int`,
-    /// and eight varints of type `long`.
-    public static final int MAX_HEAD_BYTES = 1 + Long.BYTES + 2 * 5 + 8 * 10;
+    /// The maximum size of a head: an author with its mark and length, one byte for the kind, an
+    /// account, two varints of type `int`, and eight varints of type `long`.
+    public static final int MAX_HEAD_BYTES = 2 + ChangeAuthor.BYTES_MAX + 1 + Long.BYTES + 2 * 5 + 8 * 10;
 
     private static final int PUT = 0;
     private static final int DELETE = 1;
     private static final int CHARGED_PUT = 2;
+    private static final int AUTHOR = 3;
 
     public long previousRevision() {
         return previous.revision();
     }
 
-    public static byte[] deletion(int place, SupersededVersion previous, ByteWriter scratch) {
-        previous.write(scratch.clear().writeByte(DELETE).writeVarint(place));
+    public static byte[] deletion(int place, SupersededVersion previous, Bytes author, ByteWriter scratch) {
+        previous.write(begin(author, scratch).writeByte(DELETE).writeVarint(place));
         return scratch.toByteArray();
     }
 
     /// Encodes the row for a put, using the caller's scratch buffer.
-    public static byte[] put(KeyChange change, int place, long milestone, ByteWriter scratch) {
+    public static byte[] put(KeyChange change, int place, long milestone, Bytes author, ByteWriter scratch) {
         KeyValue pair = change.pair();
         if (change.account() == 0) {
-            scratch.clear().writeByte(PUT);
+            begin(author, scratch).writeByte(PUT);
         } else {
-            scratch.clear().writeByte(CHARGED_PUT).writeLong(change.account());
+            begin(author, scratch).writeByte(CHARGED_PUT).writeLong(change.account());
         }
         change.previous().write(scratch.writeVarint(place));
         return scratch.writeVarint(milestone)
@@ -72,10 +75,31 @@ public record ChangeRecord(
                 .toByteArrayWith(pair.value().array());
     }
 
+    private static ByteWriter begin(Bytes author, ByteWriter scratch) {
+        scratch.clear();
+        return author.isEmpty()
+                ? scratch
+                : scratch.writeByte(AUTHOR).writeByte(author.length()).writeRaw(author.array());
+    }
+
+    /// Returns the author in the head of a row, or null if the row has none.
+    public static @Nullable ChangeAuthor decodeAuthor(byte[] record) {
+        var in = new ByteReader(record);
+        if (in.readByte() != AUTHOR) {
+            return null;
+        }
+        in.skip(1);
+        return ChangeAuthor.read(in);
+    }
+
     /// Decodes the head of a row. `record` need not include the value.
     public static ChangeRecord decodeHead(byte[] record) {
         var in = new ByteReader(record);
         int kind = in.readByte();
+        if (kind == AUTHOR) {
+            in.skip(in.readByte());
+            kind = in.readByte();
+        }
         if (kind != PUT && kind != DELETE && kind != CHARGED_PUT) {
             throw new UnreadableDataException("unknown kind of change: " + kind);
         }

@@ -20,14 +20,21 @@ public final class ChangeRows {
     /// @param place the position of the change within its revision
     /// @param milestone the revision of the key's previous milestone, if this change is a
     ///     milestone; see [ChangeRecord]
+    /// @param author an encoded [ChangeAuthor]; empty for none
     public static void write(
-            Engine.Batch out, int keyspace, KeyChange keyChange, int place, long milestone, ByteWriter scratch) {
+            Engine.Batch out,
+            int keyspace,
+            KeyChange keyChange,
+            int place,
+            long milestone,
+            Bytes author,
+            ByteWriter scratch) {
         var pair = keyChange.pair();
         byte[] key = pair.key().array();
         long previous = keyChange.previousRevision();
         byte[] record = keyChange.isDelete()
-                ? ChangeRecord.deletion(place, keyChange.previous(), scratch)
-                : ChangeRecord.put(keyChange, place, milestone, scratch);
+                ? ChangeRecord.deletion(place, keyChange.previous(), author, scratch)
+                : ChangeRecord.put(keyChange, place, milestone, author, scratch);
         out.put(Column.CHANGES, ChangeKey.of(keyspace, key, pair.modRevision()), record);
         if (keyspace == KeyspaceId.CLIENTS && endsLife(keyChange)) {
             byte[] last = new ByteWriter(Long.BYTES).writeLong(previous).toByteArray();

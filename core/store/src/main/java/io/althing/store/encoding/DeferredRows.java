@@ -2,6 +2,7 @@ package io.althing.store.encoding;
 
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
+import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.engine.CacheOnly;
 import io.althing.store.engine.Column;
@@ -112,9 +113,15 @@ public final class DeferredRows {
         Engine.Batch batch = engine.newBatch();
         var scratch = new ByteWriter(64);
         int end = Math.min(deletion.count(), written + keysPerStep);
-        for (int i = written; i < end; i++) {
+        for (int i = written == 0 && hasFirstRow(deletion) ? 1 : written; i < end; i++) {
             ChangeRows.write(
-                    batch, KeyspaceId.CLIENTS, deletion.changes().apply(i), deletion.firstPlace() + i, 0, scratch);
+                    batch,
+                    KeyspaceId.CLIENTS,
+                    deletion.changes().apply(i),
+                    deletion.firstPlace() + i,
+                    0,
+                    Bytes.EMPTY,
+                    scratch);
         }
         if (end == deletion.count()) {
             batch.delete(Column.META, noteKey(deletion));
@@ -122,6 +129,12 @@ public final class DeferredRows {
         engine.write(batch);
         written = end % deletion.count();
         deletions = written == 0 ? List.copyOf(deletions.subList(1, deletions.size())) : deletions;
+    }
+
+    /// The first row is written with its revision if it holds the [ChangeAuthor].
+    private boolean hasFirstRow(LargeDeletion deletion) {
+        byte[] key = deletion.changes().apply(0).pair().key().array();
+        return engine.get(Column.CHANGES, ChangeKey.of(KeyspaceId.CLIENTS, key, deletion.revision())) != null;
     }
 
     /// Writes the missing changes that a scan with these bounds would return.

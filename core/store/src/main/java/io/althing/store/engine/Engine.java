@@ -22,6 +22,9 @@ public interface Engine extends AutoCloseable {
     /// `to` is null. The cursor sees the content at the time of this call.
     Cursor scan(Column column, byte[] from, byte @Nullable [] to);
 
+    /// Works like [#scan], but in descending order.
+    Cursor scanBackwards(Column column, byte[] from, byte[] to);
+
     /// Writes a batch atomically. Several threads may call this at the same time.
     void write(Batch batch);
 
@@ -44,7 +47,7 @@ public interface Engine extends AutoCloseable {
     @Override
     void close();
 
-    /// An iterator over rows in ascending unsigned key order. It starts before the first row, so
+    /// An iterator over rows in unsigned key order. It starts before the first row, so
     /// call [#next] first. If the engine is being closed, the cursor throws
     /// [EngineClosedException], and the engine waits until the cursor is closed.
     interface Cursor extends AutoCloseable {

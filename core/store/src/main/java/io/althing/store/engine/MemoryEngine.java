@@ -4,6 +4,7 @@ import io.althing.store.tree.TreeCursor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// An engine in memory with the same crash contract as a real one: batches that were not flushed
@@ -40,7 +41,15 @@ final class MemoryEngine implements Engine {
     public Cursor scan(Column column, byte[] from, byte @Nullable [] to) {
         CacheOnly.beforeRead();
         var rows = content().column(column);
-        return new MemoryCursor(rows.ascending(rows.rank(from)), to);
+        return new MemoryCursor(
+                rows.ascending(rows.rank(from)), key -> to == null || Arrays.compareUnsigned(key, to) < 0);
+    }
+
+    @Override
+    public Cursor scanBackwards(Column column, byte[] from, byte[] to) {
+        CacheOnly.beforeRead();
+        var rows = content().column(column);
+        return new MemoryCursor(rows.descending(rows.rank(to) - 1), key -> Arrays.compareUnsigned(key, from) >= 0);
     }
 
     @Override
@@ -96,17 +105,16 @@ final class MemoryEngine implements Engine {
 
     private static final class MemoryCursor implements Cursor {
         private final TreeCursor<MemoryContent.Row> rows;
-        private final byte @Nullable [] to;
+        private final Predicate<byte[]> isInRange;
 
-        MemoryCursor(TreeCursor<MemoryContent.Row> rows, byte @Nullable [] to) {
+        MemoryCursor(TreeCursor<MemoryContent.Row> rows, Predicate<byte[]> isInRange) {
             this.rows = rows;
-            this.to = to;
+            this.isInRange = isInRange;
         }
 
         @Override
         public boolean next() {
-            return rows.next()
-                    && (to == null || Arrays.compareUnsigned(rows.entry().key(), to) < 0);
+            return rows.next() && isInRange.test(rows.entry().key());
         }
 
         @Override

@@ -63,12 +63,22 @@ public final class ReportingEngine implements Engine {
 
     @Override
     public Cursor scan(Column column, byte[] from, byte @Nullable [] to) {
+        beforeScan(column, from, to);
+        return new ReportingCursor(engine.scan(column, from, to));
+    }
+
+    @Override
+    public Cursor scanBackwards(Column column, byte[] from, byte[] to) {
+        beforeScan(column, from, to);
+        return new ReportingCursor(engine.scanBackwards(column, from, to));
+    }
+
+    private void beforeScan(Column column, byte[] from, byte @Nullable [] to) {
         try {
             scanListener.beforeScan(column, from, to);
         } catch (EngineFailure e) {
             throw report(e);
         }
-        return new ReportingCursor(engine.scan(column, from, to));
     }
 
     /// Reports only damage, because a defragmentation can also fail because of the disk.

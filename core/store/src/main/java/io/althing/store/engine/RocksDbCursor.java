@@ -16,6 +16,10 @@ final class RocksDbCursor implements Engine.Cursor {
     private final CloseLock closeLock;
     private final ReadOptions options;
     private final @Nullable Slice bound;
+
+    /// Only a cursor that moves backwards has this bound.
+    private final @Nullable Slice lowerBound;
+
     private final RocksIterator iterator;
     private byte[] buffer = new byte[256];
     private boolean isStarted;
@@ -23,7 +27,13 @@ final class RocksDbCursor implements Engine.Cursor {
 
     /// Opens the cursor. The caller must have entered `closeLock`, and the cursor leaves it when it
     /// is closed.
-    RocksDbCursor(RocksDB database, ColumnFamilyHandle family, byte[] from, byte @Nullable [] to, CloseLock closeLock) {
+    RocksDbCursor(
+            RocksDB database,
+            ColumnFamilyHandle family,
+            byte[] from,
+            byte @Nullable [] to,
+            boolean isBackwards,
+            CloseLock closeLock) {
         this.from = from;
         this.closeLock = closeLock;
         this.bound = to == null ? null : new Slice(to);
@@ -33,18 +43,26 @@ final class RocksDbCursor implements Engine.Cursor {
         if (bound != null) {
             options.setIterateUpperBound(bound);
         }
+        this.lowerBound = isBackwards ? new Slice(from) : null;
+        if (lowerBound != null) {
+            options.setIterateLowerBound(lowerBound);
+        }
         this.iterator = database.newIterator(family, options);
     }
 
     @Override
     public boolean next() {
         closeLock.checkNotClosing();
-        if (isStarted) {
+        if (isStarted && lowerBound == null) {
             iterator.next();
-        } else {
+        } else if (isStarted) {
+            iterator.prev();
+        } else if (lowerBound == null) {
             iterator.seek(from);
-            isStarted = true;
+        } else {
+            iterator.seekToLast();
         }
+        isStarted = true;
         if (iterator.isValid()) {
             return true;
         }
@@ -100,6 +118,9 @@ final class RocksDbCursor implements Engine.Cursor {
         options.close();
         if (bound != null) {
             bound.close();
+        }
+        if (lowerBound != null) {
+            lowerBound.close();
         }
         closeLock.leave();
     }

@@ -203,7 +203,14 @@ final class RocksDbEngine implements Engine {
     public Cursor scan(Column column, byte[] from, byte @Nullable [] to) {
         CacheOnly.beforeRead();
         closeLock.enter();
-        return new RocksDbCursor(database, family(column), from, to, closeLock);
+        return new RocksDbCursor(database, family(column), from, to, false, closeLock);
+    }
+
+    @Override
+    public Cursor scanBackwards(Column column, byte[] from, byte[] to) {
+        CacheOnly.beforeRead();
+        closeLock.enter();
+        return new RocksDbCursor(database, family(column), from, to, true, closeLock);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.althing.store.encoding.DeferredRows;
 import io.althing.store.watch.KeyChange;
 import io.althing.store.watch.LargeDeletion;
 import io.althing.store.watch.LargeRevision;
+import io.althing.store.watch.RevisionChanges;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -187,5 +188,35 @@ final class CommandChanges {
         hasDeletes = false;
         hasChangedOldKey = false;
         newKeys = 0;
+    }
+
+    /// Returns the position of the change with the smallest key in a range, or -1 if there is none.
+    int placeOfSmallestKey(RevisionChanges changes, KeyRange range) {
+        int found = -1;
+        Bytes smallest = null;
+        for (int place = 0; place < changes.keyChanges().size(); place++) {
+            Bytes key = changes.peek(place).pair().key();
+            if (range.contains(key) && (smallest == null || key.compareTo(smallest) < 0)) {
+                smallest = key;
+                found = place;
+            }
+            for (LargeDeletion deletion : largeDeletions) {
+                // The keys of a large deletion are sorted.
+                if (deletion.firstPlace() == place) {
+                    place += deletion.count() - 1;
+                    break;
+                }
+            }
+        }
+        return found;
+    }
+
+    boolean isInLargeDeletion(int place) {
+        for (int i = 0; i < largeDeletions.size(); i++) {
+            if (largeDeletions.get(i).hasPlace(place)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -301,7 +301,7 @@ public final class PendingKeyspace {
     public byte[] pendingRow(Bytes key, long modRevision) {
         KeyChange put = pendingChange(key, modRevision);
         long milestone = milestones.getOrDefault(put.pair(), 0L);
-        return ChangeRecord.put(put, 0, milestone, new ByteWriter(ChangeRecord.MAX_HEAD_BYTES));
+        return ChangeRecord.put(put, 0, milestone, Bytes.EMPTY, new ByteWriter(ChangeRecord.MAX_HEAD_BYTES));
     }
 
     /// Returns the changes of an unpublished revision. This needs a search, because for a module
@@ -330,7 +330,8 @@ public final class PendingKeyspace {
 
     /// Adds the changes of the current command to the engine batch as one revision. The revision
     /// may contain no change in this keyspace.
-    public void endCommand(long revision, Engine.Batch out, RollingHash hash, ByteWriter scratch) {
+    public void endCommand(
+            long revision, PendingAuthor author, Engine.Batch out, RollingHash hash, ByteWriter scratch) {
         if (!hasChanges()) {
             pending.add(new RevisionChanges(revision, List.of()));
             return;
@@ -339,10 +340,14 @@ public final class PendingKeyspace {
         List<LargeDeletion> deferred = current.largeDeletions();
         pendingPairs.forget(revision);
         hash.addRevision(number, revision);
+        KeyRange authored = author.authoredKeys(number);
+        int authorPlace = authored == null ? -1 : current.placeOfSmallestKey(changes, authored);
         for (int place = 0; place < changes.keyChanges().size(); place++) {
             KeyChange keyChange = changes.peek(place);
-            if (!isInAny(deferred, place)) {
-                write(keyChange, place, out, scratch);
+            if (place == authorPlace) {
+                write(keyChange, place, author.encode(), out, scratch);
+            } else if (!current.isInLargeDeletion(place)) {
+                write(keyChange, place, Bytes.EMPTY, out, scratch);
             }
             hash.add(keyChange);
             oldVersions.add(number, keyChange.previous());
@@ -356,18 +361,9 @@ public final class PendingKeyspace {
         current.clear();
     }
 
-    private static boolean isInAny(List<LargeDeletion> deletions, int place) {
-        for (int i = 0; i < deletions.size(); i++) {
-            if (deletions.get(i).hasPlace(place)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private void write(KeyChange keyChange, int place, Engine.Batch out, ByteWriter scratch) {
+    private void write(KeyChange keyChange, int place, Bytes author, Engine.Batch out, ByteWriter scratch) {
         long milestone = milestoneBefore(keyChange);
-        ChangeRows.write(out, number, keyChange, place, milestone, scratch);
+        ChangeRows.write(out, number, keyChange, place, milestone, author, scratch);
         if (number != KeyspaceId.CLIENTS) {
             versionReader.written(keyChange.pair());
         } else if (milestone != 0) {

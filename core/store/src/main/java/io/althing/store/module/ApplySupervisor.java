@@ -24,6 +24,11 @@ public interface ApplySupervisor {
         return false;
     }
 
+    /// Returns the name of the protocol that has received a command; empty if none has.
+    default String protocolOf(int position) {
+        return "";
+    }
+
     /// Called for each module when a lease ends. The implementation runs `handler`, or skips it.
     /// These calls can be nested.
     ///

@@ -9,7 +9,7 @@ import java.time.Duration;
 /// @param bytesMax the size of all old versions. Less is kept when the module is near its quota
 public record HistoryPolicy(Duration retention, long bytesMax) {
     @Limit(
-            of = "age of a feature's old versions, except those of etcd and Kubernetes",
+            of = "age of the old versions of a feature whose history users cannot read",
             per = Limit.Per.OWNER,
             beyond = "they are compacted")
     private static final Duration DEFAULT_RETENTION = Duration.ofMinutes(5);
@@ -24,6 +24,15 @@ public record HistoryPolicy(Duration retention, long bytesMax) {
     private static final long DEFAULT_BYTES_MAX = 64 << 20;
 
     public static final HistoryPolicy DEFAULT = new HistoryPolicy(DEFAULT_RETENTION, DEFAULT_BYTES_MAX);
+
+    @Limit(
+            of = "age of the old versions of znodes, Consul's keys and service instances",
+            per = Limit.Per.OWNER,
+            beyond = "they are compacted")
+    private static final Duration FOR_PEOPLE_RETENTION = Duration.ofDays(3);
+
+    /// The policy for a history that people read. A change of Friday is still there on Monday.
+    public static final HistoryPolicy FOR_PEOPLE = new HistoryPolicy(FOR_PEOPLE_RETENTION, DEFAULT_BYTES_MAX);
 
     /// Returns whether the old versions count for the limits of the users who wrote them. A longer
     /// history than the default does not: a user cannot shorten it, and would be refused for days.

@@ -6,6 +6,7 @@ import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,17 @@ public interface StateMachineModule {
     /// for watchers that reconnect.
     default HistoryPolicy history() {
         return HistoryPolicy.DEFAULT;
+    }
+
+    /// Returns the keys whose changes record their time, user and protocol, or null for none.
+    default @Nullable KeyRange authoredKeys() {
+        return null;
+    }
+
+    /// Returns whether the leases that the module grants for itself are sessions of clients, and
+    /// not timers. The history names the end of a session as the cause of a change.
+    default boolean grantsSessions() {
+        return false;
     }
 
     /// Returns the lowest feature level at which every member understands this request. The request

@@ -4,6 +4,7 @@ import io.althing.feature.config.service.ConfigAccess;
 import io.althing.feature.config.service.ConfigPeriods;
 import io.althing.feature.config.service.ConfigRights;
 import io.althing.feature.config.service.KeyRotation;
+import io.althing.feature.config.service.ReleaseChanges;
 import io.althing.feature.config.service.SentReleaseReporter;
 import io.althing.feature.config.service.SentReleases;
 import io.althing.feature.config.service.nativeapi.ConfigsService;
@@ -23,6 +24,7 @@ import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.Features;
 import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.history.ChangeSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.migration.MigrationTarget;
 import io.althing.platform.search.NameSource;
@@ -60,6 +62,11 @@ public final class ConfigFeature implements Feature {
     @Override
     public List<StateMachineModule> stateMachines() {
         return List.of(ConfigModule.MACHINE);
+    }
+
+    @Override
+    public List<ChangeSource> changeSources(ProtocolContext context) {
+        return List.of(new ReleaseChanges());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.althing.feature.consul;
 
+import io.althing.feature.consul.service.ConsulKeyChanges;
 import io.althing.feature.consul.service.ConsulKeysService;
 import io.althing.feature.consul.service.ConsulKeysTarget;
 import io.althing.feature.consul.state.Confirmations;
@@ -10,6 +11,7 @@ import io.althing.feature.consul.state.KeyScope;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.history.ChangeSource;
 import io.althing.platform.migration.MigrationTarget;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.search.NameSource;
@@ -32,6 +34,11 @@ public final class ConsulFeature implements Feature {
     @Override
     public List<StateMachineModule> stateMachines() {
         return List.of(ConsulModule.MACHINE);
+    }
+
+    @Override
+    public List<ChangeSource> changeSources(ProtocolContext context) {
+        return List.of(new ConsulKeyChanges(new ConsulKeysService(context)));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.althing.feature.registry;
 
 import io.althing.api.v1.LookActivityResponse;
+import io.althing.feature.registry.service.InstanceChanges;
 import io.althing.feature.registry.service.RegistryMetrics;
 import io.althing.feature.registry.service.ServicesTarget;
 import io.althing.feature.registry.service.datacenter.DatacenterFollowers;
@@ -27,6 +28,7 @@ import io.althing.platform.TargetNetworks;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.history.ChangeSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.migration.MigrationTarget;
 import io.althing.platform.search.NameSource;
@@ -59,6 +61,11 @@ public final class RegistryFeature implements Feature {
     @Override
     public List<StateMachineModule> stateMachines() {
         return List.of(RegistryModule.MACHINE, DatacentersModule.MACHINE);
+    }
+
+    @Override
+    public List<ChangeSource> changeSources(ProtocolContext context) {
+        return List.of(new InstanceChanges(context.access(RegistryModule.MACHINE)));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.althing.feature.zookeeper;
 
 import io.althing.feature.zookeeper.service.DueZnodes;
+import io.althing.feature.zookeeper.service.ZnodeChanges;
 import io.althing.feature.zookeeper.service.ZnodeSearch;
 import io.althing.feature.zookeeper.service.ZnodesService;
 import io.althing.feature.zookeeper.service.ZnodesTarget;
@@ -9,6 +10,7 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.history.ChangeSource;
 import io.althing.platform.migration.MigrationTarget;
 import io.althing.platform.search.NameSource;
 import io.althing.platform.settings.ProtocolSetting;
@@ -42,6 +44,11 @@ public final class ZooKeeperFeature implements Feature {
     @Override
     public List<StateMachineModule> stateMachines() {
         return List.of(ZooKeeperModule.MACHINE);
+    }
+
+    @Override
+    public List<ChangeSource> changeSources(ProtocolContext context) {
+        return List.of(new ZnodeChanges(new ZnodesService(context)));
     }
 
     @Override

@@ -9,6 +9,9 @@ import io.althing.api.mapping.LocalProcess;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
 import io.althing.client.coordination.SessionOptions;
+import io.althing.client.discovery.InstanceOptions;
+import io.althing.client.discovery.ServiceInstance.Health;
+import io.althing.client.kv.Bytes;
 import io.althing.client.messaging.GroupSettings;
 import io.althing.client.messaging.NewMessage;
 import io.althing.client.messaging.TopicSettings;
@@ -18,6 +21,7 @@ import io.althing.client.transaction.RetryPolicy;
 import io.althing.client.transaction.Saga;
 import io.althing.client.transaction.Target;
 import io.althing.client.transaction.TransactionOptions;
+import io.althing.client.watch.Watch;
 import io.althing.testkit.TestCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -97,6 +101,56 @@ class ConsoleIncidentsTest {
 
     private static Locator message(String text) {
         return part("messages").locator("tbody tr").filter(new Locator.FilterOptions().setHasText(text));
+    }
+
+    @Test
+    void aWrongValueIsTracedToTheScriptThatWroteItAndRestored() throws IOException {
+        String good = "host=db1\npool=20";
+        althing.kv().put("shop/database", good).await();
+        althing.access().addUser("nightly-sync", PASSWORD).await();
+        althing.access().grantRole("nightly-sync", "root").await();
+        var login = AlthingOptions.defaults().login("nightly-sync", PASSWORD);
+        try (Althing script = Althing.connect(List.of(cluster.url(0)), login);
+                var checkout = althing.services().register(InstanceOptions.of("checkout", "10.0.0.7", 8080));
+                var settings = althing.watches().read(Watch.key("shop/database"))) {
+            Runnable applyNextSettings = () -> {
+                boolean isGood = settings.next(Duration.ofMinutes(1))
+                        .getLast()
+                        .entry()
+                        .value()
+                        .equals(Bytes.of(good));
+                checkout.report(isGood ? Health.PASSING : Health.CRITICAL, isGood ? "" : "no connection is free")
+                        .await();
+            };
+            settings.started();
+            script.kv().put("shop/database", "host=db1\npool=0").await();
+            script.kv().put("shop/last-sync", "today").await();
+            applyNextSettings.run();
+
+            alert("instances").click();
+            assertThat(page.locator("main")).containsText("no connection is free");
+            page.locator("summary").getByText("History").click();
+            assertThat(page.locator(".history .diff")).containsText("+ health: CRITICAL");
+            page.locator("nav").getByText("Changes").click();
+            assertThat(change("checkout")).containsText("CRITICAL");
+            assertThat(change("shop/database")).containsText("nightly-sync via etcd");
+            change("shop/database").getByText("History").click();
+            assertThat(page.locator(".history .diff")).containsText("− pool=20 + pool=0");
+            ConsoleBrowser.picture(page, "changes");
+            button(page, "Restore").click();
+            submitDialog();
+            assertThat(change("shop/database")).containsText("root via native");
+
+            applyNextSettings.run();
+            assertThat(alert("instances")).hasCount(0);
+        }
+    }
+
+    /// Returns the newest change of a name.
+    private static Locator change(String name) {
+        return part("change")
+                .filter(new Locator.FilterOptions().setHasText(name))
+                .first();
     }
 
     @Test

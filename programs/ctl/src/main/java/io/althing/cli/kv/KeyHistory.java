@@ -1,78 +1,61 @@
 package io.althing.cli.kv;
 
+import com.google.protobuf.ByteString;
+import io.althing.api.v1.ChangesGrpc;
+import io.althing.api.v1.ListVersionsRequest;
+import io.althing.api.v1.ListVersionsResponse;
+import io.althing.api.v1.PastChange;
+import io.althing.cli.terminal.EscapedText;
+import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
-import io.althing.client.error.CompactedException;
 import io.althing.client.kv.Bytes;
-import io.althing.client.kv.Get;
-import io.althing.client.kv.KeyValue;
-import io.althing.client.watch.Watch;
-import io.althing.client.watch.WatchEvent;
-import io.althing.client.watch.WatchReader;
-import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Optional;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/// The history of a key, as far as the cluster still has it: the value at the last compaction, and
-/// the events since.
-///
-/// @param oldest the value before the first of `events`, if it is known
-/// @param events the most recent events, oldest first
-/// @param leftOut the number of older events that are omitted because of the limit
-record KeyHistory(Optional<KeyValue> oldest, Deque<WatchEvent> events, long leftOut) {
-    private static final Duration POLL_TIMEOUT = Duration.ofMillis(20);
+/// Reads and formats the history of a key, a znode, a Consul key or a service.
+final class KeyHistory {
+    static final String KIND_HELP = "key (the default), znode, consul-key or service";
 
-    /// Reads the history of a key by replaying a watch up to the current revision.
-    ///
-    /// @param limit the maximum number of events to keep
-    static KeyHistory of(Althing althing, Bytes key, long limit) {
-        long now = althing.kv().get(Get.key(key)).await().revision();
-        long compacted = 0;
-        while (true) {
-            try {
-                return since(compacted, althing, key, now, limit);
-            } catch (CompactedException e) {
-                // Start again at the compacted revision. The first failure reveals where the history begins; a
-                // later one means that another compaction has happened.
-                if (e.compactRevision() <= compacted) {
-                    throw e;
-                }
-                compacted = e.compactRevision();
-            }
-        }
+    private KeyHistory() {}
+
+    /// Returns the pages of a history as a lazy stream, the newest first.
+    static Stream<ListVersionsResponse> pages(Althing althing, String kind, Bytes name) {
+        var request = ListVersionsRequest.newBuilder().setKind(kind).setName(ByteString.copyFrom(name.toArray()));
+        Function<String, ListVersionsResponse> read = page -> althing.call(
+                        ChangesGrpc.getVersionsMethod(), request.setPage(page).build())
+                .await();
+        return Stream.iterate(
+                read.apply(""),
+                Objects::nonNull,
+                last -> last.getNextPage().isEmpty() ? null : read.apply(last.getNextPage()));
     }
 
-    private static KeyHistory since(long compacted, Althing althing, Bytes key, long now, long limit) {
-        Deque<WatchEvent> kept = new ArrayDeque<>();
-        long leftOut = 0;
-        Optional<KeyValue> oldest = compacted == 0
-                ? Optional.empty()
-                : althing.kv().get(Get.key(key).atRevision(compacted)).await().first();
-        if (now <= compacted) {
-            return new KeyHistory(oldest, kept, leftOut);
-        }
-        try (WatchReader reader = althing.watches().read(Watch.key(key).since(compacted + 1))) {
-            reader.started();
-            while (reader.deliveredRevision() < now) {
-                // Request a progress notification, because the key may never get an event that shows that the watch
-                // has reached `now`.
-                reader.requestProgress();
-                for (WatchEvent event : reader.next(POLL_TIMEOUT)) {
-                    if (event.revision() <= now) {
-                        kept.add(event);
-                    }
-                }
-                while (kept.size() > limit) {
-                    WatchEvent left = kept.remove();
-                    oldest = left.kind() == WatchEvent.Kind.PUT ? Optional.of(left.entry()) : Optional.empty();
-                    leftOut++;
-                }
-            }
-        }
-        return new KeyHistory(oldest, kept, leftOut);
+    static Bytes bytes(ByteString wire) {
+        return Bytes.of(wire.toByteArray());
     }
 
-    boolean isEmpty() {
-        return oldest.isEmpty() && events.isEmpty();
+    /// Says who made a change and how, such as "by ann via etcd".
+    static String author(PastChange change) {
+        String user = change.getUser().isEmpty() ? "" : " by " + change.getUser();
+        String protocol = change.getProtocol().isEmpty() ? "" : " via " + change.getProtocol();
+        String cause = switch (change.getCause()) {
+            case LEASE_ENDED -> "lease or session ended";
+            case LEASE_EXPIRED -> "lease or session expired";
+            case REQUEST, UNRECOGNIZED -> "";
+        };
+        return EscapedText.line((cause + user + protocol).strip());
+    }
+
+    /// Adds the time, the user, the protocol and the cause of a change, if they were recorded.
+    static Json withAuthor(Json json, PastChange change) {
+        Json named = json.with("instance", change.getInstance().isEmpty() ? null : change.getInstance());
+        return change.getAtMillis() == 0
+                ? named
+                : named.with("at", Instant.ofEpochMilli(change.getAtMillis()))
+                        .with("user", change.getUser())
+                        .with("protocol", change.getProtocol())
+                        .with("cause", change.getCause());
     }
 }

@@ -1,23 +1,24 @@
 package io.althing.cli.kv;
 
+import io.althing.api.v1.ListVersionsResponse;
+import io.althing.api.v1.PastChange;
+import io.althing.api.v1.PastVersion;
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CtlCommand;
 import io.althing.cli.command.LeaseId;
 import io.althing.cli.terminal.EscapedText;
+import io.althing.cli.terminal.InstantFormat;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.LineDiff;
 import io.althing.client.Althing;
 import io.althing.client.kv.Bytes;
-import io.althing.client.kv.KeyValue;
-import io.althing.client.watch.WatchEvent;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
+import java.time.Instant;
 
-/// Shows the history of a key.
+/// Shows the history of a key, a znode, a Consul key or a service.
 public final class LogCommand extends CtlCommand {
     private final Argument<String> key = parameter("KEY");
+    private final Argument<String> kind = option("--kind", "KIND", KeyHistory.KIND_HELP, "key");
     private final Argument<Long> limit =
             option("--limit", "N", "number of revisions, the newest first; 1000 by default", 1000L);
 
@@ -27,51 +28,60 @@ public final class LogCommand extends CtlCommand {
             throw CommandFailure.misused("--limit must be at least 1, not " + limit);
         }
         Bytes name = commonOptions.key(key.get());
+        long shown = 0;
         try (Althing althing = commonOptions.connect()) {
-            KeyHistory keyHistory = KeyHistory.of(althing, name, limit.get());
-            if (keyHistory.isEmpty()) {
-                throw CommandFailure.failed("there is no key '" + EscapedText.escaped(name)
-                        + "', and the cluster has no history of it;"
-                        + " `althing ctl ls` shows what there is");
+            for (var pages = KeyHistory.pages(althing, kind.get(), name).iterator(); pages.hasNext(); ) {
+                ListVersionsResponse page = pages.next();
+                for (PastVersion version : page.getVersionsList()) {
+                    if (++shown > limit.get()) {
+                        commonOptions.printNote("older revisions are not shown; --limit shows more");
+                        return 0;
+                    }
+                    show(version, version.getChange().getRevision() <= page.getCompactedRevision());
+                }
             }
-            show(keyHistory);
+        }
+        if (shown == 0) {
+            throw CommandFailure.failed("there is no " + kind + " '" + EscapedText.escaped(name)
+                    + "', and the cluster has no history of it; "
+                    + (kind.get().equals("key")
+                            ? "`althing ctl ls` shows what there is"
+                            : "`althing ctl changes` shows what has changed"));
         }
         return 0;
     }
 
-    private void show(KeyHistory keyHistory) {
-        List<List<String>> entries = new ArrayList<>();
-        Optional<KeyValue> before = keyHistory.oldest();
-        // If events are omitted, the oldest value is not shown. It only serves as the base of the first diff.
-        if (keyHistory.leftOut() == 0) {
-            before.ifPresent(oldest -> entries.add(entry(oldest, Optional.empty(), " (before compaction)")));
+    private void show(PastVersion version, boolean isCompacted) {
+        PastChange change = version.getChange();
+        boolean isDelete = change.getAction().equals("deleted");
+        if (commonOptions.isStructured()) {
+            commonOptions.print(KeyHistory.withAuthor(json(version, isDelete, isCompacted), change));
+            return;
         }
-        for (WatchEvent event : keyHistory.events()) {
-            boolean isPut = event.kind() == WatchEvent.Kind.PUT;
-            if (commonOptions.isStructured()) {
-                entries.add(List.of(commonOptions.format(WatchCommand.json(event))));
-            } else if (isPut) {
-                entries.add(entry(event.entry(), before, ""));
-            } else {
-                entries.add(List.of("revision " + event.revision() + "  deleted", ""));
-            }
-            before = isPut ? Optional.of(event.entry()) : Optional.empty();
+        commonOptions.print(
+                "revision " + change.getRevision() + (isDelete ? "  deleted" : "  version " + version.getVersion())
+                        + (change.getInstance().isEmpty() ? "" : "  instance " + EscapedText.line(change.getInstance()))
+                        + (version.getLease() == 0 ? "" : "  lease " + LeaseId.show(version.getLease()))
+                        + (isCompacted ? " (before compaction)" : ""));
+        if (change.getAtMillis() != 0) {
+            commonOptions.print(
+                    InstantFormat.of(Instant.ofEpochMilli(change.getAtMillis())) + "  " + KeyHistory.author(change));
         }
-        entries.reversed().forEach(lines -> lines.forEach(commonOptions::print));
-        if (keyHistory.leftOut() > 0) {
-            commonOptions.printNote(keyHistory.leftOut() + " older revisions are not shown; --limit shows more");
+        if (version.hasValue()) {
+            LineDiff.between(KeyHistory.bytes(version.getPreviousValue()), KeyHistory.bytes(version.getValue()))
+                    .forEach(commonOptions::print);
         }
+        commonOptions.print("");
     }
 
-    private List<String> entry(KeyValue entry, Optional<KeyValue> before, String remark) {
-        if (commonOptions.isStructured()) {
-            return List.of(commonOptions.format(Json.of(entry, true)));
-        }
-        List<String> lines = new ArrayList<>();
-        String lease = entry.lease() == 0 ? "" : "  lease " + LeaseId.show(entry.lease());
-        lines.add("revision " + entry.modRevision() + "  version " + entry.version() + lease + remark);
-        lines.addAll(LineDiff.between(before.map(KeyValue::value).orElse(Bytes.EMPTY), entry.value()));
-        lines.add("");
-        return lines;
+    private static Json json(PastVersion version, boolean isDelete, boolean isCompacted) {
+        String event = isDelete ? "delete" : "put";
+        return Json.of("event", isCompacted ? null : event)
+                .with("key", KeyHistory.bytes(version.getChange().getName()))
+                .with("value", version.hasValue() ? KeyHistory.bytes(version.getValue()) : null)
+                .with("createRevision", isDelete ? null : version.getCreateRevision())
+                .with("modRevision", version.getChange().getRevision())
+                .with("version", isDelete ? null : version.getVersion())
+                .with("lease", version.getLease() == 0 ? null : Long.toHexString(version.getLease()));
     }
 }

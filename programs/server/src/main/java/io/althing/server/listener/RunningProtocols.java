@@ -79,7 +79,7 @@ public final class RunningProtocols implements AutoCloseable {
                 Comparator.comparing((EnabledProtocol each) -> !each.module().isBuiltIn());
         for (EnabledProtocol each : enabled.stream().sorted(builtInFirst).toList()) {
             try {
-                Protocol protocol = each.module().start(context, each.settings());
+                Protocol protocol = each.module().start(context.forProtocol(each.name()), each.settings());
                 started.add(new RunningProtocol(each, protocol, protocol.grpcEndpoints()));
             } catch (IOException e) {
                 closeAll(started);

@@ -28,6 +28,11 @@ public final class ConfigModule extends TypedStateMachine<ConfigRequest> {
     }
 
     @Override
+    public KeyRange authoredKeys() {
+        return ConfigTables.RELEASES.all().range();
+    }
+
+    @Override
     protected ModuleResponse execute(ConfigRequest request, Workspace keys) {
         if (request.operations().size() > ConfigRequest.OPERATIONS_MAX) {
             throw ConfigRefusal.tooMany();

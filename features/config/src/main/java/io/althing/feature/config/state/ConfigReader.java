@@ -27,7 +27,9 @@ import io.althing.platform.state.Page;
 import io.althing.platform.state.Row;
 import io.althing.platform.state.Timer;
 import io.althing.store.auth.Team;
+import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.KeyValue;
 import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
@@ -398,5 +400,15 @@ public final class ConfigReader {
                 DUE_DRAFTS.all().range(),
                 DUE_CANARIES.all().range(),
                 ConfigTables.EMPTY_ORDER.all().range());
+    }
+
+    /// Decodes a stored row of the table of releases.
+    public static Release releaseOf(KeyValue row) {
+        return ConfigTables.RELEASES.rowOf(row).value();
+    }
+
+    /// Returns the namespace in the stored key of a release.
+    public static NamespaceId namespaceOfRelease(Bytes key) {
+        return ConfigTables.RELEASES.keyOf(key).namespace();
     }
 }

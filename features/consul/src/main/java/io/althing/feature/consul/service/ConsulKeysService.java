@@ -146,13 +146,15 @@ public final class ConsulKeysService extends ConsulKeysGrpc.ConsulKeysImplBase {
             if (request.getKey().startsWith("/") && request.getIfIndex() == 0) {
                 throw new IllegalArgumentException("the keys of Consul's clients begin without a slash: remove it");
             }
-            return write(new KvOperation(
-                    request.hasIfIndex() ? Verb.CAS : Verb.SET,
-                    request.getKey(),
-                    ByteStrings.toBytes(request.getValue()),
-                    request.getFlags(),
-                    request.getIfIndex(),
-                    null));
+            return write(
+                    currentCaller(),
+                    new KvOperation(
+                            request.hasIfIndex() ? Verb.CAS : Verb.SET,
+                            request.getKey(),
+                            ByteStrings.toBytes(request.getValue()),
+                            request.getFlags(),
+                            request.getIfIndex(),
+                            null));
         });
     }
 
@@ -167,12 +169,13 @@ public final class ConsulKeysService extends ConsulKeysGrpc.ConsulKeysImplBase {
                 throw new IllegalArgumentException("the key must not be empty, unless it is a prefix");
             }
             Verb verb = request.getPrefix() ? Verb.DELETE_TREE : request.hasIfIndex() ? Verb.DELETE_CAS : Verb.DELETE;
-            return write(new KvOperation(verb, request.getKey(), Bytes.EMPTY, 0, request.getIfIndex(), null));
+            return write(
+                    currentCaller(),
+                    new KvOperation(verb, request.getKey(), Bytes.EMPTY, 0, request.getIfIndex(), null));
         });
     }
 
-    private CompletableFuture<ConsulChangeResponse> write(KvOperation operation) {
-        Caller caller = currentCaller();
+    CompletableFuture<ConsulChangeResponse> write(Caller caller, KvOperation operation) {
         var request = new ConsulRequest.Execute(List.of(operation));
         return state.write(caller, request, ConsulResponse.class, (response, revision) -> {
             if (response instanceof ConsulResponse.Failed(var errors)) {

@@ -25,6 +25,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.Limit;
 import io.althing.store.module.AsciiCase;
+import io.althing.store.module.HistoryPolicy;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.WorkClass;
 import io.althing.store.module.Workspace;
@@ -55,6 +56,16 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
                 "consul",
                 ConsulRequest.class,
                 Stream.concat(ConsulTables.ALL.stream(), AclTables.ALL.stream()).toList());
+    }
+
+    @Override
+    public KeyRange authoredKeys() {
+        return ConsulTables.ENTRIES.all().range();
+    }
+
+    @Override
+    public HistoryPolicy history() {
+        return HistoryPolicy.FOR_PEOPLE;
     }
 
     @Override

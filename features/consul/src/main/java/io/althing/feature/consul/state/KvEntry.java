@@ -3,6 +3,7 @@ package io.althing.feature.consul.state;
 import io.althing.feature.consul.state.ConsulTables.Content;
 import io.althing.platform.state.Row;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyValue;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,19 @@ public record KvEntry(
                 content.session(),
                 createRevision,
                 changeRevision);
+    }
+
+    /// Decodes a stored version of an entry.
+    public static KvEntry ofStored(KeyValue row) {
+        return of(ConsulTables.ENTRIES.rowOf(row));
+    }
+
+    public static Bytes storedKey(String key) {
+        return ConsulTables.ENTRIES.bytesOf(key);
+    }
+
+    public static String keyOf(Bytes storedKey) {
+        return ConsulTables.ENTRIES.keyOf(storedKey);
     }
 
     KvEntry withoutValue() {

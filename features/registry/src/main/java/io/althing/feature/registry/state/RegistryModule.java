@@ -6,6 +6,8 @@ import io.althing.platform.state.RefusalException;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.store.module.HistoryPolicy;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
@@ -26,6 +28,16 @@ public final class RegistryModule extends TypedStateMachine<RegistryRequest> {
     private RegistryModule(boolean hasTimers) {
         super(NUMBER, "registry", RegistryRequest.class, RegistryTables.TABLES);
         this.hasTimers = hasTimers;
+    }
+
+    @Override
+    public KeyRange authoredKeys() {
+        return RegistryTables.INSTANCES.all().range();
+    }
+
+    @Override
+    public HistoryPolicy history() {
+        return HistoryPolicy.FOR_PEOPLE;
     }
 
     /// Executes the operations in order, and stops at the first one that is rejected. The caller

@@ -40,6 +40,7 @@ import io.althing.platform.state.Table;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.KeyValue;
 import io.althing.store.module.AsciiCase;
 import io.althing.store.module.KeyspaceView;
 import java.util.Comparator;
@@ -424,5 +425,20 @@ public final class RegistryView {
                 .filter(row -> row.lease() == 0)
                 .map(row -> row.key().id())
                 .toList();
+    }
+
+    /// Returns the stored keys of the instances of a service.
+    public static KeyRange keysOfInstances(String service) {
+        return INSTANCES.where(service).range();
+    }
+
+    /// Decodes a stored version of an instance.
+    public static ServiceInstance instanceOf(KeyValue version) {
+        return INSTANCES.rowOf(version).value();
+    }
+
+    /// Returns whether an operator has set the weight or labels of the instance with a stored key.
+    public boolean hasAdjustment(Bytes key) {
+        return RegistryTables.ADJUSTMENTS.contains(keys, INSTANCES.keyOf(key));
     }
 }

@@ -57,7 +57,7 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
         this.member = context.member();
     }
 
-    private static ReadPermission toRead(String path) {
+    static ReadPermission toRead(String path) {
         return (authorizer, caller) -> AclCheck.checkRoleToRead(authorizer, caller, path);
     }
 
@@ -172,7 +172,7 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
         });
     }
 
-    private CompletableFuture<ZooKeeperResponse.Done> submit(Caller caller, ZooKeeperRequest request) {
+    CompletableFuture<ZooKeeperResponse.Done> submit(Caller caller, ZooKeeperRequest request) {
         return state.write(caller, request, ZooKeeperResponse.class).thenApply(response -> {
             if (response instanceof ZooKeeperResponse.Failed failed) {
                 throw error(failed.error(), path(request, failed));

@@ -10,6 +10,7 @@ import io.althing.platform.state.Row;
 import io.althing.platform.state.Timer;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.KeyValue;
 import io.althing.store.module.KeyspaceView;
 import java.util.Iterator;
 import java.util.List;
@@ -211,5 +212,35 @@ public final class ZnodeTree {
     /// Returns the steady time after which [#dueNodes] has a node, or [Long#MAX_VALUE] for never.
     public long nextDueMillis() {
         return Timer.nextMillis(TreeTables.DUE_NODES, keys);
+    }
+
+    public static Bytes storedKey(String path) {
+        return NODES.bytesOf(NodeKey.of(path));
+    }
+
+    /// Returns the ACL in a stored version of a node.
+    public static List<AclEntry> aclOf(KeyValue version) {
+        return NODES.rowOf(version).value().acl();
+    }
+
+    /// Decodes a stored version of a node, without the counts of its children. Its data is null if
+    /// the data was large and can no longer be found.
+    public Znode nodeOf(KeyValue version) {
+        NodeRecord node = NODES.rowOf(version).value();
+        Bytes data = node.content().isLarge()
+                ? largeData(NODES.keyOf(version.key()).path(), node, version.modRevision())
+                : node.content().inline();
+        return new Znode(data, node.acl(), node.kind(), node.ttlMillis(), node.stat(new ChildCounts(0, 0, 0)));
+    }
+
+    private @Nullable Bytes largeData(String path, NodeRecord node, long revision) {
+        var row = TreeTables.LARGE_DATA.version(keys, path, revision);
+        if (row == null) {
+            // This version has changed only the ACL.
+            long offset = TreeTables.ZXID_OFFSET.get(keys, Empty.VALUE) instanceof Long known ? known : 0;
+            long written = node.content().mzxid() - offset;
+            row = written > 0 && written < revision ? TreeTables.LARGE_DATA.version(keys, path, written) : null;
+        }
+        return row == null ? null : row.value();
     }
 }

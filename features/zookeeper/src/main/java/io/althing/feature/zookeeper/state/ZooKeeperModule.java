@@ -7,6 +7,7 @@ import io.althing.store.auth.UserPermissions;
 import io.althing.store.cluster.AuditAction;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.module.HistoryPolicy;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.WorkClass;
 import io.althing.store.module.Workspace;
@@ -31,6 +32,21 @@ public final class ZooKeeperModule extends TypedStateMachine<ZooKeeperRequest> {
 
     private ZooKeeperModule() {
         super(NUMBER, "zookeeper", ZooKeeperRequest.class, TreeTables.ALL);
+    }
+
+    @Override
+    public KeyRange authoredKeys() {
+        return TreeTables.NODES.all().range();
+    }
+
+    @Override
+    public HistoryPolicy history() {
+        return HistoryPolicy.FOR_PEOPLE;
+    }
+
+    @Override
+    public boolean grantsSessions() {
+        return true;
     }
 
     @Override

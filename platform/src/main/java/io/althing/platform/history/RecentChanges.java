@@ -1,0 +1,165 @@
+package io.althing.platform.history;
+
+import io.althing.api.v1.ListChangesRequest;
+import io.althing.api.v1.ListChangesResponse;
+import io.althing.api.v1.PastChange;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.data.ByteReader;
+import io.althing.store.data.ByteWriter;
+import io.althing.store.data.Bytes;
+import io.althing.store.encoding.ChangeAuthor;
+import io.althing.store.query.ChangeScan;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Reads one page of the recent changes. It merges the histories of all sources and the audit log
+/// by time, so the list needs no storage of its own.
+final class RecentChanges {
+    private static final Duration DEFAULT_PERIOD = Duration.ofMinutes(15);
+
+    private record AuditedChange(long place, PastChange change) {}
+
+    private final ChangeViewer viewer;
+    private final ListChangesRequest request;
+    private final PageBudget budget;
+    private final ListChangesResponse.Builder response = ListChangesResponse.newBuilder();
+    private final List<SourceReader> readers = new ArrayList<>();
+    private final long sinceMillis;
+
+    /// The audit log continues below this sequence number.
+    private long auditPlace;
+
+    RecentChanges(ChangeViewer viewer, List<ChangeSource> sources, ListChangesRequest request, long nowMillis) {
+        if (request.getPeriodMillis() < 0) {
+            throw new IllegalArgumentException("the period must not be negative");
+        }
+        this.viewer = viewer;
+        this.request = request;
+        this.budget = new PageBudget(request.getLimit());
+        sources.stream().filter(each -> isWanted(each.kind())).forEach(each -> readers.add(new SourceReader(each)));
+        if (request.getPage().isEmpty()) {
+            sinceMillis = nowMillis
+                    - (request.getPeriodMillis() == 0 ? DEFAULT_PERIOD.toMillis() : request.getPeriodMillis());
+            auditPlace = isWanted(ChangeViewer.CLUSTER) ? Long.MAX_VALUE : 0;
+        } else {
+            var token = new ByteReader(viewer.unseal(request.getPage()).array());
+            sinceMillis = token.readLong();
+            auditPlace = token.readLong();
+            readers.forEach(each -> each.scan.seek(token.readBytes()));
+        }
+    }
+
+    private boolean isWanted(String kind) {
+        return request.getKind().isEmpty() || request.getKind().equals(kind);
+    }
+
+    private boolean isWanted(PastChange change) {
+        return request.getUser().isEmpty() || request.getUser().equals(change.getUser());
+    }
+
+    ListChangesResponse read() {
+        ArrayDeque<AuditedChange> audited = readAuditLog();
+        try {
+            readers.forEach(SourceReader::advance);
+            while (true) {
+                SourceReader newest = readers.stream()
+                        .filter(each -> each.change != null)
+                        .max(Comparator.comparingLong(each -> each.atMillis))
+                        .orElse(null);
+                if (newest == null && audited.isEmpty()) {
+                    return response.build();
+                } else if (!budget.hasSpace()) {
+                    var token =
+                            new ByteWriter(128).writeLong(sinceMillis).writeLong(audited.isEmpty() ? 0 : auditPlace);
+                    readers.forEach(each -> token.writeBytes(each.position));
+                    return response.setNextPage(viewer.seal(Bytes.wrap(token.toByteArray())))
+                            .build();
+                } else if (newest != null
+                        && (audited.isEmpty()
+                                || newest.atMillis >= audited.getFirst().change.getAtMillis())) {
+                    newest.take();
+                } else {
+                    auditPlace = audited.getFirst().place;
+                    add(audited.removeFirst().change);
+                }
+            }
+        } finally {
+            readers.forEach(each -> each.scan.close());
+        }
+    }
+
+    private void add(PastChange change) {
+        response.addChanges(change);
+        budget.added(change.getSerializedSize());
+    }
+
+    /// Returns the newest matching records, at most one more than a page can have.
+    private ArrayDeque<AuditedChange> readAuditLog() {
+        var newest = new ArrayDeque<AuditedChange>();
+        viewer.scope.store().readAuditLog(0, (place, record) -> {
+            if (place < auditPlace
+                    && record.origin().atMillis() >= sinceMillis
+                    && viewer.show(record) instanceof PastChange change
+                    && isWanted(change)) {
+                newest.addFirst(new AuditedChange(place, change));
+                if (newest.size() > budget.limit + 1) {
+                    newest.removeLast();
+                }
+            }
+            return place < auditPlace;
+        });
+        return newest;
+    }
+
+    /// Holds the newest change of one source that the page has not examined yet.
+    private final class SourceReader {
+        final ChangeSource source;
+        final ChangeScan scan;
+        ChangeScan.@Nullable Change change;
+
+        /// The position from which another scan reads [#change] again.
+        Bytes position = Bytes.EMPTY;
+
+        /// The time of [#change]. A row without an author keeps the time of the row before it.
+        long atMillis = Long.MAX_VALUE;
+
+        SourceReader(ChangeSource source) {
+            this.source = source;
+            this.scan = viewer.scope.store().scanChanges(source.keyspace());
+        }
+
+        void take() {
+            ChangeScan.Change taken = Objects.requireNonNull(change);
+            budget.examined(taken);
+            if (scan.isAuthored(taken.key())
+                    && viewer.show(source, taken, scan.authorOf(taken)) instanceof PastChange shown
+                    && isWanted(shown)) {
+                add(shown);
+            }
+            advance();
+        }
+
+        void advance() {
+            position = scan.position();
+            change = scan.next();
+            if (!(change instanceof ChangeScan.Change next) || !scan.isAuthored(next.key())) {
+                return;
+            }
+            atMillis = scan.authorOf(next) instanceof ChangeAuthor author ? author.atMillis() : Long.MIN_VALUE;
+            boolean isIncomplete = atMillis >= sinceMillis
+                    ? next.isCompacted() && source instanceof ChangeSource.Versioned
+                    : viewer.scope.store().membership().featureLevel() < FeatureLevel.SECOND;
+            if (isIncomplete && !response.getIncompleteKindsList().contains(source.kind())) {
+                response.addIncompleteKinds(source.kind());
+            }
+            if (atMillis < sinceMillis) {
+                change = null;
+            }
+        }
+    }
+}
