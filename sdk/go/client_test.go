@@ -117,6 +117,22 @@ func TestStoppingAConsumerCostsNoAttempt(t *testing.T) {
 	equal(t, fmt.Sprint(first.ID, second.ID, first.Attempt+second.Attempt), "012")
 }
 
+func TestADeadLetterSaysWhyItHasFailed(t *testing.T) {
+	ctx, client := t.Context(), connect(t)
+	createTopics(client, "failing")
+	messaging := pb.NewMessagingClient(client.Conn())
+	must(messaging.SaveGroup(ctx, &pb.SaveGroupRequest{Group: &pb.ConsumerGroup{Name: "once", MaxAttempts: 1}}))
+	check(client.Publish(ctx, "failing", althing.Message{}))
+	consuming, stop := context.WithCancel(ctx)
+	once := althing.Subscription{Topic: "failing", Group: "once"}
+	is(t, client.Consume(consuming, once, func(context.Context, althing.Message) error {
+		stop()
+		return errors.New("no stock")
+	}), context.Canceled)
+	letters := must(messaging.Fetch(ctx, &pb.FetchRequest{Topic: "once.dead-letters", WaitMillis: 30_000}))
+	equal(t, letters.Messages[0].Failure.Error, "no stock")
+}
+
 func TestAnUnusableReleaseKeepsTheLastValue(t *testing.T) {
 	ctx, client := t.Context(), connect(t)
 	config := althing.Config{Application: "shop", Name: "number", Folder: t.TempDir()}

@@ -5,7 +5,9 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"fmt"
 	"maps"
+	"os"
 	"sync"
 	"time"
 
@@ -127,6 +129,8 @@ func (c *consumer) handle(ctx context.Context, conn *connection, received *pb.Re
 	} else if err := c.handler(ctx, messageOf(received)); err != nil {
 		options.Logger.Warn("a message has failed", "topic", c.Topic, "attempt", received.Attempt, "error", err)
 		outcome = pb.Settlement_REJECTED
+		settlement.Error = describe(err)
+		settlement.Consumer = fmt.Sprintf("%s on %s, pid %d", options.Application, c.client.host, os.Getpid())
 	}
 	if !c.commits || outcome != pb.Settlement_ACKNOWLEDGED {
 		request := &pb.SettleRequest{Topic: c.Topic, Group: c.Group, Settle: []*pb.Settlement{settlement}}

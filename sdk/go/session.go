@@ -33,8 +33,10 @@ func (c *Client) openSession(ctx context.Context, revokeIfLost bool) (*session, 
 	// A retry can open a second session, which holds nothing and expires.
 	sessions := pb.NewSessionsClient(caller{transport: c.transport, sent: &s.renewed})
 	opened, err := sessions.Open(ctx, &pb.OpenSessionRequest{
-		TtlSeconds: int64(c.options.TTL.Seconds()),
-		Label:      fmt.Sprint("pid ", os.Getpid()),
+		TtlSeconds:  int64(c.options.TTL.Seconds()),
+		Label:       fmt.Sprint("pid ", os.Getpid()),
+		Host:        c.host,
+		Application: c.options.Application,
 	})
 	if err != nil {
 		return nil, err

@@ -108,6 +108,24 @@ class BlockingTest(unittest.TestCase):
         self.assertTrue(leaving.drain(30))
         self.assertEqual([each.port for each in service.value], [2])
 
+    def test_a_dead_letter_says_why_and_where_it_has_failed(self):
+        create_topic(self.client, "failing")
+        group = messaging_pb2.SaveGroupRequest(group={"name": "once", "max_attempts": 1})
+        self.client.call("Messaging.SaveGroup", group, messaging_pb2.MessagingChangeResponse)
+        self.client.publish("failing", "")
+        handled = queue.Queue()
+
+        def fail(message):
+            handled.put(message)
+            raise ValueError("no stock")
+
+        with self.client.consume("failing", "once", fail):
+            handled.get()
+        request = messaging_pb2.FetchRequest(topic="once.dead-letters", wait_millis=30_000)
+        failure = self.client.call("Messaging.Fetch", request, messaging_pb2.FetchResponse).messages[0].failure
+        self.assertEqual(failure.error, "ValueError: no stock")
+        self.assertIn(f"pid {os.getpid()}", failure.consumer)
+
     def test_another_thread_can_close_a_watch(self):
         with ThreadPoolExecutor() as threads, self.client.watch("quiet") as changes:
             events = threads.submit(list, changes)

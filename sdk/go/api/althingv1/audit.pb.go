@@ -160,6 +160,7 @@ type ListAuditResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Records       []*AuditRecord         `protobuf:"bytes,1,rep,name=records,proto3" json:"records,omitempty"`
 	More          bool                   `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
+	Actions       []string               `protobuf:"bytes,3,rep,name=actions,proto3" json:"actions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -206,6 +207,13 @@ func (x *ListAuditResponse) GetMore() bool {
 		return x.More
 	}
 	return false
+}
+
+func (x *ListAuditResponse) GetActions() []string {
+	if x != nil {
+		return x.Actions
+	}
+	return nil
 }
 
 type ExportAuditRequest struct {
@@ -392,10 +400,11 @@ const file_althing_v1_audit_proto_rawDesc = "" +
 	"\x10ListAuditRequest\x12/\n" +
 	"\x06filter\x18\x01 \x01(\v2\x17.althing.v1.AuditFilterR\x06filter\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\x05R\x05limit\x12\x16\n" +
-	"\x06before\x18\x03 \x01(\x03R\x06before\"Z\n" +
+	"\x06before\x18\x03 \x01(\x03R\x06before\"t\n" +
 	"\x11ListAuditResponse\x121\n" +
 	"\arecords\x18\x01 \x03(\v2\x17.althing.v1.AuditRecordR\arecords\x12\x12\n" +
-	"\x04more\x18\x02 \x01(\bR\x04more\"[\n" +
+	"\x04more\x18\x02 \x01(\bR\x04more\x12\x18\n" +
+	"\aactions\x18\x03 \x03(\tR\aactions\"[\n" +
 	"\x12ExportAuditRequest\x12/\n" +
 	"\x06filter\x18\x01 \x01(\v2\x17.althing.v1.AuditFilterR\x06filter\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\x03R\x05after\"\xf4\x01\n" +

@@ -115,7 +115,7 @@ func (x AwaitRequest_Until) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use AwaitRequest_Until.Descriptor instead.
 func (AwaitRequest_Until) EnumDescriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{26, 0}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{27, 0}
 }
 
 type OpenSessionRequest struct {
@@ -123,6 +123,8 @@ type OpenSessionRequest struct {
 	TtlSeconds       int64                  `protobuf:"varint,1,opt,name=ttl_seconds,json=ttlSeconds,proto3" json:"ttl_seconds,omitempty"`
 	LockDelaySeconds int64                  `protobuf:"varint,2,opt,name=lock_delay_seconds,json=lockDelaySeconds,proto3" json:"lock_delay_seconds,omitempty"`
 	Label            string                 `protobuf:"bytes,3,opt,name=label,proto3" json:"label,omitempty"`
+	Host             string                 `protobuf:"bytes,4,opt,name=host,proto3" json:"host,omitempty"`
+	Application      string                 `protobuf:"bytes,5,opt,name=application,proto3" json:"application,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -178,6 +180,88 @@ func (x *OpenSessionRequest) GetLabel() string {
 	return ""
 }
 
+func (x *OpenSessionRequest) GetHost() string {
+	if x != nil {
+		return x.Host
+	}
+	return ""
+}
+
+func (x *OpenSessionRequest) GetApplication() string {
+	if x != nil {
+		return x.Application
+	}
+	return ""
+}
+
+type SessionClient struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Host          string                 `protobuf:"bytes,1,opt,name=host,proto3" json:"host,omitempty"`
+	Application   string                 `protobuf:"bytes,2,opt,name=application,proto3" json:"application,omitempty"`
+	Address       string                 `protobuf:"bytes,3,opt,name=address,proto3" json:"address,omitempty"`
+	User          string                 `protobuf:"bytes,4,opt,name=user,proto3" json:"user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SessionClient) Reset() {
+	*x = SessionClient{}
+	mi := &file_althing_v1_coordination_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SessionClient) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SessionClient) ProtoMessage() {}
+
+func (x *SessionClient) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_coordination_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SessionClient.ProtoReflect.Descriptor instead.
+func (*SessionClient) Descriptor() ([]byte, []int) {
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *SessionClient) GetHost() string {
+	if x != nil {
+		return x.Host
+	}
+	return ""
+}
+
+func (x *SessionClient) GetApplication() string {
+	if x != nil {
+		return x.Application
+	}
+	return ""
+}
+
+func (x *SessionClient) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
+func (x *SessionClient) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
 type OpenSessionResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Session       uint64                 `protobuf:"fixed64,1,opt,name=session,proto3" json:"session,omitempty"`
@@ -188,7 +272,7 @@ type OpenSessionResponse struct {
 
 func (x *OpenSessionResponse) Reset() {
 	*x = OpenSessionResponse{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[1]
+	mi := &file_althing_v1_coordination_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -200,7 +284,7 @@ func (x *OpenSessionResponse) String() string {
 func (*OpenSessionResponse) ProtoMessage() {}
 
 func (x *OpenSessionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[1]
+	mi := &file_althing_v1_coordination_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -213,7 +297,7 @@ func (x *OpenSessionResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenSessionResponse.ProtoReflect.Descriptor instead.
 func (*OpenSessionResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{1}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *OpenSessionResponse) GetSession() uint64 {
@@ -239,7 +323,7 @@ type KeepSessionAliveRequest struct {
 
 func (x *KeepSessionAliveRequest) Reset() {
 	*x = KeepSessionAliveRequest{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[2]
+	mi := &file_althing_v1_coordination_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -251,7 +335,7 @@ func (x *KeepSessionAliveRequest) String() string {
 func (*KeepSessionAliveRequest) ProtoMessage() {}
 
 func (x *KeepSessionAliveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[2]
+	mi := &file_althing_v1_coordination_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -264,7 +348,7 @@ func (x *KeepSessionAliveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeepSessionAliveRequest.ProtoReflect.Descriptor instead.
 func (*KeepSessionAliveRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{2}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *KeepSessionAliveRequest) GetSession() uint64 {
@@ -284,7 +368,7 @@ type KeepSessionAliveResponse struct {
 
 func (x *KeepSessionAliveResponse) Reset() {
 	*x = KeepSessionAliveResponse{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[3]
+	mi := &file_althing_v1_coordination_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -296,7 +380,7 @@ func (x *KeepSessionAliveResponse) String() string {
 func (*KeepSessionAliveResponse) ProtoMessage() {}
 
 func (x *KeepSessionAliveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[3]
+	mi := &file_althing_v1_coordination_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -309,7 +393,7 @@ func (x *KeepSessionAliveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeepSessionAliveResponse.ProtoReflect.Descriptor instead.
 func (*KeepSessionAliveResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{3}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *KeepSessionAliveResponse) GetTtlSeconds() int64 {
@@ -335,7 +419,7 @@ type SessionNews struct {
 
 func (x *SessionNews) Reset() {
 	*x = SessionNews{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[4]
+	mi := &file_althing_v1_coordination_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -347,7 +431,7 @@ func (x *SessionNews) String() string {
 func (*SessionNews) ProtoMessage() {}
 
 func (x *SessionNews) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[4]
+	mi := &file_althing_v1_coordination_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -360,7 +444,7 @@ func (x *SessionNews) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionNews.ProtoReflect.Descriptor instead.
 func (*SessionNews) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{4}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *SessionNews) GetTakenRevision() int64 {
@@ -380,7 +464,7 @@ type ReviewClaimsRequest struct {
 
 func (x *ReviewClaimsRequest) Reset() {
 	*x = ReviewClaimsRequest{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[5]
+	mi := &file_althing_v1_coordination_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -392,7 +476,7 @@ func (x *ReviewClaimsRequest) String() string {
 func (*ReviewClaimsRequest) ProtoMessage() {}
 
 func (x *ReviewClaimsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[5]
+	mi := &file_althing_v1_coordination_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -405,7 +489,7 @@ func (x *ReviewClaimsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviewClaimsRequest.ProtoReflect.Descriptor instead.
 func (*ReviewClaimsRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{5}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *ReviewClaimsRequest) GetSession() uint64 {
@@ -432,7 +516,7 @@ type ReviewClaimsResponse struct {
 
 func (x *ReviewClaimsResponse) Reset() {
 	*x = ReviewClaimsResponse{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[6]
+	mi := &file_althing_v1_coordination_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -444,7 +528,7 @@ func (x *ReviewClaimsResponse) String() string {
 func (*ReviewClaimsResponse) ProtoMessage() {}
 
 func (x *ReviewClaimsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[6]
+	mi := &file_althing_v1_coordination_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -457,7 +541,7 @@ func (x *ReviewClaimsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviewClaimsResponse.ProtoReflect.Descriptor instead.
 func (*ReviewClaimsResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{6}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *ReviewClaimsResponse) GetRevision() int64 {
@@ -485,7 +569,7 @@ type MissingClaim struct {
 
 func (x *MissingClaim) Reset() {
 	*x = MissingClaim{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[7]
+	mi := &file_althing_v1_coordination_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -497,7 +581,7 @@ func (x *MissingClaim) String() string {
 func (*MissingClaim) ProtoMessage() {}
 
 func (x *MissingClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[7]
+	mi := &file_althing_v1_coordination_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -510,7 +594,7 @@ func (x *MissingClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MissingClaim.ProtoReflect.Descriptor instead.
 func (*MissingClaim) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{7}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *MissingClaim) GetIndex() int32 {
@@ -543,7 +627,7 @@ type CloseSessionRequest struct {
 
 func (x *CloseSessionRequest) Reset() {
 	*x = CloseSessionRequest{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[8]
+	mi := &file_althing_v1_coordination_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -555,7 +639,7 @@ func (x *CloseSessionRequest) String() string {
 func (*CloseSessionRequest) ProtoMessage() {}
 
 func (x *CloseSessionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[8]
+	mi := &file_althing_v1_coordination_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -568,7 +652,7 @@ func (x *CloseSessionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseSessionRequest.ProtoReflect.Descriptor instead.
 func (*CloseSessionRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{8}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *CloseSessionRequest) GetSession() uint64 {
@@ -586,7 +670,7 @@ type CloseSessionResponse struct {
 
 func (x *CloseSessionResponse) Reset() {
 	*x = CloseSessionResponse{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[9]
+	mi := &file_althing_v1_coordination_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -598,7 +682,7 @@ func (x *CloseSessionResponse) String() string {
 func (*CloseSessionResponse) ProtoMessage() {}
 
 func (x *CloseSessionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[9]
+	mi := &file_althing_v1_coordination_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -611,7 +695,7 @@ func (x *CloseSessionResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseSessionResponse.ProtoReflect.Descriptor instead.
 func (*CloseSessionResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{9}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{10}
 }
 
 type ListSessionsRequest struct {
@@ -624,7 +708,7 @@ type ListSessionsRequest struct {
 
 func (x *ListSessionsRequest) Reset() {
 	*x = ListSessionsRequest{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[10]
+	mi := &file_althing_v1_coordination_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -636,7 +720,7 @@ func (x *ListSessionsRequest) String() string {
 func (*ListSessionsRequest) ProtoMessage() {}
 
 func (x *ListSessionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[10]
+	mi := &file_althing_v1_coordination_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -649,7 +733,7 @@ func (x *ListSessionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListSessionsRequest.ProtoReflect.Descriptor instead.
 func (*ListSessionsRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{10}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ListSessionsRequest) GetLimit() int32 {
@@ -677,7 +761,7 @@ type ListSessionsResponse struct {
 
 func (x *ListSessionsResponse) Reset() {
 	*x = ListSessionsResponse{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[11]
+	mi := &file_althing_v1_coordination_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -689,7 +773,7 @@ func (x *ListSessionsResponse) String() string {
 func (*ListSessionsResponse) ProtoMessage() {}
 
 func (x *ListSessionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[11]
+	mi := &file_althing_v1_coordination_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -702,7 +786,7 @@ func (x *ListSessionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListSessionsResponse.ProtoReflect.Descriptor instead.
 func (*ListSessionsResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{11}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ListSessionsResponse) GetRevision() int64 {
@@ -736,13 +820,14 @@ type SessionState struct {
 	Holds            []*SessionClaim        `protobuf:"bytes,6,rep,name=holds,proto3" json:"holds,omitempty"`
 	WaitsFor         []*SessionClaim        `protobuf:"bytes,7,rep,name=waits_for,json=waitsFor,proto3" json:"waits_for,omitempty"`
 	User             string                 `protobuf:"bytes,8,opt,name=user,proto3" json:"user,omitempty"`
+	Client           *SessionClient         `protobuf:"bytes,9,opt,name=client,proto3" json:"client,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
 
 func (x *SessionState) Reset() {
 	*x = SessionState{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[12]
+	mi := &file_althing_v1_coordination_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -754,7 +839,7 @@ func (x *SessionState) String() string {
 func (*SessionState) ProtoMessage() {}
 
 func (x *SessionState) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[12]
+	mi := &file_althing_v1_coordination_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -767,7 +852,7 @@ func (x *SessionState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionState.ProtoReflect.Descriptor instead.
 func (*SessionState) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{12}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *SessionState) GetSession() uint64 {
@@ -826,6 +911,13 @@ func (x *SessionState) GetUser() string {
 	return ""
 }
 
+func (x *SessionState) GetClient() *SessionClient {
+	if x != nil {
+		return x.Client
+	}
+	return nil
+}
+
 type SessionClaim struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Kind          ResourceKind           `protobuf:"varint,1,opt,name=kind,proto3,enum=althing.v1.ResourceKind" json:"kind,omitempty"`
@@ -838,7 +930,7 @@ type SessionClaim struct {
 
 func (x *SessionClaim) Reset() {
 	*x = SessionClaim{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[13]
+	mi := &file_althing_v1_coordination_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -850,7 +942,7 @@ func (x *SessionClaim) String() string {
 func (*SessionClaim) ProtoMessage() {}
 
 func (x *SessionClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[13]
+	mi := &file_althing_v1_coordination_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -863,7 +955,7 @@ func (x *SessionClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionClaim.ProtoReflect.Descriptor instead.
 func (*SessionClaim) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{13}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *SessionClaim) GetKind() ResourceKind {
@@ -905,7 +997,7 @@ type Resource struct {
 
 func (x *Resource) Reset() {
 	*x = Resource{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[14]
+	mi := &file_althing_v1_coordination_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -917,7 +1009,7 @@ func (x *Resource) String() string {
 func (*Resource) ProtoMessage() {}
 
 func (x *Resource) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[14]
+	mi := &file_althing_v1_coordination_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -930,7 +1022,7 @@ func (x *Resource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resource.ProtoReflect.Descriptor instead.
 func (*Resource) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{14}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Resource) GetKind() ResourceKind {
@@ -964,7 +1056,7 @@ type Claimant struct {
 
 func (x *Claimant) Reset() {
 	*x = Claimant{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[15]
+	mi := &file_althing_v1_coordination_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -976,7 +1068,7 @@ func (x *Claimant) String() string {
 func (*Claimant) ProtoMessage() {}
 
 func (x *Claimant) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[15]
+	mi := &file_althing_v1_coordination_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -989,7 +1081,7 @@ func (x *Claimant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Claimant.ProtoReflect.Descriptor instead.
 func (*Claimant) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{15}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Claimant) GetSession() uint64 {
@@ -1023,7 +1115,7 @@ type AcquireRequest struct {
 
 func (x *AcquireRequest) Reset() {
 	*x = AcquireRequest{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[16]
+	mi := &file_althing_v1_coordination_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1035,7 +1127,7 @@ func (x *AcquireRequest) String() string {
 func (*AcquireRequest) ProtoMessage() {}
 
 func (x *AcquireRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[16]
+	mi := &file_althing_v1_coordination_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1048,7 +1140,7 @@ func (x *AcquireRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquireRequest.ProtoReflect.Descriptor instead.
 func (*AcquireRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{16}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *AcquireRequest) GetClaimant() *Claimant {
@@ -1125,7 +1217,7 @@ type AcquireResponse struct {
 
 func (x *AcquireResponse) Reset() {
 	*x = AcquireResponse{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[17]
+	mi := &file_althing_v1_coordination_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1137,7 +1229,7 @@ func (x *AcquireResponse) String() string {
 func (*AcquireResponse) ProtoMessage() {}
 
 func (x *AcquireResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[17]
+	mi := &file_althing_v1_coordination_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1150,7 +1242,7 @@ func (x *AcquireResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquireResponse.ProtoReflect.Descriptor instead.
 func (*AcquireResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{17}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *AcquireResponse) GetAcquired() bool {
@@ -1186,7 +1278,7 @@ type ReleaseRequest struct {
 
 func (x *ReleaseRequest) Reset() {
 	*x = ReleaseRequest{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[18]
+	mi := &file_althing_v1_coordination_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1198,7 +1290,7 @@ func (x *ReleaseRequest) String() string {
 func (*ReleaseRequest) ProtoMessage() {}
 
 func (x *ReleaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[18]
+	mi := &file_althing_v1_coordination_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1211,7 +1303,7 @@ func (x *ReleaseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReleaseRequest.ProtoReflect.Descriptor instead.
 func (*ReleaseRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{18}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ReleaseRequest) GetClaimant() *Claimant {
@@ -1252,7 +1344,7 @@ type ReleaseResponse struct {
 
 func (x *ReleaseResponse) Reset() {
 	*x = ReleaseResponse{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[19]
+	mi := &file_althing_v1_coordination_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1264,7 +1356,7 @@ func (x *ReleaseResponse) String() string {
 func (*ReleaseResponse) ProtoMessage() {}
 
 func (x *ReleaseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[19]
+	mi := &file_althing_v1_coordination_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1277,7 +1369,7 @@ func (x *ReleaseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReleaseResponse.ProtoReflect.Descriptor instead.
 func (*ReleaseResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{19}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ReleaseResponse) GetHeld() bool {
@@ -1306,7 +1398,7 @@ type CancelRequest struct {
 
 func (x *CancelRequest) Reset() {
 	*x = CancelRequest{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[20]
+	mi := &file_althing_v1_coordination_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1318,7 +1410,7 @@ func (x *CancelRequest) String() string {
 func (*CancelRequest) ProtoMessage() {}
 
 func (x *CancelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[20]
+	mi := &file_althing_v1_coordination_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1331,7 +1423,7 @@ func (x *CancelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelRequest.ProtoReflect.Descriptor instead.
 func (*CancelRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{20}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *CancelRequest) GetClaimant() *Claimant {
@@ -1373,7 +1465,7 @@ type CancelResponse struct {
 
 func (x *CancelResponse) Reset() {
 	*x = CancelResponse{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[21]
+	mi := &file_althing_v1_coordination_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1385,7 +1477,7 @@ func (x *CancelResponse) String() string {
 func (*CancelResponse) ProtoMessage() {}
 
 func (x *CancelResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[21]
+	mi := &file_althing_v1_coordination_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1398,7 +1490,7 @@ func (x *CancelResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelResponse.ProtoReflect.Descriptor instead.
 func (*CancelResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{21}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *CancelResponse) GetAcquired() bool {
@@ -1433,7 +1525,7 @@ type ProclaimRequest struct {
 
 func (x *ProclaimRequest) Reset() {
 	*x = ProclaimRequest{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[22]
+	mi := &file_althing_v1_coordination_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1445,7 +1537,7 @@ func (x *ProclaimRequest) String() string {
 func (*ProclaimRequest) ProtoMessage() {}
 
 func (x *ProclaimRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[22]
+	mi := &file_althing_v1_coordination_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1458,7 +1550,7 @@ func (x *ProclaimRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProclaimRequest.ProtoReflect.Descriptor instead.
 func (*ProclaimRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{22}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ProclaimRequest) GetClaimant() *Claimant {
@@ -1491,7 +1583,7 @@ type ProclaimResponse struct {
 
 func (x *ProclaimResponse) Reset() {
 	*x = ProclaimResponse{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[23]
+	mi := &file_althing_v1_coordination_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1503,7 +1595,7 @@ func (x *ProclaimResponse) String() string {
 func (*ProclaimResponse) ProtoMessage() {}
 
 func (x *ProclaimResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[23]
+	mi := &file_althing_v1_coordination_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1516,7 +1608,7 @@ func (x *ProclaimResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProclaimResponse.ProtoReflect.Descriptor instead.
 func (*ProclaimResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{23}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ProclaimResponse) GetRevision() int64 {
@@ -1536,7 +1628,7 @@ type ResizeRequest struct {
 
 func (x *ResizeRequest) Reset() {
 	*x = ResizeRequest{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[24]
+	mi := &file_althing_v1_coordination_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1548,7 +1640,7 @@ func (x *ResizeRequest) String() string {
 func (*ResizeRequest) ProtoMessage() {}
 
 func (x *ResizeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[24]
+	mi := &file_althing_v1_coordination_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1561,7 +1653,7 @@ func (x *ResizeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResizeRequest.ProtoReflect.Descriptor instead.
 func (*ResizeRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{24}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ResizeRequest) GetSemaphore() string {
@@ -1587,7 +1679,7 @@ type ResizeResponse struct {
 
 func (x *ResizeResponse) Reset() {
 	*x = ResizeResponse{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[25]
+	mi := &file_althing_v1_coordination_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1599,7 +1691,7 @@ func (x *ResizeResponse) String() string {
 func (*ResizeResponse) ProtoMessage() {}
 
 func (x *ResizeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[25]
+	mi := &file_althing_v1_coordination_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1612,7 +1704,7 @@ func (x *ResizeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResizeResponse.ProtoReflect.Descriptor instead.
 func (*ResizeResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{25}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ResizeResponse) GetRevision() int64 {
@@ -1634,7 +1726,7 @@ type AwaitRequest struct {
 
 func (x *AwaitRequest) Reset() {
 	*x = AwaitRequest{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[26]
+	mi := &file_althing_v1_coordination_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1646,7 +1738,7 @@ func (x *AwaitRequest) String() string {
 func (*AwaitRequest) ProtoMessage() {}
 
 func (x *AwaitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[26]
+	mi := &file_althing_v1_coordination_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1659,7 +1751,7 @@ func (x *AwaitRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AwaitRequest.ProtoReflect.Descriptor instead.
 func (*AwaitRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{26}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *AwaitRequest) GetKind() ResourceKind {
@@ -1700,7 +1792,7 @@ type AwaitResponse struct {
 
 func (x *AwaitResponse) Reset() {
 	*x = AwaitResponse{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[27]
+	mi := &file_althing_v1_coordination_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1712,7 +1804,7 @@ func (x *AwaitResponse) String() string {
 func (*AwaitResponse) ProtoMessage() {}
 
 func (x *AwaitResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[27]
+	mi := &file_althing_v1_coordination_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1725,7 +1817,7 @@ func (x *AwaitResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AwaitResponse.ProtoReflect.Descriptor instead.
 func (*AwaitResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{27}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *AwaitResponse) GetReached() bool {
@@ -1753,7 +1845,7 @@ type LookRequest struct {
 
 func (x *LookRequest) Reset() {
 	*x = LookRequest{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[28]
+	mi := &file_althing_v1_coordination_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1765,7 +1857,7 @@ func (x *LookRequest) String() string {
 func (*LookRequest) ProtoMessage() {}
 
 func (x *LookRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[28]
+	mi := &file_althing_v1_coordination_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1778,7 +1870,7 @@ func (x *LookRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LookRequest.ProtoReflect.Descriptor instead.
 func (*LookRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{28}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *LookRequest) GetKind() ResourceKind {
@@ -1816,7 +1908,7 @@ type ResourceState struct {
 
 func (x *ResourceState) Reset() {
 	*x = ResourceState{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[29]
+	mi := &file_althing_v1_coordination_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1828,7 +1920,7 @@ func (x *ResourceState) String() string {
 func (*ResourceState) ProtoMessage() {}
 
 func (x *ResourceState) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[29]
+	mi := &file_althing_v1_coordination_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1841,7 +1933,7 @@ func (x *ResourceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResourceState.ProtoReflect.Descriptor instead.
 func (*ResourceState) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{29}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *ResourceState) GetRevision() int64 {
@@ -1898,7 +1990,7 @@ type ListResourcesRequest struct {
 
 func (x *ListResourcesRequest) Reset() {
 	*x = ListResourcesRequest{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[30]
+	mi := &file_althing_v1_coordination_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1910,7 +2002,7 @@ func (x *ListResourcesRequest) String() string {
 func (*ListResourcesRequest) ProtoMessage() {}
 
 func (x *ListResourcesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[30]
+	mi := &file_althing_v1_coordination_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1923,7 +2015,7 @@ func (x *ListResourcesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListResourcesRequest.ProtoReflect.Descriptor instead.
 func (*ListResourcesRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{30}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ListResourcesRequest) GetKinds() []ResourceKind {
@@ -1965,7 +2057,7 @@ type ListResourcesResponse struct {
 
 func (x *ListResourcesResponse) Reset() {
 	*x = ListResourcesResponse{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[31]
+	mi := &file_althing_v1_coordination_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1977,7 +2069,7 @@ func (x *ListResourcesResponse) String() string {
 func (*ListResourcesResponse) ProtoMessage() {}
 
 func (x *ListResourcesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[31]
+	mi := &file_althing_v1_coordination_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1990,7 +2082,7 @@ func (x *ListResourcesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListResourcesResponse.ProtoReflect.Descriptor instead.
 func (*ListResourcesResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{31}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ListResourcesResponse) GetRevision() int64 {
@@ -2025,7 +2117,7 @@ type ListedResource struct {
 
 func (x *ListedResource) Reset() {
 	*x = ListedResource{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[32]
+	mi := &file_althing_v1_coordination_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2037,7 +2129,7 @@ func (x *ListedResource) String() string {
 func (*ListedResource) ProtoMessage() {}
 
 func (x *ListedResource) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[32]
+	mi := &file_althing_v1_coordination_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2050,7 +2142,7 @@ func (x *ListedResource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedResource.ProtoReflect.Descriptor instead.
 func (*ListedResource) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{32}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ListedResource) GetKind() ResourceKind {
@@ -2086,7 +2178,7 @@ type ForceReleaseRequest struct {
 
 func (x *ForceReleaseRequest) Reset() {
 	*x = ForceReleaseRequest{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[33]
+	mi := &file_althing_v1_coordination_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2098,7 +2190,7 @@ func (x *ForceReleaseRequest) String() string {
 func (*ForceReleaseRequest) ProtoMessage() {}
 
 func (x *ForceReleaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[33]
+	mi := &file_althing_v1_coordination_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2111,7 +2203,7 @@ func (x *ForceReleaseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForceReleaseRequest.ProtoReflect.Descriptor instead.
 func (*ForceReleaseRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{33}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *ForceReleaseRequest) GetKind() ResourceKind {
@@ -2151,7 +2243,7 @@ type ForceReleaseResponse struct {
 
 func (x *ForceReleaseResponse) Reset() {
 	*x = ForceReleaseResponse{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[34]
+	mi := &file_althing_v1_coordination_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2163,7 +2255,7 @@ func (x *ForceReleaseResponse) String() string {
 func (*ForceReleaseResponse) ProtoMessage() {}
 
 func (x *ForceReleaseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[34]
+	mi := &file_althing_v1_coordination_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2176,7 +2268,7 @@ func (x *ForceReleaseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForceReleaseResponse.ProtoReflect.Descriptor instead.
 func (*ForceReleaseResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{34}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ForceReleaseResponse) GetRevision() int64 {
@@ -2195,13 +2287,14 @@ type Holder struct {
 	Value         []byte                 `protobuf:"bytes,5,opt,name=value,proto3" json:"value,omitempty"`
 	SinceMillis   int64                  `protobuf:"varint,6,opt,name=since_millis,json=sinceMillis,proto3" json:"since_millis,omitempty"`
 	Label         string                 `protobuf:"bytes,7,opt,name=label,proto3" json:"label,omitempty"`
+	Client        *SessionClient         `protobuf:"bytes,8,opt,name=client,proto3" json:"client,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Holder) Reset() {
 	*x = Holder{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[35]
+	mi := &file_althing_v1_coordination_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2213,7 +2306,7 @@ func (x *Holder) String() string {
 func (*Holder) ProtoMessage() {}
 
 func (x *Holder) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[35]
+	mi := &file_althing_v1_coordination_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2226,7 +2319,7 @@ func (x *Holder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Holder.ProtoReflect.Descriptor instead.
 func (*Holder) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{35}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Holder) GetClaimant() *Claimant {
@@ -2278,6 +2371,13 @@ func (x *Holder) GetLabel() string {
 	return ""
 }
 
+func (x *Holder) GetClient() *SessionClient {
+	if x != nil {
+		return x.Client
+	}
+	return nil
+}
+
 type Waiter struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Claimant      *Claimant              `protobuf:"bytes,1,opt,name=claimant,proto3" json:"claimant,omitempty"`
@@ -2286,13 +2386,14 @@ type Waiter struct {
 	Priority      int32                  `protobuf:"varint,4,opt,name=priority,proto3" json:"priority,omitempty"`
 	SinceMillis   int64                  `protobuf:"varint,5,opt,name=since_millis,json=sinceMillis,proto3" json:"since_millis,omitempty"`
 	Label         string                 `protobuf:"bytes,6,opt,name=label,proto3" json:"label,omitempty"`
+	Client        *SessionClient         `protobuf:"bytes,7,opt,name=client,proto3" json:"client,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Waiter) Reset() {
 	*x = Waiter{}
-	mi := &file_althing_v1_coordination_proto_msgTypes[36]
+	mi := &file_althing_v1_coordination_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2304,7 +2405,7 @@ func (x *Waiter) String() string {
 func (*Waiter) ProtoMessage() {}
 
 func (x *Waiter) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_coordination_proto_msgTypes[36]
+	mi := &file_althing_v1_coordination_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2317,7 +2418,7 @@ func (x *Waiter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Waiter.ProtoReflect.Descriptor instead.
 func (*Waiter) Descriptor() ([]byte, []int) {
-	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{36}
+	return file_althing_v1_coordination_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Waiter) GetClaimant() *Claimant {
@@ -2362,17 +2463,31 @@ func (x *Waiter) GetLabel() string {
 	return ""
 }
 
+func (x *Waiter) GetClient() *SessionClient {
+	if x != nil {
+		return x.Client
+	}
+	return nil
+}
+
 var File_althing_v1_coordination_proto protoreflect.FileDescriptor
 
 const file_althing_v1_coordination_proto_rawDesc = "" +
 	"\n" +
 	"\x1dalthing/v1/coordination.proto\x12\n" +
-	"althing.v1\x1a\x18althing/v1/options.proto\"y\n" +
+	"althing.v1\x1a\x18althing/v1/options.proto\"\xaf\x01\n" +
 	"\x12OpenSessionRequest\x12\x1f\n" +
 	"\vttl_seconds\x18\x01 \x01(\x03R\n" +
 	"ttlSeconds\x12,\n" +
 	"\x12lock_delay_seconds\x18\x02 \x01(\x03R\x10lockDelaySeconds\x12\x14\n" +
-	"\x05label\x18\x03 \x01(\tR\x05label\"P\n" +
+	"\x05label\x18\x03 \x01(\tR\x05label\x12\x12\n" +
+	"\x04host\x18\x04 \x01(\tR\x04host\x12 \n" +
+	"\vapplication\x18\x05 \x01(\tR\vapplication\"s\n" +
+	"\rSessionClient\x12\x12\n" +
+	"\x04host\x18\x01 \x01(\tR\x04host\x12 \n" +
+	"\vapplication\x18\x02 \x01(\tR\vapplication\x12\x18\n" +
+	"\aaddress\x18\x03 \x01(\tR\aaddress\x12\x12\n" +
+	"\x04user\x18\x04 \x01(\tR\x04user\"P\n" +
 	"\x13OpenSessionResponse\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x1f\n" +
 	"\vttl_seconds\x18\x02 \x01(\x03R\n" +
@@ -2404,7 +2519,7 @@ const file_althing_v1_coordination_proto_rawDesc = "" +
 	"\x14ListSessionsResponse\x12\x1a\n" +
 	"\brevision\x18\x01 \x01(\x03R\brevision\x124\n" +
 	"\bsessions\x18\x02 \x03(\v2\x18.althing.v1.SessionStateR\bsessions\x12\x1b\n" +
-	"\tnext_page\x18\x03 \x01(\tR\bnextPage\"\xab\x02\n" +
+	"\tnext_page\x18\x03 \x01(\tR\bnextPage\"\xde\x02\n" +
 	"\fSessionState\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x14\n" +
 	"\x05label\x18\x02 \x01(\tR\x05label\x12\x1f\n" +
@@ -2414,7 +2529,8 @@ const file_althing_v1_coordination_proto_rawDesc = "" +
 	"\fsince_millis\x18\x05 \x01(\x03R\vsinceMillis\x12.\n" +
 	"\x05holds\x18\x06 \x03(\v2\x18.althing.v1.SessionClaimR\x05holds\x125\n" +
 	"\twaits_for\x18\a \x03(\v2\x18.althing.v1.SessionClaimR\bwaitsFor\x12\x12\n" +
-	"\x04user\x18\b \x01(\tR\x04user\"|\n" +
+	"\x04user\x18\b \x01(\tR\x04user\x121\n" +
+	"\x06client\x18\t \x01(\v2\x19.althing.v1.SessionClientR\x06client\"|\n" +
 	"\fSessionClaim\x12,\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x18.althing.v1.ResourceKindR\x04kind\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x14\n" +
@@ -2512,7 +2628,7 @@ const file_althing_v1_coordination_proto_rawDesc = "" +
 	"\bclaimant\x18\x03 \x01(\v2\x14.althing.v1.ClaimantR\bclaimant\x12\x14\n" +
 	"\x05token\x18\x04 \x01(\x03R\x05token\"2\n" +
 	"\x14ForceReleaseResponse\x12\x1a\n" +
-	"\brevision\x18\x01 \x01(\x03R\brevision\"\xcd\x01\n" +
+	"\brevision\x18\x01 \x01(\x03R\brevision\"\x80\x02\n" +
 	"\x06Holder\x120\n" +
 	"\bclaimant\x18\x01 \x01(\v2\x14.althing.v1.ClaimantR\bclaimant\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\x03R\x05token\x12\x14\n" +
@@ -2520,14 +2636,16 @@ const file_althing_v1_coordination_proto_rawDesc = "" +
 	"\x06shared\x18\x04 \x01(\x05R\x06shared\x12\x14\n" +
 	"\x05value\x18\x05 \x01(\fR\x05value\x12!\n" +
 	"\fsince_millis\x18\x06 \x01(\x03R\vsinceMillis\x12\x14\n" +
-	"\x05label\x18\a \x01(\tR\x05label\"\xbf\x01\n" +
+	"\x05label\x18\a \x01(\tR\x05label\x121\n" +
+	"\x06client\x18\b \x01(\v2\x19.althing.v1.SessionClientR\x06client\"\xf2\x01\n" +
 	"\x06Waiter\x120\n" +
 	"\bclaimant\x18\x01 \x01(\v2\x14.althing.v1.ClaimantR\bclaimant\x12\x14\n" +
 	"\x05place\x18\x02 \x01(\x03R\x05place\x12\x18\n" +
 	"\apermits\x18\x03 \x01(\x05R\apermits\x12\x1a\n" +
 	"\bpriority\x18\x04 \x01(\x05R\bpriority\x12!\n" +
 	"\fsince_millis\x18\x05 \x01(\x03R\vsinceMillis\x12\x14\n" +
-	"\x05label\x18\x06 \x01(\tR\x05label*B\n" +
+	"\x05label\x18\x06 \x01(\tR\x05label\x121\n" +
+	"\x06client\x18\a \x01(\v2\x19.althing.v1.SessionClientR\x06client*B\n" +
 	"\fResourceKind\x12\b\n" +
 	"\x04LOCK\x10\x00\x12\r\n" +
 	"\tSEMAPHORE\x10\x01\x12\f\n" +
@@ -2570,111 +2688,115 @@ func file_althing_v1_coordination_proto_rawDescGZIP() []byte {
 }
 
 var file_althing_v1_coordination_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_althing_v1_coordination_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
+var file_althing_v1_coordination_proto_msgTypes = make([]protoimpl.MessageInfo, 38)
 var file_althing_v1_coordination_proto_goTypes = []any{
 	(ResourceKind)(0),                // 0: althing.v1.ResourceKind
 	(AwaitRequest_Until)(0),          // 1: althing.v1.AwaitRequest.Until
 	(*OpenSessionRequest)(nil),       // 2: althing.v1.OpenSessionRequest
-	(*OpenSessionResponse)(nil),      // 3: althing.v1.OpenSessionResponse
-	(*KeepSessionAliveRequest)(nil),  // 4: althing.v1.KeepSessionAliveRequest
-	(*KeepSessionAliveResponse)(nil), // 5: althing.v1.KeepSessionAliveResponse
-	(*SessionNews)(nil),              // 6: althing.v1.SessionNews
-	(*ReviewClaimsRequest)(nil),      // 7: althing.v1.ReviewClaimsRequest
-	(*ReviewClaimsResponse)(nil),     // 8: althing.v1.ReviewClaimsResponse
-	(*MissingClaim)(nil),             // 9: althing.v1.MissingClaim
-	(*CloseSessionRequest)(nil),      // 10: althing.v1.CloseSessionRequest
-	(*CloseSessionResponse)(nil),     // 11: althing.v1.CloseSessionResponse
-	(*ListSessionsRequest)(nil),      // 12: althing.v1.ListSessionsRequest
-	(*ListSessionsResponse)(nil),     // 13: althing.v1.ListSessionsResponse
-	(*SessionState)(nil),             // 14: althing.v1.SessionState
-	(*SessionClaim)(nil),             // 15: althing.v1.SessionClaim
-	(*Resource)(nil),                 // 16: althing.v1.Resource
-	(*Claimant)(nil),                 // 17: althing.v1.Claimant
-	(*AcquireRequest)(nil),           // 18: althing.v1.AcquireRequest
-	(*AcquireResponse)(nil),          // 19: althing.v1.AcquireResponse
-	(*ReleaseRequest)(nil),           // 20: althing.v1.ReleaseRequest
-	(*ReleaseResponse)(nil),          // 21: althing.v1.ReleaseResponse
-	(*CancelRequest)(nil),            // 22: althing.v1.CancelRequest
-	(*CancelResponse)(nil),           // 23: althing.v1.CancelResponse
-	(*ProclaimRequest)(nil),          // 24: althing.v1.ProclaimRequest
-	(*ProclaimResponse)(nil),         // 25: althing.v1.ProclaimResponse
-	(*ResizeRequest)(nil),            // 26: althing.v1.ResizeRequest
-	(*ResizeResponse)(nil),           // 27: althing.v1.ResizeResponse
-	(*AwaitRequest)(nil),             // 28: althing.v1.AwaitRequest
-	(*AwaitResponse)(nil),            // 29: althing.v1.AwaitResponse
-	(*LookRequest)(nil),              // 30: althing.v1.LookRequest
-	(*ResourceState)(nil),            // 31: althing.v1.ResourceState
-	(*ListResourcesRequest)(nil),     // 32: althing.v1.ListResourcesRequest
-	(*ListResourcesResponse)(nil),    // 33: althing.v1.ListResourcesResponse
-	(*ListedResource)(nil),           // 34: althing.v1.ListedResource
-	(*ForceReleaseRequest)(nil),      // 35: althing.v1.ForceReleaseRequest
-	(*ForceReleaseResponse)(nil),     // 36: althing.v1.ForceReleaseResponse
-	(*Holder)(nil),                   // 37: althing.v1.Holder
-	(*Waiter)(nil),                   // 38: althing.v1.Waiter
+	(*SessionClient)(nil),            // 3: althing.v1.SessionClient
+	(*OpenSessionResponse)(nil),      // 4: althing.v1.OpenSessionResponse
+	(*KeepSessionAliveRequest)(nil),  // 5: althing.v1.KeepSessionAliveRequest
+	(*KeepSessionAliveResponse)(nil), // 6: althing.v1.KeepSessionAliveResponse
+	(*SessionNews)(nil),              // 7: althing.v1.SessionNews
+	(*ReviewClaimsRequest)(nil),      // 8: althing.v1.ReviewClaimsRequest
+	(*ReviewClaimsResponse)(nil),     // 9: althing.v1.ReviewClaimsResponse
+	(*MissingClaim)(nil),             // 10: althing.v1.MissingClaim
+	(*CloseSessionRequest)(nil),      // 11: althing.v1.CloseSessionRequest
+	(*CloseSessionResponse)(nil),     // 12: althing.v1.CloseSessionResponse
+	(*ListSessionsRequest)(nil),      // 13: althing.v1.ListSessionsRequest
+	(*ListSessionsResponse)(nil),     // 14: althing.v1.ListSessionsResponse
+	(*SessionState)(nil),             // 15: althing.v1.SessionState
+	(*SessionClaim)(nil),             // 16: althing.v1.SessionClaim
+	(*Resource)(nil),                 // 17: althing.v1.Resource
+	(*Claimant)(nil),                 // 18: althing.v1.Claimant
+	(*AcquireRequest)(nil),           // 19: althing.v1.AcquireRequest
+	(*AcquireResponse)(nil),          // 20: althing.v1.AcquireResponse
+	(*ReleaseRequest)(nil),           // 21: althing.v1.ReleaseRequest
+	(*ReleaseResponse)(nil),          // 22: althing.v1.ReleaseResponse
+	(*CancelRequest)(nil),            // 23: althing.v1.CancelRequest
+	(*CancelResponse)(nil),           // 24: althing.v1.CancelResponse
+	(*ProclaimRequest)(nil),          // 25: althing.v1.ProclaimRequest
+	(*ProclaimResponse)(nil),         // 26: althing.v1.ProclaimResponse
+	(*ResizeRequest)(nil),            // 27: althing.v1.ResizeRequest
+	(*ResizeResponse)(nil),           // 28: althing.v1.ResizeResponse
+	(*AwaitRequest)(nil),             // 29: althing.v1.AwaitRequest
+	(*AwaitResponse)(nil),            // 30: althing.v1.AwaitResponse
+	(*LookRequest)(nil),              // 31: althing.v1.LookRequest
+	(*ResourceState)(nil),            // 32: althing.v1.ResourceState
+	(*ListResourcesRequest)(nil),     // 33: althing.v1.ListResourcesRequest
+	(*ListResourcesResponse)(nil),    // 34: althing.v1.ListResourcesResponse
+	(*ListedResource)(nil),           // 35: althing.v1.ListedResource
+	(*ForceReleaseRequest)(nil),      // 36: althing.v1.ForceReleaseRequest
+	(*ForceReleaseResponse)(nil),     // 37: althing.v1.ForceReleaseResponse
+	(*Holder)(nil),                   // 38: althing.v1.Holder
+	(*Waiter)(nil),                   // 39: althing.v1.Waiter
 }
 var file_althing_v1_coordination_proto_depIdxs = []int32{
-	15, // 0: althing.v1.ReviewClaimsRequest.claims:type_name -> althing.v1.SessionClaim
-	9,  // 1: althing.v1.ReviewClaimsResponse.missing:type_name -> althing.v1.MissingClaim
-	14, // 2: althing.v1.ListSessionsResponse.sessions:type_name -> althing.v1.SessionState
-	15, // 3: althing.v1.SessionState.holds:type_name -> althing.v1.SessionClaim
-	15, // 4: althing.v1.SessionState.waits_for:type_name -> althing.v1.SessionClaim
-	0,  // 5: althing.v1.SessionClaim.kind:type_name -> althing.v1.ResourceKind
-	0,  // 6: althing.v1.Resource.kind:type_name -> althing.v1.ResourceKind
-	17, // 7: althing.v1.AcquireRequest.claimant:type_name -> althing.v1.Claimant
-	16, // 8: althing.v1.AcquireRequest.resources:type_name -> althing.v1.Resource
-	17, // 9: althing.v1.ReleaseRequest.claimant:type_name -> althing.v1.Claimant
-	16, // 10: althing.v1.ReleaseRequest.resources:type_name -> althing.v1.Resource
-	17, // 11: althing.v1.CancelRequest.claimant:type_name -> althing.v1.Claimant
-	16, // 12: althing.v1.CancelRequest.resources:type_name -> althing.v1.Resource
-	17, // 13: althing.v1.ProclaimRequest.claimant:type_name -> althing.v1.Claimant
-	0,  // 14: althing.v1.AwaitRequest.kind:type_name -> althing.v1.ResourceKind
-	1,  // 15: althing.v1.AwaitRequest.until:type_name -> althing.v1.AwaitRequest.Until
-	0,  // 16: althing.v1.LookRequest.kind:type_name -> althing.v1.ResourceKind
-	37, // 17: althing.v1.ResourceState.holders:type_name -> althing.v1.Holder
-	38, // 18: althing.v1.ResourceState.waiting:type_name -> althing.v1.Waiter
-	0,  // 19: althing.v1.ListResourcesRequest.kinds:type_name -> althing.v1.ResourceKind
-	34, // 20: althing.v1.ListResourcesResponse.resources:type_name -> althing.v1.ListedResource
-	0,  // 21: althing.v1.ListedResource.kind:type_name -> althing.v1.ResourceKind
-	31, // 22: althing.v1.ListedResource.state:type_name -> althing.v1.ResourceState
-	0,  // 23: althing.v1.ForceReleaseRequest.kind:type_name -> althing.v1.ResourceKind
-	17, // 24: althing.v1.ForceReleaseRequest.claimant:type_name -> althing.v1.Claimant
-	17, // 25: althing.v1.Holder.claimant:type_name -> althing.v1.Claimant
-	17, // 26: althing.v1.Waiter.claimant:type_name -> althing.v1.Claimant
-	2,  // 27: althing.v1.Sessions.Open:input_type -> althing.v1.OpenSessionRequest
-	4,  // 28: althing.v1.Sessions.KeepAlive:input_type -> althing.v1.KeepSessionAliveRequest
-	7,  // 29: althing.v1.Sessions.Review:input_type -> althing.v1.ReviewClaimsRequest
-	10, // 30: althing.v1.Sessions.Close:input_type -> althing.v1.CloseSessionRequest
-	12, // 31: althing.v1.Sessions.List:input_type -> althing.v1.ListSessionsRequest
-	18, // 32: althing.v1.Locks.Acquire:input_type -> althing.v1.AcquireRequest
-	20, // 33: althing.v1.Locks.Release:input_type -> althing.v1.ReleaseRequest
-	22, // 34: althing.v1.Locks.Cancel:input_type -> althing.v1.CancelRequest
-	24, // 35: althing.v1.Locks.Proclaim:input_type -> althing.v1.ProclaimRequest
-	26, // 36: althing.v1.Locks.Resize:input_type -> althing.v1.ResizeRequest
-	28, // 37: althing.v1.Locks.Await:input_type -> althing.v1.AwaitRequest
-	30, // 38: althing.v1.Locks.Look:input_type -> althing.v1.LookRequest
-	30, // 39: althing.v1.Locks.Observe:input_type -> althing.v1.LookRequest
-	32, // 40: althing.v1.Locks.List:input_type -> althing.v1.ListResourcesRequest
-	35, // 41: althing.v1.Locks.ForceRelease:input_type -> althing.v1.ForceReleaseRequest
-	3,  // 42: althing.v1.Sessions.Open:output_type -> althing.v1.OpenSessionResponse
-	5,  // 43: althing.v1.Sessions.KeepAlive:output_type -> althing.v1.KeepSessionAliveResponse
-	8,  // 44: althing.v1.Sessions.Review:output_type -> althing.v1.ReviewClaimsResponse
-	11, // 45: althing.v1.Sessions.Close:output_type -> althing.v1.CloseSessionResponse
-	13, // 46: althing.v1.Sessions.List:output_type -> althing.v1.ListSessionsResponse
-	19, // 47: althing.v1.Locks.Acquire:output_type -> althing.v1.AcquireResponse
-	21, // 48: althing.v1.Locks.Release:output_type -> althing.v1.ReleaseResponse
-	23, // 49: althing.v1.Locks.Cancel:output_type -> althing.v1.CancelResponse
-	25, // 50: althing.v1.Locks.Proclaim:output_type -> althing.v1.ProclaimResponse
-	27, // 51: althing.v1.Locks.Resize:output_type -> althing.v1.ResizeResponse
-	29, // 52: althing.v1.Locks.Await:output_type -> althing.v1.AwaitResponse
-	31, // 53: althing.v1.Locks.Look:output_type -> althing.v1.ResourceState
-	31, // 54: althing.v1.Locks.Observe:output_type -> althing.v1.ResourceState
-	33, // 55: althing.v1.Locks.List:output_type -> althing.v1.ListResourcesResponse
-	36, // 56: althing.v1.Locks.ForceRelease:output_type -> althing.v1.ForceReleaseResponse
-	42, // [42:57] is the sub-list for method output_type
-	27, // [27:42] is the sub-list for method input_type
-	27, // [27:27] is the sub-list for extension type_name
-	27, // [27:27] is the sub-list for extension extendee
-	0,  // [0:27] is the sub-list for field type_name
+	16, // 0: althing.v1.ReviewClaimsRequest.claims:type_name -> althing.v1.SessionClaim
+	10, // 1: althing.v1.ReviewClaimsResponse.missing:type_name -> althing.v1.MissingClaim
+	15, // 2: althing.v1.ListSessionsResponse.sessions:type_name -> althing.v1.SessionState
+	16, // 3: althing.v1.SessionState.holds:type_name -> althing.v1.SessionClaim
+	16, // 4: althing.v1.SessionState.waits_for:type_name -> althing.v1.SessionClaim
+	3,  // 5: althing.v1.SessionState.client:type_name -> althing.v1.SessionClient
+	0,  // 6: althing.v1.SessionClaim.kind:type_name -> althing.v1.ResourceKind
+	0,  // 7: althing.v1.Resource.kind:type_name -> althing.v1.ResourceKind
+	18, // 8: althing.v1.AcquireRequest.claimant:type_name -> althing.v1.Claimant
+	17, // 9: althing.v1.AcquireRequest.resources:type_name -> althing.v1.Resource
+	18, // 10: althing.v1.ReleaseRequest.claimant:type_name -> althing.v1.Claimant
+	17, // 11: althing.v1.ReleaseRequest.resources:type_name -> althing.v1.Resource
+	18, // 12: althing.v1.CancelRequest.claimant:type_name -> althing.v1.Claimant
+	17, // 13: althing.v1.CancelRequest.resources:type_name -> althing.v1.Resource
+	18, // 14: althing.v1.ProclaimRequest.claimant:type_name -> althing.v1.Claimant
+	0,  // 15: althing.v1.AwaitRequest.kind:type_name -> althing.v1.ResourceKind
+	1,  // 16: althing.v1.AwaitRequest.until:type_name -> althing.v1.AwaitRequest.Until
+	0,  // 17: althing.v1.LookRequest.kind:type_name -> althing.v1.ResourceKind
+	38, // 18: althing.v1.ResourceState.holders:type_name -> althing.v1.Holder
+	39, // 19: althing.v1.ResourceState.waiting:type_name -> althing.v1.Waiter
+	0,  // 20: althing.v1.ListResourcesRequest.kinds:type_name -> althing.v1.ResourceKind
+	35, // 21: althing.v1.ListResourcesResponse.resources:type_name -> althing.v1.ListedResource
+	0,  // 22: althing.v1.ListedResource.kind:type_name -> althing.v1.ResourceKind
+	32, // 23: althing.v1.ListedResource.state:type_name -> althing.v1.ResourceState
+	0,  // 24: althing.v1.ForceReleaseRequest.kind:type_name -> althing.v1.ResourceKind
+	18, // 25: althing.v1.ForceReleaseRequest.claimant:type_name -> althing.v1.Claimant
+	18, // 26: althing.v1.Holder.claimant:type_name -> althing.v1.Claimant
+	3,  // 27: althing.v1.Holder.client:type_name -> althing.v1.SessionClient
+	18, // 28: althing.v1.Waiter.claimant:type_name -> althing.v1.Claimant
+	3,  // 29: althing.v1.Waiter.client:type_name -> althing.v1.SessionClient
+	2,  // 30: althing.v1.Sessions.Open:input_type -> althing.v1.OpenSessionRequest
+	5,  // 31: althing.v1.Sessions.KeepAlive:input_type -> althing.v1.KeepSessionAliveRequest
+	8,  // 32: althing.v1.Sessions.Review:input_type -> althing.v1.ReviewClaimsRequest
+	11, // 33: althing.v1.Sessions.Close:input_type -> althing.v1.CloseSessionRequest
+	13, // 34: althing.v1.Sessions.List:input_type -> althing.v1.ListSessionsRequest
+	19, // 35: althing.v1.Locks.Acquire:input_type -> althing.v1.AcquireRequest
+	21, // 36: althing.v1.Locks.Release:input_type -> althing.v1.ReleaseRequest
+	23, // 37: althing.v1.Locks.Cancel:input_type -> althing.v1.CancelRequest
+	25, // 38: althing.v1.Locks.Proclaim:input_type -> althing.v1.ProclaimRequest
+	27, // 39: althing.v1.Locks.Resize:input_type -> althing.v1.ResizeRequest
+	29, // 40: althing.v1.Locks.Await:input_type -> althing.v1.AwaitRequest
+	31, // 41: althing.v1.Locks.Look:input_type -> althing.v1.LookRequest
+	31, // 42: althing.v1.Locks.Observe:input_type -> althing.v1.LookRequest
+	33, // 43: althing.v1.Locks.List:input_type -> althing.v1.ListResourcesRequest
+	36, // 44: althing.v1.Locks.ForceRelease:input_type -> althing.v1.ForceReleaseRequest
+	4,  // 45: althing.v1.Sessions.Open:output_type -> althing.v1.OpenSessionResponse
+	6,  // 46: althing.v1.Sessions.KeepAlive:output_type -> althing.v1.KeepSessionAliveResponse
+	9,  // 47: althing.v1.Sessions.Review:output_type -> althing.v1.ReviewClaimsResponse
+	12, // 48: althing.v1.Sessions.Close:output_type -> althing.v1.CloseSessionResponse
+	14, // 49: althing.v1.Sessions.List:output_type -> althing.v1.ListSessionsResponse
+	20, // 50: althing.v1.Locks.Acquire:output_type -> althing.v1.AcquireResponse
+	22, // 51: althing.v1.Locks.Release:output_type -> althing.v1.ReleaseResponse
+	24, // 52: althing.v1.Locks.Cancel:output_type -> althing.v1.CancelResponse
+	26, // 53: althing.v1.Locks.Proclaim:output_type -> althing.v1.ProclaimResponse
+	28, // 54: althing.v1.Locks.Resize:output_type -> althing.v1.ResizeResponse
+	30, // 55: althing.v1.Locks.Await:output_type -> althing.v1.AwaitResponse
+	32, // 56: althing.v1.Locks.Look:output_type -> althing.v1.ResourceState
+	32, // 57: althing.v1.Locks.Observe:output_type -> althing.v1.ResourceState
+	34, // 58: althing.v1.Locks.List:output_type -> althing.v1.ListResourcesResponse
+	37, // 59: althing.v1.Locks.ForceRelease:output_type -> althing.v1.ForceReleaseResponse
+	45, // [45:60] is the sub-list for method output_type
+	30, // [30:45] is the sub-list for method input_type
+	30, // [30:30] is the sub-list for extension type_name
+	30, // [30:30] is the sub-list for extension extendee
+	0,  // [0:30] is the sub-list for field type_name
 }
 
 func init() { file_althing_v1_coordination_proto_init() }
@@ -2689,7 +2811,7 @@ func file_althing_v1_coordination_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_althing_v1_coordination_proto_rawDesc), len(file_althing_v1_coordination_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   37,
+			NumMessages:   38,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

@@ -75,6 +75,70 @@ func (TopicType) EnumDescriptor() ([]byte, []int) {
 	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{0}
 }
 
+type MessageState int32
+
+const (
+	MessageState_MESSAGE_UNKNOWN        MessageState = 0
+	MessageState_MESSAGE_WAITING        MessageState = 1
+	MessageState_MESSAGE_UNACKNOWLEDGED MessageState = 2
+	MessageState_MESSAGE_CONSUMED       MessageState = 3
+	MessageState_MESSAGE_FILTERED       MessageState = 4
+	MessageState_MESSAGE_SENT_BACK      MessageState = 5
+	MessageState_MESSAGE_DEAD_LETTER    MessageState = 6
+	MessageState_MESSAGE_DISCARDED      MessageState = 7
+)
+
+// Enum value maps for MessageState.
+var (
+	MessageState_name = map[int32]string{
+		0: "MESSAGE_UNKNOWN",
+		1: "MESSAGE_WAITING",
+		2: "MESSAGE_UNACKNOWLEDGED",
+		3: "MESSAGE_CONSUMED",
+		4: "MESSAGE_FILTERED",
+		5: "MESSAGE_SENT_BACK",
+		6: "MESSAGE_DEAD_LETTER",
+		7: "MESSAGE_DISCARDED",
+	}
+	MessageState_value = map[string]int32{
+		"MESSAGE_UNKNOWN":        0,
+		"MESSAGE_WAITING":        1,
+		"MESSAGE_UNACKNOWLEDGED": 2,
+		"MESSAGE_CONSUMED":       3,
+		"MESSAGE_FILTERED":       4,
+		"MESSAGE_SENT_BACK":      5,
+		"MESSAGE_DEAD_LETTER":    6,
+		"MESSAGE_DISCARDED":      7,
+	}
+)
+
+func (x MessageState) Enum() *MessageState {
+	p := new(MessageState)
+	*p = x
+	return p
+}
+
+func (x MessageState) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (MessageState) Descriptor() protoreflect.EnumDescriptor {
+	return file_althing_v1_messaging_proto_enumTypes[1].Descriptor()
+}
+
+func (MessageState) Type() protoreflect.EnumType {
+	return &file_althing_v1_messaging_proto_enumTypes[1]
+}
+
+func (x MessageState) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use MessageState.Descriptor instead.
+func (MessageState) EnumDescriptor() ([]byte, []int) {
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{1}
+}
+
 type Settlement_Outcome int32
 
 const (
@@ -111,11 +175,11 @@ func (x Settlement_Outcome) String() string {
 }
 
 func (Settlement_Outcome) Descriptor() protoreflect.EnumDescriptor {
-	return file_althing_v1_messaging_proto_enumTypes[1].Descriptor()
+	return file_althing_v1_messaging_proto_enumTypes[2].Descriptor()
 }
 
 func (Settlement_Outcome) Type() protoreflect.EnumType {
-	return &file_althing_v1_messaging_proto_enumTypes[1]
+	return &file_althing_v1_messaging_proto_enumTypes[2]
 }
 
 func (x Settlement_Outcome) Number() protoreflect.EnumNumber {
@@ -1939,6 +2003,7 @@ type ReceivedMessage struct {
 	Attempt       int32                  `protobuf:"varint,4,opt,name=attempt,proto3" json:"attempt,omitempty"`
 	Handle        string                 `protobuf:"bytes,5,opt,name=handle,proto3" json:"handle,omitempty"`
 	ExpiresMillis int64                  `protobuf:"varint,6,opt,name=expires_millis,json=expiresMillis,proto3" json:"expires_millis,omitempty"`
+	Failure       *DeliveryFailure       `protobuf:"bytes,7,opt,name=failure,proto3,oneof" json:"failure,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2013,6 +2078,13 @@ func (x *ReceivedMessage) GetExpiresMillis() int64 {
 		return x.ExpiresMillis
 	}
 	return 0
+}
+
+func (x *ReceivedMessage) GetFailure() *DeliveryFailure {
+	if x != nil {
+		return x.Failure
+	}
+	return nil
 }
 
 type ConsumeRequest struct {
@@ -2308,6 +2380,8 @@ type Settlement struct {
 	Handles       []string               `protobuf:"bytes,1,rep,name=handles,proto3" json:"handles,omitempty"`
 	Outcome       *Settlement_Outcome    `protobuf:"varint,2,opt,name=outcome,proto3,enum=althing.v1.Settlement_Outcome,oneof" json:"outcome,omitempty"`
 	DelayMillis   int64                  `protobuf:"varint,3,opt,name=delay_millis,json=delayMillis,proto3" json:"delay_millis,omitempty"`
+	Error         string                 `protobuf:"bytes,4,opt,name=error,proto3" json:"error,omitempty"`
+	Consumer      string                 `protobuf:"bytes,5,opt,name=consumer,proto3" json:"consumer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2361,6 +2435,20 @@ func (x *Settlement) GetDelayMillis() int64 {
 		return x.DelayMillis
 	}
 	return 0
+}
+
+func (x *Settlement) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
+func (x *Settlement) GetConsumer() string {
+	if x != nil {
+		return x.Consumer
+	}
+	return ""
 }
 
 type SettleRequest struct {
@@ -3055,6 +3143,386 @@ func (x *ReplayDeadLettersResponse) GetNextOffset() int64 {
 	return 0
 }
 
+type ReplaySelectedRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Topic         string                 `protobuf:"bytes,1,opt,name=topic,proto3" json:"topic,omitempty"`
+	Group         string                 `protobuf:"bytes,2,opt,name=group,proto3" json:"group,omitempty"`
+	Offsets       []int64                `protobuf:"varint,3,rep,packed,name=offsets,proto3" json:"offsets,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReplaySelectedRequest) Reset() {
+	*x = ReplaySelectedRequest{}
+	mi := &file_althing_v1_messaging_proto_msgTypes[44]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReplaySelectedRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReplaySelectedRequest) ProtoMessage() {}
+
+func (x *ReplaySelectedRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_messaging_proto_msgTypes[44]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReplaySelectedRequest.ProtoReflect.Descriptor instead.
+func (*ReplaySelectedRequest) Descriptor() ([]byte, []int) {
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{44}
+}
+
+func (x *ReplaySelectedRequest) GetTopic() string {
+	if x != nil {
+		return x.Topic
+	}
+	return ""
+}
+
+func (x *ReplaySelectedRequest) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *ReplaySelectedRequest) GetOffsets() []int64 {
+	if x != nil {
+		return x.Offsets
+	}
+	return nil
+}
+
+type DiscardDeadLettersRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Group         string                 `protobuf:"bytes,1,opt,name=group,proto3" json:"group,omitempty"`
+	Offsets       []int64                `protobuf:"varint,2,rep,packed,name=offsets,proto3" json:"offsets,omitempty"`
+	BeforeOffset  int64                  `protobuf:"varint,3,opt,name=before_offset,json=beforeOffset,proto3" json:"before_offset,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DiscardDeadLettersRequest) Reset() {
+	*x = DiscardDeadLettersRequest{}
+	mi := &file_althing_v1_messaging_proto_msgTypes[45]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DiscardDeadLettersRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DiscardDeadLettersRequest) ProtoMessage() {}
+
+func (x *DiscardDeadLettersRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_messaging_proto_msgTypes[45]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DiscardDeadLettersRequest.ProtoReflect.Descriptor instead.
+func (*DiscardDeadLettersRequest) Descriptor() ([]byte, []int) {
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{45}
+}
+
+func (x *DiscardDeadLettersRequest) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *DiscardDeadLettersRequest) GetOffsets() []int64 {
+	if x != nil {
+		return x.Offsets
+	}
+	return nil
+}
+
+func (x *DiscardDeadLettersRequest) GetBeforeOffset() int64 {
+	if x != nil {
+		return x.BeforeOffset
+	}
+	return 0
+}
+
+type DeadLettersResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Count         int32                  `protobuf:"varint,1,opt,name=count,proto3" json:"count,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DeadLettersResponse) Reset() {
+	*x = DeadLettersResponse{}
+	mi := &file_althing_v1_messaging_proto_msgTypes[46]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DeadLettersResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DeadLettersResponse) ProtoMessage() {}
+
+func (x *DeadLettersResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_messaging_proto_msgTypes[46]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DeadLettersResponse.ProtoReflect.Descriptor instead.
+func (*DeadLettersResponse) Descriptor() ([]byte, []int) {
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{46}
+}
+
+func (x *DeadLettersResponse) GetCount() int32 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+type DeliveryFailure struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Error         string                 `protobuf:"bytes,1,opt,name=error,proto3" json:"error,omitempty"`
+	Consumer      string                 `protobuf:"bytes,2,opt,name=consumer,proto3" json:"consumer,omitempty"`
+	FailedMillis  int64                  `protobuf:"varint,3,opt,name=failed_millis,json=failedMillis,proto3" json:"failed_millis,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DeliveryFailure) Reset() {
+	*x = DeliveryFailure{}
+	mi := &file_althing_v1_messaging_proto_msgTypes[47]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DeliveryFailure) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DeliveryFailure) ProtoMessage() {}
+
+func (x *DeliveryFailure) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_messaging_proto_msgTypes[47]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DeliveryFailure.ProtoReflect.Descriptor instead.
+func (*DeliveryFailure) Descriptor() ([]byte, []int) {
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{47}
+}
+
+func (x *DeliveryFailure) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
+func (x *DeliveryFailure) GetConsumer() string {
+	if x != nil {
+		return x.Consumer
+	}
+	return ""
+}
+
+func (x *DeliveryFailure) GetFailedMillis() int64 {
+	if x != nil {
+		return x.FailedMillis
+	}
+	return 0
+}
+
+type TraceMessageRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Topic         string                 `protobuf:"bytes,1,opt,name=topic,proto3" json:"topic,omitempty"`
+	Position      *MessagePosition       `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TraceMessageRequest) Reset() {
+	*x = TraceMessageRequest{}
+	mi := &file_althing_v1_messaging_proto_msgTypes[48]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TraceMessageRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TraceMessageRequest) ProtoMessage() {}
+
+func (x *TraceMessageRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_messaging_proto_msgTypes[48]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TraceMessageRequest.ProtoReflect.Descriptor instead.
+func (*TraceMessageRequest) Descriptor() ([]byte, []int) {
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{48}
+}
+
+func (x *TraceMessageRequest) GetTopic() string {
+	if x != nil {
+		return x.Topic
+	}
+	return ""
+}
+
+func (x *TraceMessageRequest) GetPosition() *MessagePosition {
+	if x != nil {
+		return x.Position
+	}
+	return nil
+}
+
+type TraceMessageResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Groups        []*GroupProgress       `protobuf:"bytes,1,rep,name=groups,proto3" json:"groups,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TraceMessageResponse) Reset() {
+	*x = TraceMessageResponse{}
+	mi := &file_althing_v1_messaging_proto_msgTypes[49]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TraceMessageResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TraceMessageResponse) ProtoMessage() {}
+
+func (x *TraceMessageResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_messaging_proto_msgTypes[49]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TraceMessageResponse.ProtoReflect.Descriptor instead.
+func (*TraceMessageResponse) Descriptor() ([]byte, []int) {
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{49}
+}
+
+func (x *TraceMessageResponse) GetGroups() []*GroupProgress {
+	if x != nil {
+		return x.Groups
+	}
+	return nil
+}
+
+type GroupProgress struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Group         string                 `protobuf:"bytes,1,opt,name=group,proto3" json:"group,omitempty"`
+	State         MessageState           `protobuf:"varint,2,opt,name=state,proto3,enum=althing.v1.MessageState" json:"state,omitempty"`
+	Failure       *DeliveryFailure       `protobuf:"bytes,3,opt,name=failure,proto3,oneof" json:"failure,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GroupProgress) Reset() {
+	*x = GroupProgress{}
+	mi := &file_althing_v1_messaging_proto_msgTypes[50]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GroupProgress) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GroupProgress) ProtoMessage() {}
+
+func (x *GroupProgress) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_messaging_proto_msgTypes[50]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GroupProgress.ProtoReflect.Descriptor instead.
+func (*GroupProgress) Descriptor() ([]byte, []int) {
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{50}
+}
+
+func (x *GroupProgress) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *GroupProgress) GetState() MessageState {
+	if x != nil {
+		return x.State
+	}
+	return MessageState_MESSAGE_UNKNOWN
+}
+
+func (x *GroupProgress) GetFailure() *DeliveryFailure {
+	if x != nil {
+		return x.Failure
+	}
+	return nil
+}
+
 var File_althing_v1_messaging_proto protoreflect.FileDescriptor
 
 const file_althing_v1_messaging_proto_rawDesc = "" +
@@ -3202,14 +3670,17 @@ const file_althing_v1_messaging_proto_rawDesc = "" +
 	"\x0eanswered_below\x18\v \x01(\x03R\ransweredBelow\"Q\n" +
 	"\x0eCommitResponse\x12\x1a\n" +
 	"\brevision\x18\x01 \x01(\x03R\brevision\x12#\n" +
-	"\rfeature_level\x18\x02 \x01(\x05R\ffeatureLevel\"\xfc\x01\n" +
+	"\rfeature_level\x18\x02 \x01(\x05R\ffeatureLevel\"\xc4\x02\n" +
 	"\x0fReceivedMessage\x122\n" +
 	"\amessage\x18\x01 \x01(\v2\x18.althing.v1.TopicMessageR\amessage\x127\n" +
 	"\bposition\x18\x02 \x01(\v2\x1b.althing.v1.MessagePositionR\bposition\x12#\n" +
 	"\rstored_millis\x18\x03 \x01(\x03R\fstoredMillis\x12\x18\n" +
 	"\aattempt\x18\x04 \x01(\x05R\aattempt\x12\x16\n" +
 	"\x06handle\x18\x05 \x01(\tR\x06handle\x12%\n" +
-	"\x0eexpires_millis\x18\x06 \x01(\x03R\rexpiresMillis\"\xfa\x01\n" +
+	"\x0eexpires_millis\x18\x06 \x01(\x03R\rexpiresMillis\x12:\n" +
+	"\afailure\x18\a \x01(\v2\x1b.althing.v1.DeliveryFailureH\x00R\afailure\x88\x01\x01B\n" +
+	"\n" +
+	"\b_failure\"\xfa\x01\n" +
 	"\x0eConsumeRequest\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12\x16\n" +
@@ -3233,12 +3704,14 @@ const file_althing_v1_messaging_proto_rawDesc = "" +
 	"\vwait_millis\x18\a \x01(\x05R\n" +
 	"waitMillis\"G\n" +
 	"\fTakeResponse\x127\n" +
-	"\bmessages\x18\x01 \x03(\v2\x1b.althing.v1.ReceivedMessageR\bmessages\"\xdd\x01\n" +
+	"\bmessages\x18\x01 \x03(\v2\x1b.althing.v1.ReceivedMessageR\bmessages\"\x8f\x02\n" +
 	"\n" +
 	"Settlement\x12\x18\n" +
 	"\ahandles\x18\x01 \x03(\tR\ahandles\x12=\n" +
 	"\aoutcome\x18\x02 \x01(\x0e2\x1e.althing.v1.Settlement.OutcomeH\x00R\aoutcome\x88\x01\x01\x12!\n" +
-	"\fdelay_millis\x18\x03 \x01(\x03R\vdelayMillis\"G\n" +
+	"\fdelay_millis\x18\x03 \x01(\x03R\vdelayMillis\x12\x14\n" +
+	"\x05error\x18\x04 \x01(\tR\x05error\x12\x1a\n" +
+	"\bconsumer\x18\x05 \x01(\tR\bconsumer\"G\n" +
 	"\aOutcome\x12\x10\n" +
 	"\fACKNOWLEDGED\x10\x00\x12\f\n" +
 	"\bREJECTED\x10\x01\x12\f\n" +
@@ -3300,14 +3773,48 @@ const file_althing_v1_messaging_proto_rawDesc = "" +
 	"\x19ReplayDeadLettersResponse\x12\x14\n" +
 	"\x05count\x18\x01 \x01(\x05R\x05count\x12\x1f\n" +
 	"\vnext_offset\x18\x02 \x01(\x03R\n" +
-	"nextOffset*M\n" +
+	"nextOffset\"]\n" +
+	"\x15ReplaySelectedRequest\x12\x14\n" +
+	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x14\n" +
+	"\x05group\x18\x02 \x01(\tR\x05group\x12\x18\n" +
+	"\aoffsets\x18\x03 \x03(\x03R\aoffsets\"p\n" +
+	"\x19DiscardDeadLettersRequest\x12\x14\n" +
+	"\x05group\x18\x01 \x01(\tR\x05group\x12\x18\n" +
+	"\aoffsets\x18\x02 \x03(\x03R\aoffsets\x12#\n" +
+	"\rbefore_offset\x18\x03 \x01(\x03R\fbeforeOffset\"+\n" +
+	"\x13DeadLettersResponse\x12\x14\n" +
+	"\x05count\x18\x01 \x01(\x05R\x05count\"h\n" +
+	"\x0fDeliveryFailure\x12\x14\n" +
+	"\x05error\x18\x01 \x01(\tR\x05error\x12\x1a\n" +
+	"\bconsumer\x18\x02 \x01(\tR\bconsumer\x12#\n" +
+	"\rfailed_millis\x18\x03 \x01(\x03R\ffailedMillis\"d\n" +
+	"\x13TraceMessageRequest\x12\x14\n" +
+	"\x05topic\x18\x01 \x01(\tR\x05topic\x127\n" +
+	"\bposition\x18\x02 \x01(\v2\x1b.althing.v1.MessagePositionR\bposition\"I\n" +
+	"\x14TraceMessageResponse\x121\n" +
+	"\x06groups\x18\x01 \x03(\v2\x19.althing.v1.GroupProgressR\x06groups\"\x9d\x01\n" +
+	"\rGroupProgress\x12\x14\n" +
+	"\x05group\x18\x01 \x01(\tR\x05group\x12.\n" +
+	"\x05state\x18\x02 \x01(\x0e2\x18.althing.v1.MessageStateR\x05state\x12:\n" +
+	"\afailure\x18\x03 \x01(\v2\x1b.althing.v1.DeliveryFailureH\x00R\afailure\x88\x01\x01B\n" +
+	"\n" +
+	"\b_failure*M\n" +
 	"\tTopicType\x12\a\n" +
 	"\x03ANY\x10\x00\x12\n" +
 	"\n" +
 	"\x06NORMAL\x10\x01\x12\v\n" +
 	"\aORDERED\x10\x02\x12\v\n" +
 	"\aDELAYED\x10\x03\x12\x11\n" +
-	"\rTRANSACTIONAL\x10\x042\xbe\x0f\n" +
+	"\rTRANSACTIONAL\x10\x04*\xc7\x01\n" +
+	"\fMessageState\x12\x13\n" +
+	"\x0fMESSAGE_UNKNOWN\x10\x00\x12\x13\n" +
+	"\x0fMESSAGE_WAITING\x10\x01\x12\x1a\n" +
+	"\x16MESSAGE_UNACKNOWLEDGED\x10\x02\x12\x14\n" +
+	"\x10MESSAGE_CONSUMED\x10\x03\x12\x14\n" +
+	"\x10MESSAGE_FILTERED\x10\x04\x12\x15\n" +
+	"\x11MESSAGE_SENT_BACK\x10\x05\x12\x17\n" +
+	"\x13MESSAGE_DEAD_LETTER\x10\x06\x12\x15\n" +
+	"\x11MESSAGE_DISCARDED\x10\a2\xda\x12\n" +
 	"\tMessaging\x12n\n" +
 	"\tSaveTopic\x12\x1c.althing.v1.SaveTopicRequest\x1a#.althing.v1.MessagingChangeResponse\"\x1e\xda\xc9\x19\x1a\b\x03\x12\x14topic-settings/TOPIC\x18\x01\x12r\n" +
 	"\vDeleteTopic\x12\x1e.althing.v1.DeleteTopicRequest\x1a#.althing.v1.MessagingChangeResponse\"\x1e\xda\xc9\x19\x1a\b\x03\x12\x14topic-settings/TOPIC\x18\x01\x12`\n" +
@@ -3325,9 +3832,12 @@ const file_althing_v1_messaging_proto_rawDesc = "" +
 	"\x06Settle\x12\x19.althing.v1.SettleRequest\x1a\x1a.althing.v1.SettleResponse\"8\xda\xc9\x194\b\x04\x120topic/TOPIC (read), consumer-group/GROUP (write)\x12y\n" +
 	"\x06Extend\x12\x19.althing.v1.ExtendRequest\x1a\x1a.althing.v1.ExtendResponse\"8\xda\xc9\x194\b\x04\x120topic/TOPIC (read), consumer-group/GROUP (write)\x12S\n" +
 	"\x05Fetch\x12\x18.althing.v1.FetchRequest\x1a\x19.althing.v1.FetchResponse\"\x15\xda\xc9\x19\x11\b\x02\x12\vtopic/TOPIC \x01\x12^\n" +
-	"\x04Find\x12\x1f.althing.v1.FindMessagesRequest\x1a .althing.v1.FindMessagesResponse\"\x13\xda\xc9\x19\x0f\b\x02\x12\vtopic/TOPIC\x12\x80\x01\n" +
+	"\x04Find\x12\x1f.althing.v1.FindMessagesRequest\x1a .althing.v1.FindMessagesResponse\"\x13\xda\xc9\x19\x0f\b\x02\x12\vtopic/TOPIC\x12_\n" +
+	"\x05Trace\x12\x1f.althing.v1.TraceMessageRequest\x1a .althing.v1.TraceMessageResponse\"\x13\xda\xc9\x19\x0f\b\x02\x12\vtopic/TOPIC\x12\x80\x01\n" +
 	"\x04Seek\x12\x17.althing.v1.SeekRequest\x1a#.althing.v1.MessagingChangeResponse\":\xda\xc9\x196\b\x04\x120topic/TOPIC (read), consumer-group/GROUP (write)\x18\x01\x12\x9c\x01\n" +
-	"\x11ReplayDeadLetters\x12$.althing.v1.ReplayDeadLettersRequest\x1a%.althing.v1.ReplayDeadLettersResponse\":\xda\xc9\x196\b\x04\x120topic/TOPIC (read), consumer-group/GROUP (write)\x18\x01Bn\n" +
+	"\x11ReplayDeadLetters\x12$.althing.v1.ReplayDeadLettersRequest\x1a%.althing.v1.ReplayDeadLettersResponse\":\xda\xc9\x196\b\x04\x120topic/TOPIC (read), consumer-group/GROUP (write)\x18\x01\x12\x90\x01\n" +
+	"\x0eReplaySelected\x12!.althing.v1.ReplaySelectedRequest\x1a\x1f.althing.v1.DeadLettersResponse\":\xda\xc9\x196\b\x04\x120topic/TOPIC (read), consumer-group/GROUP (write)\x18\x01\x12\xa5\x01\n" +
+	"\x12DiscardDeadLetters\x12%.althing.v1.DiscardDeadLettersRequest\x1a\x1f.althing.v1.DeadLettersResponse\"G\xda\xc9\x19C\b\x04\x12=topic/GROUP.dead-letters (read), consumer-group/GROUP (write)\x18\x01Bn\n" +
 	"\x11io.althing.api.v1P\x01Z\x1calthing.io/sdk/api/althingv1\xa2\x02\x03ALT\xaa\x02\x0eAlthing.Api.V1\xca\x02\x0eAlthing\\Api\\V1\xea\x02\x10Althing::Api::V1b\x06proto3"
 
 var (
@@ -3342,135 +3852,154 @@ func file_althing_v1_messaging_proto_rawDescGZIP() []byte {
 	return file_althing_v1_messaging_proto_rawDescData
 }
 
-var file_althing_v1_messaging_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_althing_v1_messaging_proto_msgTypes = make([]protoimpl.MessageInfo, 45)
+var file_althing_v1_messaging_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
+var file_althing_v1_messaging_proto_msgTypes = make([]protoimpl.MessageInfo, 52)
 var file_althing_v1_messaging_proto_goTypes = []any{
 	(TopicType)(0),                    // 0: althing.v1.TopicType
-	(Settlement_Outcome)(0),           // 1: althing.v1.Settlement.Outcome
-	(*Topic)(nil),                     // 2: althing.v1.Topic
-	(*ConsumerGroup)(nil),             // 3: althing.v1.ConsumerGroup
-	(*SaveTopicRequest)(nil),          // 4: althing.v1.SaveTopicRequest
-	(*DeleteTopicRequest)(nil),        // 5: althing.v1.DeleteTopicRequest
-	(*SaveGroupRequest)(nil),          // 6: althing.v1.SaveGroupRequest
-	(*DeleteGroupRequest)(nil),        // 7: althing.v1.DeleteGroupRequest
-	(*MessagingChangeResponse)(nil),   // 8: althing.v1.MessagingChangeResponse
-	(*ListTopicsRequest)(nil),         // 9: althing.v1.ListTopicsRequest
-	(*QueueDescription)(nil),          // 10: althing.v1.QueueDescription
-	(*SubscriptionDescription)(nil),   // 11: althing.v1.SubscriptionDescription
-	(*TopicDescription)(nil),          // 12: althing.v1.TopicDescription
-	(*ListTopicsResponse)(nil),        // 13: althing.v1.ListTopicsResponse
-	(*ListGroupsRequest)(nil),         // 14: althing.v1.ListGroupsRequest
-	(*GroupDescription)(nil),          // 15: althing.v1.GroupDescription
-	(*ListGroupsResponse)(nil),        // 16: althing.v1.ListGroupsResponse
-	(*TopicMessage)(nil),              // 17: althing.v1.TopicMessage
-	(*PublishRequest)(nil),            // 18: althing.v1.PublishRequest
-	(*MessagePosition)(nil),           // 19: althing.v1.MessagePosition
-	(*PublishResponse)(nil),           // 20: althing.v1.PublishResponse
-	(*CancelScheduledRequest)(nil),    // 21: althing.v1.CancelScheduledRequest
-	(*KeyChange)(nil),                 // 22: althing.v1.KeyChange
-	(*LockRelease)(nil),               // 23: althing.v1.LockRelease
-	(*KeyComparison)(nil),             // 24: althing.v1.KeyComparison
-	(*HeldResource)(nil),              // 25: althing.v1.HeldResource
-	(*Acknowledgement)(nil),           // 26: althing.v1.Acknowledgement
-	(*CommitRequest)(nil),             // 27: althing.v1.CommitRequest
-	(*CommitResponse)(nil),            // 28: althing.v1.CommitResponse
-	(*ReceivedMessage)(nil),           // 29: althing.v1.ReceivedMessage
-	(*ConsumeRequest)(nil),            // 30: althing.v1.ConsumeRequest
-	(*ConsumeResponse)(nil),           // 31: althing.v1.ConsumeResponse
-	(*TakeRequest)(nil),               // 32: althing.v1.TakeRequest
-	(*TakeResponse)(nil),              // 33: althing.v1.TakeResponse
-	(*Settlement)(nil),                // 34: althing.v1.Settlement
-	(*SettleRequest)(nil),             // 35: althing.v1.SettleRequest
-	(*SettleResponse)(nil),            // 36: althing.v1.SettleResponse
-	(*ExtendRequest)(nil),             // 37: althing.v1.ExtendRequest
-	(*ExtendResponse)(nil),            // 38: althing.v1.ExtendResponse
-	(*FetchRequest)(nil),              // 39: althing.v1.FetchRequest
-	(*FetchResponse)(nil),             // 40: althing.v1.FetchResponse
-	(*FindMessagesRequest)(nil),       // 41: althing.v1.FindMessagesRequest
-	(*FindMessagesResponse)(nil),      // 42: althing.v1.FindMessagesResponse
-	(*SeekRequest)(nil),               // 43: althing.v1.SeekRequest
-	(*ReplayDeadLettersRequest)(nil),  // 44: althing.v1.ReplayDeadLettersRequest
-	(*ReplayDeadLettersResponse)(nil), // 45: althing.v1.ReplayDeadLettersResponse
-	nil,                               // 46: althing.v1.TopicMessage.PropertiesEntry
-	(*Claimant)(nil),                  // 47: althing.v1.Claimant
-	(*Resource)(nil),                  // 48: althing.v1.Resource
-	(*ActorIncarnation)(nil),          // 49: althing.v1.ActorIncarnation
-	(*BeginTransactionRequest)(nil),   // 50: althing.v1.BeginTransactionRequest
+	(MessageState)(0),                 // 1: althing.v1.MessageState
+	(Settlement_Outcome)(0),           // 2: althing.v1.Settlement.Outcome
+	(*Topic)(nil),                     // 3: althing.v1.Topic
+	(*ConsumerGroup)(nil),             // 4: althing.v1.ConsumerGroup
+	(*SaveTopicRequest)(nil),          // 5: althing.v1.SaveTopicRequest
+	(*DeleteTopicRequest)(nil),        // 6: althing.v1.DeleteTopicRequest
+	(*SaveGroupRequest)(nil),          // 7: althing.v1.SaveGroupRequest
+	(*DeleteGroupRequest)(nil),        // 8: althing.v1.DeleteGroupRequest
+	(*MessagingChangeResponse)(nil),   // 9: althing.v1.MessagingChangeResponse
+	(*ListTopicsRequest)(nil),         // 10: althing.v1.ListTopicsRequest
+	(*QueueDescription)(nil),          // 11: althing.v1.QueueDescription
+	(*SubscriptionDescription)(nil),   // 12: althing.v1.SubscriptionDescription
+	(*TopicDescription)(nil),          // 13: althing.v1.TopicDescription
+	(*ListTopicsResponse)(nil),        // 14: althing.v1.ListTopicsResponse
+	(*ListGroupsRequest)(nil),         // 15: althing.v1.ListGroupsRequest
+	(*GroupDescription)(nil),          // 16: althing.v1.GroupDescription
+	(*ListGroupsResponse)(nil),        // 17: althing.v1.ListGroupsResponse
+	(*TopicMessage)(nil),              // 18: althing.v1.TopicMessage
+	(*PublishRequest)(nil),            // 19: althing.v1.PublishRequest
+	(*MessagePosition)(nil),           // 20: althing.v1.MessagePosition
+	(*PublishResponse)(nil),           // 21: althing.v1.PublishResponse
+	(*CancelScheduledRequest)(nil),    // 22: althing.v1.CancelScheduledRequest
+	(*KeyChange)(nil),                 // 23: althing.v1.KeyChange
+	(*LockRelease)(nil),               // 24: althing.v1.LockRelease
+	(*KeyComparison)(nil),             // 25: althing.v1.KeyComparison
+	(*HeldResource)(nil),              // 26: althing.v1.HeldResource
+	(*Acknowledgement)(nil),           // 27: althing.v1.Acknowledgement
+	(*CommitRequest)(nil),             // 28: althing.v1.CommitRequest
+	(*CommitResponse)(nil),            // 29: althing.v1.CommitResponse
+	(*ReceivedMessage)(nil),           // 30: althing.v1.ReceivedMessage
+	(*ConsumeRequest)(nil),            // 31: althing.v1.ConsumeRequest
+	(*ConsumeResponse)(nil),           // 32: althing.v1.ConsumeResponse
+	(*TakeRequest)(nil),               // 33: althing.v1.TakeRequest
+	(*TakeResponse)(nil),              // 34: althing.v1.TakeResponse
+	(*Settlement)(nil),                // 35: althing.v1.Settlement
+	(*SettleRequest)(nil),             // 36: althing.v1.SettleRequest
+	(*SettleResponse)(nil),            // 37: althing.v1.SettleResponse
+	(*ExtendRequest)(nil),             // 38: althing.v1.ExtendRequest
+	(*ExtendResponse)(nil),            // 39: althing.v1.ExtendResponse
+	(*FetchRequest)(nil),              // 40: althing.v1.FetchRequest
+	(*FetchResponse)(nil),             // 41: althing.v1.FetchResponse
+	(*FindMessagesRequest)(nil),       // 42: althing.v1.FindMessagesRequest
+	(*FindMessagesResponse)(nil),      // 43: althing.v1.FindMessagesResponse
+	(*SeekRequest)(nil),               // 44: althing.v1.SeekRequest
+	(*ReplayDeadLettersRequest)(nil),  // 45: althing.v1.ReplayDeadLettersRequest
+	(*ReplayDeadLettersResponse)(nil), // 46: althing.v1.ReplayDeadLettersResponse
+	(*ReplaySelectedRequest)(nil),     // 47: althing.v1.ReplaySelectedRequest
+	(*DiscardDeadLettersRequest)(nil), // 48: althing.v1.DiscardDeadLettersRequest
+	(*DeadLettersResponse)(nil),       // 49: althing.v1.DeadLettersResponse
+	(*DeliveryFailure)(nil),           // 50: althing.v1.DeliveryFailure
+	(*TraceMessageRequest)(nil),       // 51: althing.v1.TraceMessageRequest
+	(*TraceMessageResponse)(nil),      // 52: althing.v1.TraceMessageResponse
+	(*GroupProgress)(nil),             // 53: althing.v1.GroupProgress
+	nil,                               // 54: althing.v1.TopicMessage.PropertiesEntry
+	(*Claimant)(nil),                  // 55: althing.v1.Claimant
+	(*Resource)(nil),                  // 56: althing.v1.Resource
+	(*ActorIncarnation)(nil),          // 57: althing.v1.ActorIncarnation
+	(*BeginTransactionRequest)(nil),   // 58: althing.v1.BeginTransactionRequest
 }
 var file_althing_v1_messaging_proto_depIdxs = []int32{
 	0,  // 0: althing.v1.Topic.type:type_name -> althing.v1.TopicType
-	2,  // 1: althing.v1.SaveTopicRequest.topic:type_name -> althing.v1.Topic
-	3,  // 2: althing.v1.SaveGroupRequest.group:type_name -> althing.v1.ConsumerGroup
-	2,  // 3: althing.v1.TopicDescription.topic:type_name -> althing.v1.Topic
-	10, // 4: althing.v1.TopicDescription.queues:type_name -> althing.v1.QueueDescription
-	11, // 5: althing.v1.TopicDescription.groups:type_name -> althing.v1.SubscriptionDescription
-	12, // 6: althing.v1.ListTopicsResponse.topics:type_name -> althing.v1.TopicDescription
-	3,  // 7: althing.v1.GroupDescription.group:type_name -> althing.v1.ConsumerGroup
-	11, // 8: althing.v1.GroupDescription.topics:type_name -> althing.v1.SubscriptionDescription
-	15, // 9: althing.v1.ListGroupsResponse.groups:type_name -> althing.v1.GroupDescription
-	46, // 10: althing.v1.TopicMessage.properties:type_name -> althing.v1.TopicMessage.PropertiesEntry
-	17, // 11: althing.v1.PublishRequest.messages:type_name -> althing.v1.TopicMessage
-	19, // 12: althing.v1.PublishResponse.positions:type_name -> althing.v1.MessagePosition
-	47, // 13: althing.v1.LockRelease.claimant:type_name -> althing.v1.Claimant
-	47, // 14: althing.v1.HeldResource.claimant:type_name -> althing.v1.Claimant
-	48, // 15: althing.v1.HeldResource.resource:type_name -> althing.v1.Resource
-	18, // 16: althing.v1.CommitRequest.messages:type_name -> althing.v1.PublishRequest
-	22, // 17: althing.v1.CommitRequest.keys:type_name -> althing.v1.KeyChange
-	23, // 18: althing.v1.CommitRequest.lock:type_name -> althing.v1.LockRelease
-	49, // 19: althing.v1.CommitRequest.incarnation:type_name -> althing.v1.ActorIncarnation
-	24, // 20: althing.v1.CommitRequest.compare:type_name -> althing.v1.KeyComparison
-	26, // 21: althing.v1.CommitRequest.acknowledge:type_name -> althing.v1.Acknowledgement
-	25, // 22: althing.v1.CommitRequest.held:type_name -> althing.v1.HeldResource
-	50, // 23: althing.v1.CommitRequest.sagas:type_name -> althing.v1.BeginTransactionRequest
-	17, // 24: althing.v1.ReceivedMessage.message:type_name -> althing.v1.TopicMessage
-	19, // 25: althing.v1.ReceivedMessage.position:type_name -> althing.v1.MessagePosition
-	34, // 26: althing.v1.ConsumeRequest.settle:type_name -> althing.v1.Settlement
-	29, // 27: althing.v1.ConsumeResponse.messages:type_name -> althing.v1.ReceivedMessage
-	29, // 28: althing.v1.TakeResponse.messages:type_name -> althing.v1.ReceivedMessage
-	1,  // 29: althing.v1.Settlement.outcome:type_name -> althing.v1.Settlement.Outcome
-	34, // 30: althing.v1.SettleRequest.settle:type_name -> althing.v1.Settlement
-	29, // 31: althing.v1.FetchResponse.messages:type_name -> althing.v1.ReceivedMessage
-	29, // 32: althing.v1.FindMessagesResponse.messages:type_name -> althing.v1.ReceivedMessage
-	19, // 33: althing.v1.SeekRequest.offsets:type_name -> althing.v1.MessagePosition
-	4,  // 34: althing.v1.Messaging.SaveTopic:input_type -> althing.v1.SaveTopicRequest
-	5,  // 35: althing.v1.Messaging.DeleteTopic:input_type -> althing.v1.DeleteTopicRequest
-	9,  // 36: althing.v1.Messaging.ListTopics:input_type -> althing.v1.ListTopicsRequest
-	6,  // 37: althing.v1.Messaging.SaveGroup:input_type -> althing.v1.SaveGroupRequest
-	7,  // 38: althing.v1.Messaging.DeleteGroup:input_type -> althing.v1.DeleteGroupRequest
-	14, // 39: althing.v1.Messaging.ListGroups:input_type -> althing.v1.ListGroupsRequest
-	18, // 40: althing.v1.Messaging.Publish:input_type -> althing.v1.PublishRequest
-	21, // 41: althing.v1.Messaging.CancelScheduled:input_type -> althing.v1.CancelScheduledRequest
-	27, // 42: althing.v1.Messaging.Commit:input_type -> althing.v1.CommitRequest
-	30, // 43: althing.v1.Messaging.Consume:input_type -> althing.v1.ConsumeRequest
-	32, // 44: althing.v1.Messaging.Take:input_type -> althing.v1.TakeRequest
-	35, // 45: althing.v1.Messaging.Settle:input_type -> althing.v1.SettleRequest
-	37, // 46: althing.v1.Messaging.Extend:input_type -> althing.v1.ExtendRequest
-	39, // 47: althing.v1.Messaging.Fetch:input_type -> althing.v1.FetchRequest
-	41, // 48: althing.v1.Messaging.Find:input_type -> althing.v1.FindMessagesRequest
-	43, // 49: althing.v1.Messaging.Seek:input_type -> althing.v1.SeekRequest
-	44, // 50: althing.v1.Messaging.ReplayDeadLetters:input_type -> althing.v1.ReplayDeadLettersRequest
-	8,  // 51: althing.v1.Messaging.SaveTopic:output_type -> althing.v1.MessagingChangeResponse
-	8,  // 52: althing.v1.Messaging.DeleteTopic:output_type -> althing.v1.MessagingChangeResponse
-	13, // 53: althing.v1.Messaging.ListTopics:output_type -> althing.v1.ListTopicsResponse
-	8,  // 54: althing.v1.Messaging.SaveGroup:output_type -> althing.v1.MessagingChangeResponse
-	8,  // 55: althing.v1.Messaging.DeleteGroup:output_type -> althing.v1.MessagingChangeResponse
-	16, // 56: althing.v1.Messaging.ListGroups:output_type -> althing.v1.ListGroupsResponse
-	20, // 57: althing.v1.Messaging.Publish:output_type -> althing.v1.PublishResponse
-	8,  // 58: althing.v1.Messaging.CancelScheduled:output_type -> althing.v1.MessagingChangeResponse
-	28, // 59: althing.v1.Messaging.Commit:output_type -> althing.v1.CommitResponse
-	31, // 60: althing.v1.Messaging.Consume:output_type -> althing.v1.ConsumeResponse
-	33, // 61: althing.v1.Messaging.Take:output_type -> althing.v1.TakeResponse
-	36, // 62: althing.v1.Messaging.Settle:output_type -> althing.v1.SettleResponse
-	38, // 63: althing.v1.Messaging.Extend:output_type -> althing.v1.ExtendResponse
-	40, // 64: althing.v1.Messaging.Fetch:output_type -> althing.v1.FetchResponse
-	42, // 65: althing.v1.Messaging.Find:output_type -> althing.v1.FindMessagesResponse
-	8,  // 66: althing.v1.Messaging.Seek:output_type -> althing.v1.MessagingChangeResponse
-	45, // 67: althing.v1.Messaging.ReplayDeadLetters:output_type -> althing.v1.ReplayDeadLettersResponse
-	51, // [51:68] is the sub-list for method output_type
-	34, // [34:51] is the sub-list for method input_type
-	34, // [34:34] is the sub-list for extension type_name
-	34, // [34:34] is the sub-list for extension extendee
-	0,  // [0:34] is the sub-list for field type_name
+	3,  // 1: althing.v1.SaveTopicRequest.topic:type_name -> althing.v1.Topic
+	4,  // 2: althing.v1.SaveGroupRequest.group:type_name -> althing.v1.ConsumerGroup
+	3,  // 3: althing.v1.TopicDescription.topic:type_name -> althing.v1.Topic
+	11, // 4: althing.v1.TopicDescription.queues:type_name -> althing.v1.QueueDescription
+	12, // 5: althing.v1.TopicDescription.groups:type_name -> althing.v1.SubscriptionDescription
+	13, // 6: althing.v1.ListTopicsResponse.topics:type_name -> althing.v1.TopicDescription
+	4,  // 7: althing.v1.GroupDescription.group:type_name -> althing.v1.ConsumerGroup
+	12, // 8: althing.v1.GroupDescription.topics:type_name -> althing.v1.SubscriptionDescription
+	16, // 9: althing.v1.ListGroupsResponse.groups:type_name -> althing.v1.GroupDescription
+	54, // 10: althing.v1.TopicMessage.properties:type_name -> althing.v1.TopicMessage.PropertiesEntry
+	18, // 11: althing.v1.PublishRequest.messages:type_name -> althing.v1.TopicMessage
+	20, // 12: althing.v1.PublishResponse.positions:type_name -> althing.v1.MessagePosition
+	55, // 13: althing.v1.LockRelease.claimant:type_name -> althing.v1.Claimant
+	55, // 14: althing.v1.HeldResource.claimant:type_name -> althing.v1.Claimant
+	56, // 15: althing.v1.HeldResource.resource:type_name -> althing.v1.Resource
+	19, // 16: althing.v1.CommitRequest.messages:type_name -> althing.v1.PublishRequest
+	23, // 17: althing.v1.CommitRequest.keys:type_name -> althing.v1.KeyChange
+	24, // 18: althing.v1.CommitRequest.lock:type_name -> althing.v1.LockRelease
+	57, // 19: althing.v1.CommitRequest.incarnation:type_name -> althing.v1.ActorIncarnation
+	25, // 20: althing.v1.CommitRequest.compare:type_name -> althing.v1.KeyComparison
+	27, // 21: althing.v1.CommitRequest.acknowledge:type_name -> althing.v1.Acknowledgement
+	26, // 22: althing.v1.CommitRequest.held:type_name -> althing.v1.HeldResource
+	58, // 23: althing.v1.CommitRequest.sagas:type_name -> althing.v1.BeginTransactionRequest
+	18, // 24: althing.v1.ReceivedMessage.message:type_name -> althing.v1.TopicMessage
+	20, // 25: althing.v1.ReceivedMessage.position:type_name -> althing.v1.MessagePosition
+	50, // 26: althing.v1.ReceivedMessage.failure:type_name -> althing.v1.DeliveryFailure
+	35, // 27: althing.v1.ConsumeRequest.settle:type_name -> althing.v1.Settlement
+	30, // 28: althing.v1.ConsumeResponse.messages:type_name -> althing.v1.ReceivedMessage
+	30, // 29: althing.v1.TakeResponse.messages:type_name -> althing.v1.ReceivedMessage
+	2,  // 30: althing.v1.Settlement.outcome:type_name -> althing.v1.Settlement.Outcome
+	35, // 31: althing.v1.SettleRequest.settle:type_name -> althing.v1.Settlement
+	30, // 32: althing.v1.FetchResponse.messages:type_name -> althing.v1.ReceivedMessage
+	30, // 33: althing.v1.FindMessagesResponse.messages:type_name -> althing.v1.ReceivedMessage
+	20, // 34: althing.v1.SeekRequest.offsets:type_name -> althing.v1.MessagePosition
+	20, // 35: althing.v1.TraceMessageRequest.position:type_name -> althing.v1.MessagePosition
+	53, // 36: althing.v1.TraceMessageResponse.groups:type_name -> althing.v1.GroupProgress
+	1,  // 37: althing.v1.GroupProgress.state:type_name -> althing.v1.MessageState
+	50, // 38: althing.v1.GroupProgress.failure:type_name -> althing.v1.DeliveryFailure
+	5,  // 39: althing.v1.Messaging.SaveTopic:input_type -> althing.v1.SaveTopicRequest
+	6,  // 40: althing.v1.Messaging.DeleteTopic:input_type -> althing.v1.DeleteTopicRequest
+	10, // 41: althing.v1.Messaging.ListTopics:input_type -> althing.v1.ListTopicsRequest
+	7,  // 42: althing.v1.Messaging.SaveGroup:input_type -> althing.v1.SaveGroupRequest
+	8,  // 43: althing.v1.Messaging.DeleteGroup:input_type -> althing.v1.DeleteGroupRequest
+	15, // 44: althing.v1.Messaging.ListGroups:input_type -> althing.v1.ListGroupsRequest
+	19, // 45: althing.v1.Messaging.Publish:input_type -> althing.v1.PublishRequest
+	22, // 46: althing.v1.Messaging.CancelScheduled:input_type -> althing.v1.CancelScheduledRequest
+	28, // 47: althing.v1.Messaging.Commit:input_type -> althing.v1.CommitRequest
+	31, // 48: althing.v1.Messaging.Consume:input_type -> althing.v1.ConsumeRequest
+	33, // 49: althing.v1.Messaging.Take:input_type -> althing.v1.TakeRequest
+	36, // 50: althing.v1.Messaging.Settle:input_type -> althing.v1.SettleRequest
+	38, // 51: althing.v1.Messaging.Extend:input_type -> althing.v1.ExtendRequest
+	40, // 52: althing.v1.Messaging.Fetch:input_type -> althing.v1.FetchRequest
+	42, // 53: althing.v1.Messaging.Find:input_type -> althing.v1.FindMessagesRequest
+	51, // 54: althing.v1.Messaging.Trace:input_type -> althing.v1.TraceMessageRequest
+	44, // 55: althing.v1.Messaging.Seek:input_type -> althing.v1.SeekRequest
+	45, // 56: althing.v1.Messaging.ReplayDeadLetters:input_type -> althing.v1.ReplayDeadLettersRequest
+	47, // 57: althing.v1.Messaging.ReplaySelected:input_type -> althing.v1.ReplaySelectedRequest
+	48, // 58: althing.v1.Messaging.DiscardDeadLetters:input_type -> althing.v1.DiscardDeadLettersRequest
+	9,  // 59: althing.v1.Messaging.SaveTopic:output_type -> althing.v1.MessagingChangeResponse
+	9,  // 60: althing.v1.Messaging.DeleteTopic:output_type -> althing.v1.MessagingChangeResponse
+	14, // 61: althing.v1.Messaging.ListTopics:output_type -> althing.v1.ListTopicsResponse
+	9,  // 62: althing.v1.Messaging.SaveGroup:output_type -> althing.v1.MessagingChangeResponse
+	9,  // 63: althing.v1.Messaging.DeleteGroup:output_type -> althing.v1.MessagingChangeResponse
+	17, // 64: althing.v1.Messaging.ListGroups:output_type -> althing.v1.ListGroupsResponse
+	21, // 65: althing.v1.Messaging.Publish:output_type -> althing.v1.PublishResponse
+	9,  // 66: althing.v1.Messaging.CancelScheduled:output_type -> althing.v1.MessagingChangeResponse
+	29, // 67: althing.v1.Messaging.Commit:output_type -> althing.v1.CommitResponse
+	32, // 68: althing.v1.Messaging.Consume:output_type -> althing.v1.ConsumeResponse
+	34, // 69: althing.v1.Messaging.Take:output_type -> althing.v1.TakeResponse
+	37, // 70: althing.v1.Messaging.Settle:output_type -> althing.v1.SettleResponse
+	39, // 71: althing.v1.Messaging.Extend:output_type -> althing.v1.ExtendResponse
+	41, // 72: althing.v1.Messaging.Fetch:output_type -> althing.v1.FetchResponse
+	43, // 73: althing.v1.Messaging.Find:output_type -> althing.v1.FindMessagesResponse
+	52, // 74: althing.v1.Messaging.Trace:output_type -> althing.v1.TraceMessageResponse
+	9,  // 75: althing.v1.Messaging.Seek:output_type -> althing.v1.MessagingChangeResponse
+	46, // 76: althing.v1.Messaging.ReplayDeadLetters:output_type -> althing.v1.ReplayDeadLettersResponse
+	49, // 77: althing.v1.Messaging.ReplaySelected:output_type -> althing.v1.DeadLettersResponse
+	49, // 78: althing.v1.Messaging.DiscardDeadLetters:output_type -> althing.v1.DeadLettersResponse
+	59, // [59:79] is the sub-list for method output_type
+	39, // [39:59] is the sub-list for method input_type
+	39, // [39:39] is the sub-list for extension type_name
+	39, // [39:39] is the sub-list for extension extendee
+	0,  // [0:39] is the sub-list for field type_name
 }
 
 func init() { file_althing_v1_messaging_proto_init() }
@@ -3483,15 +4012,17 @@ func file_althing_v1_messaging_proto_init() {
 	file_althing_v1_tasks_proto_init()
 	file_althing_v1_transactions_proto_init()
 	file_althing_v1_messaging_proto_msgTypes[16].OneofWrappers = []any{}
+	file_althing_v1_messaging_proto_msgTypes[27].OneofWrappers = []any{}
 	file_althing_v1_messaging_proto_msgTypes[32].OneofWrappers = []any{}
 	file_althing_v1_messaging_proto_msgTypes[41].OneofWrappers = []any{}
+	file_althing_v1_messaging_proto_msgTypes[50].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_althing_v1_messaging_proto_rawDesc), len(file_althing_v1_messaging_proto_rawDesc)),
-			NumEnums:      2,
-			NumMessages:   45,
+			NumEnums:      3,
+			NumMessages:   52,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -18,23 +18,26 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	Messaging_SaveTopic_FullMethodName         = "/althing.v1.Messaging/SaveTopic"
-	Messaging_DeleteTopic_FullMethodName       = "/althing.v1.Messaging/DeleteTopic"
-	Messaging_ListTopics_FullMethodName        = "/althing.v1.Messaging/ListTopics"
-	Messaging_SaveGroup_FullMethodName         = "/althing.v1.Messaging/SaveGroup"
-	Messaging_DeleteGroup_FullMethodName       = "/althing.v1.Messaging/DeleteGroup"
-	Messaging_ListGroups_FullMethodName        = "/althing.v1.Messaging/ListGroups"
-	Messaging_Publish_FullMethodName           = "/althing.v1.Messaging/Publish"
-	Messaging_CancelScheduled_FullMethodName   = "/althing.v1.Messaging/CancelScheduled"
-	Messaging_Commit_FullMethodName            = "/althing.v1.Messaging/Commit"
-	Messaging_Consume_FullMethodName           = "/althing.v1.Messaging/Consume"
-	Messaging_Take_FullMethodName              = "/althing.v1.Messaging/Take"
-	Messaging_Settle_FullMethodName            = "/althing.v1.Messaging/Settle"
-	Messaging_Extend_FullMethodName            = "/althing.v1.Messaging/Extend"
-	Messaging_Fetch_FullMethodName             = "/althing.v1.Messaging/Fetch"
-	Messaging_Find_FullMethodName              = "/althing.v1.Messaging/Find"
-	Messaging_Seek_FullMethodName              = "/althing.v1.Messaging/Seek"
-	Messaging_ReplayDeadLetters_FullMethodName = "/althing.v1.Messaging/ReplayDeadLetters"
+	Messaging_SaveTopic_FullMethodName          = "/althing.v1.Messaging/SaveTopic"
+	Messaging_DeleteTopic_FullMethodName        = "/althing.v1.Messaging/DeleteTopic"
+	Messaging_ListTopics_FullMethodName         = "/althing.v1.Messaging/ListTopics"
+	Messaging_SaveGroup_FullMethodName          = "/althing.v1.Messaging/SaveGroup"
+	Messaging_DeleteGroup_FullMethodName        = "/althing.v1.Messaging/DeleteGroup"
+	Messaging_ListGroups_FullMethodName         = "/althing.v1.Messaging/ListGroups"
+	Messaging_Publish_FullMethodName            = "/althing.v1.Messaging/Publish"
+	Messaging_CancelScheduled_FullMethodName    = "/althing.v1.Messaging/CancelScheduled"
+	Messaging_Commit_FullMethodName             = "/althing.v1.Messaging/Commit"
+	Messaging_Consume_FullMethodName            = "/althing.v1.Messaging/Consume"
+	Messaging_Take_FullMethodName               = "/althing.v1.Messaging/Take"
+	Messaging_Settle_FullMethodName             = "/althing.v1.Messaging/Settle"
+	Messaging_Extend_FullMethodName             = "/althing.v1.Messaging/Extend"
+	Messaging_Fetch_FullMethodName              = "/althing.v1.Messaging/Fetch"
+	Messaging_Find_FullMethodName               = "/althing.v1.Messaging/Find"
+	Messaging_Trace_FullMethodName              = "/althing.v1.Messaging/Trace"
+	Messaging_Seek_FullMethodName               = "/althing.v1.Messaging/Seek"
+	Messaging_ReplayDeadLetters_FullMethodName  = "/althing.v1.Messaging/ReplayDeadLetters"
+	Messaging_ReplaySelected_FullMethodName     = "/althing.v1.Messaging/ReplaySelected"
+	Messaging_DiscardDeadLetters_FullMethodName = "/althing.v1.Messaging/DiscardDeadLetters"
 )
 
 // MessagingClient is the client API for Messaging service.
@@ -56,8 +59,11 @@ type MessagingClient interface {
 	Extend(ctx context.Context, in *ExtendRequest, opts ...grpc.CallOption) (*ExtendResponse, error)
 	Fetch(ctx context.Context, in *FetchRequest, opts ...grpc.CallOption) (*FetchResponse, error)
 	Find(ctx context.Context, in *FindMessagesRequest, opts ...grpc.CallOption) (*FindMessagesResponse, error)
+	Trace(ctx context.Context, in *TraceMessageRequest, opts ...grpc.CallOption) (*TraceMessageResponse, error)
 	Seek(ctx context.Context, in *SeekRequest, opts ...grpc.CallOption) (*MessagingChangeResponse, error)
 	ReplayDeadLetters(ctx context.Context, in *ReplayDeadLettersRequest, opts ...grpc.CallOption) (*ReplayDeadLettersResponse, error)
+	ReplaySelected(ctx context.Context, in *ReplaySelectedRequest, opts ...grpc.CallOption) (*DeadLettersResponse, error)
+	DiscardDeadLetters(ctx context.Context, in *DiscardDeadLettersRequest, opts ...grpc.CallOption) (*DeadLettersResponse, error)
 }
 
 type messagingClient struct {
@@ -221,6 +227,16 @@ func (c *messagingClient) Find(ctx context.Context, in *FindMessagesRequest, opt
 	return out, nil
 }
 
+func (c *messagingClient) Trace(ctx context.Context, in *TraceMessageRequest, opts ...grpc.CallOption) (*TraceMessageResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(TraceMessageResponse)
+	err := c.cc.Invoke(ctx, Messaging_Trace_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *messagingClient) Seek(ctx context.Context, in *SeekRequest, opts ...grpc.CallOption) (*MessagingChangeResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(MessagingChangeResponse)
@@ -235,6 +251,26 @@ func (c *messagingClient) ReplayDeadLetters(ctx context.Context, in *ReplayDeadL
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ReplayDeadLettersResponse)
 	err := c.cc.Invoke(ctx, Messaging_ReplayDeadLetters_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *messagingClient) ReplaySelected(ctx context.Context, in *ReplaySelectedRequest, opts ...grpc.CallOption) (*DeadLettersResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(DeadLettersResponse)
+	err := c.cc.Invoke(ctx, Messaging_ReplaySelected_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *messagingClient) DiscardDeadLetters(ctx context.Context, in *DiscardDeadLettersRequest, opts ...grpc.CallOption) (*DeadLettersResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(DeadLettersResponse)
+	err := c.cc.Invoke(ctx, Messaging_DiscardDeadLetters_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -260,8 +296,11 @@ type MessagingServer interface {
 	Extend(context.Context, *ExtendRequest) (*ExtendResponse, error)
 	Fetch(context.Context, *FetchRequest) (*FetchResponse, error)
 	Find(context.Context, *FindMessagesRequest) (*FindMessagesResponse, error)
+	Trace(context.Context, *TraceMessageRequest) (*TraceMessageResponse, error)
 	Seek(context.Context, *SeekRequest) (*MessagingChangeResponse, error)
 	ReplayDeadLetters(context.Context, *ReplayDeadLettersRequest) (*ReplayDeadLettersResponse, error)
+	ReplaySelected(context.Context, *ReplaySelectedRequest) (*DeadLettersResponse, error)
+	DiscardDeadLetters(context.Context, *DiscardDeadLettersRequest) (*DeadLettersResponse, error)
 	mustEmbedUnimplementedMessagingServer()
 }
 
@@ -317,11 +356,20 @@ func (UnimplementedMessagingServer) Fetch(context.Context, *FetchRequest) (*Fetc
 func (UnimplementedMessagingServer) Find(context.Context, *FindMessagesRequest) (*FindMessagesResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Find not implemented")
 }
+func (UnimplementedMessagingServer) Trace(context.Context, *TraceMessageRequest) (*TraceMessageResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Trace not implemented")
+}
 func (UnimplementedMessagingServer) Seek(context.Context, *SeekRequest) (*MessagingChangeResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Seek not implemented")
 }
 func (UnimplementedMessagingServer) ReplayDeadLetters(context.Context, *ReplayDeadLettersRequest) (*ReplayDeadLettersResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ReplayDeadLetters not implemented")
+}
+func (UnimplementedMessagingServer) ReplaySelected(context.Context, *ReplaySelectedRequest) (*DeadLettersResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ReplaySelected not implemented")
+}
+func (UnimplementedMessagingServer) DiscardDeadLetters(context.Context, *DiscardDeadLettersRequest) (*DeadLettersResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method DiscardDeadLetters not implemented")
 }
 func (UnimplementedMessagingServer) mustEmbedUnimplementedMessagingServer() {}
 func (UnimplementedMessagingServer) testEmbeddedByValue()                   {}
@@ -603,6 +651,24 @@ func _Messaging_Find_Handler(srv interface{}, ctx context.Context, dec func(inte
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Messaging_Trace_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(TraceMessageRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(MessagingServer).Trace(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Messaging_Trace_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(MessagingServer).Trace(ctx, req.(*TraceMessageRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Messaging_Seek_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(SeekRequest)
 	if err := dec(in); err != nil {
@@ -635,6 +701,42 @@ func _Messaging_ReplayDeadLetters_Handler(srv interface{}, ctx context.Context, 
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(MessagingServer).ReplayDeadLetters(ctx, req.(*ReplayDeadLettersRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Messaging_ReplaySelected_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ReplaySelectedRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(MessagingServer).ReplaySelected(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Messaging_ReplaySelected_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(MessagingServer).ReplaySelected(ctx, req.(*ReplaySelectedRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Messaging_DiscardDeadLetters_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(DiscardDeadLettersRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(MessagingServer).DiscardDeadLetters(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Messaging_DiscardDeadLetters_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(MessagingServer).DiscardDeadLetters(ctx, req.(*DiscardDeadLettersRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -703,12 +805,24 @@ var Messaging_ServiceDesc = grpc.ServiceDesc{
 			Handler:    _Messaging_Find_Handler,
 		},
 		{
+			MethodName: "Trace",
+			Handler:    _Messaging_Trace_Handler,
+		},
+		{
 			MethodName: "Seek",
 			Handler:    _Messaging_Seek_Handler,
 		},
 		{
 			MethodName: "ReplayDeadLetters",
 			Handler:    _Messaging_ReplayDeadLetters_Handler,
+		},
+		{
+			MethodName: "ReplaySelected",
+			Handler:    _Messaging_ReplaySelected_Handler,
+		},
+		{
+			MethodName: "DiscardDeadLetters",
+			Handler:    _Messaging_DiscardDeadLetters_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

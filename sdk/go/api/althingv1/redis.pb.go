@@ -140,6 +140,7 @@ type RedisLock struct {
 	Token           int64                  `protobuf:"varint,4,opt,name=token,proto3" json:"token,omitempty"`
 	SinceMillis     int64                  `protobuf:"varint,5,opt,name=since_millis,json=sinceMillis,proto3" json:"since_millis,omitempty"`
 	ExpiresAtMillis int64                  `protobuf:"varint,6,opt,name=expires_at_millis,json=expiresAtMillis,proto3" json:"expires_at_millis,omitempty"`
+	Client          string                 `protobuf:"bytes,7,opt,name=client,proto3" json:"client,omitempty"`
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
@@ -214,6 +215,13 @@ func (x *RedisLock) GetExpiresAtMillis() int64 {
 		return x.ExpiresAtMillis
 	}
 	return 0
+}
+
+func (x *RedisLock) GetClient() string {
+	if x != nil {
+		return x.Client
+	}
+	return ""
 }
 
 type ListRedisKeysRequest struct {
@@ -596,14 +604,15 @@ const file_althing_v1_redis_proto_rawDesc = "" +
 	"\x04page\x18\x03 \x01(\tR\x04page\"b\n" +
 	"\x16ListRedisLocksResponse\x12+\n" +
 	"\x05locks\x18\x01 \x03(\v2\x15.althing.v1.RedisLockR\x05locks\x12\x1b\n" +
-	"\tnext_page\x18\x02 \x01(\tR\bnextPage\"\xba\x01\n" +
+	"\tnext_page\x18\x02 \x01(\tR\bnextPage\"\xd2\x01\n" +
 	"\tRedisLock\x12\x1a\n" +
 	"\bdatabase\x18\x01 \x01(\x05R\bdatabase\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x18\n" +
 	"\aholders\x18\x03 \x03(\tR\aholders\x12\x14\n" +
 	"\x05token\x18\x04 \x01(\x03R\x05token\x12!\n" +
 	"\fsince_millis\x18\x05 \x01(\x03R\vsinceMillis\x12*\n" +
-	"\x11expires_at_millis\x18\x06 \x01(\x03R\x0fexpiresAtMillis\"t\n" +
+	"\x11expires_at_millis\x18\x06 \x01(\x03R\x0fexpiresAtMillis\x12\x16\n" +
+	"\x06client\x18\a \x01(\tR\x06client\"t\n" +
 	"\x14ListRedisKeysRequest\x12\x1a\n" +
 	"\bdatabase\x18\x01 \x01(\x05R\bdatabase\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\fR\x06prefix\x12\x14\n" +

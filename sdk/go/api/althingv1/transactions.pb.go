@@ -1353,6 +1353,7 @@ type GetTransactionRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	WaitMillis    int32                  `protobuf:"varint,2,opt,name=wait_millis,json=waitMillis,proto3" json:"wait_millis,omitempty"`
+	Branch        string                 `protobuf:"bytes,3,opt,name=branch,proto3" json:"branch,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1399,6 +1400,13 @@ func (x *GetTransactionRequest) GetWaitMillis() int32 {
 		return x.WaitMillis
 	}
 	return 0
+}
+
+func (x *GetTransactionRequest) GetBranch() string {
+	if x != nil {
+		return x.Branch
+	}
+	return ""
 }
 
 type TransactionSummary struct {
@@ -2689,11 +2697,12 @@ const file_althing_v1_transactions_proto_rawDesc = "" +
 	"\vwait_millis\x18\x02 \x01(\x05R\n" +
 	"waitMillis\"c\n" +
 	"\x19AwaitTransactionsResponse\x12F\n" +
-	"\ftransactions\x18\x01 \x03(\v2\".althing.v1.TransactionDescriptionR\ftransactions\"H\n" +
+	"\ftransactions\x18\x01 \x03(\v2\".althing.v1.TransactionDescriptionR\ftransactions\"`\n" +
 	"\x15GetTransactionRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1f\n" +
 	"\vwait_millis\x18\x02 \x01(\x05R\n" +
-	"waitMillis\"\xfb\x03\n" +
+	"waitMillis\x12\x16\n" +
+	"\x06branch\x18\x03 \x01(\tR\x06branch\"\xfb\x03\n" +
 	"\x12TransactionSummary\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x124\n" +
 	"\x04kind\x18\x02 \x01(\x0e2\x1b.althing.v1.TransactionKindH\x00R\x04kind\x88\x01\x01\x122\n" +

@@ -40,6 +40,7 @@ class Session(Handle):
         if transport.closing:
             raise errors.ClosedError("the client is closed")
         request = pb.OpenSessionRequest(ttl_seconds=transport.ttl, label=f"pid {os.getpid()}")
+        request.host, request.application = socket.gethostname(), transport.application
         sent: list[float] = []
         # A retry can open a second session, which holds nothing and expires.
         opened = await transport.call("Sessions.Open", request, pb.OpenSessionResponse, on_send=sent.append)

@@ -142,6 +142,8 @@ class Consumer(Worker):
             except Exception as error:
                 log.warning("attempt %d of a message of %s has failed", received.attempt, self._topic, exc_info=True)
                 settlement.outcome = pb.Settlement.REJECTED
+                settlement.error = describe(error)
+                settlement.consumer = f"{self._transport.application} on {socket.gethostname()}, pid {os.getpid()}"
         if not (self._commits and settlement.outcome == pb.Settlement.ACKNOWLEDGED):
             request = pb.SettleRequest(topic=self._topic, group=self._group, settle=[settlement])
             try:
