@@ -52,6 +52,9 @@ jobs:
         with:
           init-shell: none
       - run: .ci/run --thorough ${{ matrix.folders }}
+      - name: Run the tests of containers, which need root
+        if: contains(matrix.folders, 'protocols')
+        run: sudo -E env "PATH=$PATH" .ci/run --only ContainerNodeTest
       - name: Keep the test reports of a failed run
         if: failure()
         uses: actions/upload-artifact@v4

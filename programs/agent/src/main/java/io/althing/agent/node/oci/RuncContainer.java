@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -60,6 +61,7 @@ final class RuncContainer implements RunningContainer {
     private final Path states;
     private final CompletableFuture<Integer> exit = new CompletableFuture<>();
     private volatile Optional<ProcessHandle> init = Optional.empty();
+    private volatile Optional<ProcessHandle> foreground = Optional.empty();
     private volatile String stopSignal = "";
     private volatile boolean wasOutOfMemory;
 
@@ -112,6 +114,7 @@ final class RuncContainer implements RunningContainer {
         try {
             Files.write(Files.createDirectories(bundle).resolve("config.json"), configuration.bytes());
             Process process = builder(command).start();
+            foreground = Optional.of(process.toHandle());
             init = ProcessHandle.of(awaitPid(process));
             CommandProcesses.onThread(() -> {
                 output.accept(process.getInputStream());
@@ -163,7 +166,7 @@ final class RuncContainer implements RunningContainer {
     }
 
     /// Kills all processes of the container, and deletes its cgroups and its bundle.
-    void remove() throws IOException {
+    synchronized void remove() throws IOException {
         if (Files.exists(states.resolve(name))) {
             programs.run(runc("delete", "--force", name));
         }
@@ -226,9 +229,12 @@ final class RuncContainer implements RunningContainer {
     }
 
     @Override
-    public void kill() {
+    public synchronized void kill() {
         try {
             programs.run(runc("delete", "--force", name));
+            // runc waits for the end of the output, which the container may have passed to another container.
+            foreground.ifPresent(each ->
+                    CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS).execute(each::destroyForcibly));
         } catch (IOException _) {
             // The machine may be unable to start another process.
             init.ifPresent(ProcessHandle::destroyForcibly);

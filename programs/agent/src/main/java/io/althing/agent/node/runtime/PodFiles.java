@@ -2,6 +2,7 @@ package io.althing.agent.node.runtime;
 
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -20,6 +21,9 @@ public final class PodFiles {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
             try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
                 empty(path, entries);
+            } catch (FileSystemException _) {
+                // A pod can create a tree that is too deep for a path. Only rm can delete that.
+                ContainerLauncher.outputOf(new ProcessBuilder("rm", "-rf", "--", path.toString()));
             }
         }
         Files.deleteIfExists(path);

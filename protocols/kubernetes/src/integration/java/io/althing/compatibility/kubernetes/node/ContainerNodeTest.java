@@ -204,6 +204,7 @@ class ContainerNodeTest {
     }
 
     @Test
+    @Tag("thorough")
     void theStatusSaysWhatIsMissing() throws IOException {
         create("absent", "", "image: '" + publicRegistry + "/absent:1'", "true");
         assertThat(outcome("absent")).contains("ImagePull", "manifest unknown", "Check the name");
@@ -279,6 +280,21 @@ class ContainerNodeTest {
                     .contains("must not contain a link");
         }
         assertThat(folder.resolve("created")).doesNotExist();
+    }
+
+    @Test
+    @Tag("thorough")
+    void aTreeThatIsTooDeepForAPathIsDeletedWithItsPod() {
+        run(
+                "deep",
+                "volumes: [{name: v, emptyDir: {}}]",
+                "volumeMounts: [{name: v, mountPath: /v}]",
+                "cd /v; n=$(printf %0200d 0); mkdir $n; for i in $(seq 30); do mkdir x; mv $n x; mv x $n; done");
+        Path files = folder.resolve(
+                "a/pods", cluster.ok("GET", "pods/deep", "").at("/metadata/uid").asText());
+        assertThat(files).exists();
+        cluster.ok("DELETE", "pods/deep", "");
+        Polling.await("the deletion", NodeCluster.LIMIT, () -> Files.notExists(files));
     }
 
     @Test
@@ -394,8 +410,17 @@ class ContainerNodeTest {
                 "the Service",
                 NodeCluster.LIMIT,
                 () -> NodeCluster.fetch(address, 8098).equals("web-1"));
+        kubectl.input("""
+            apiVersion: discovery.k8s.io/v1
+            kind: EndpointSlice
+            metadata: {name: more, labels: {kubernetes.io/service-name: web}}
+            addressType: IPv4
+            endpoints: [{addresses: [10.88.9.1], hostname: near, nodeName: a},
+              {addresses: [10.88.9.2], hostname: elsewhere, nodeName: z}]
+            """).ok("create --validate=false -f -");
         assertThat(kubectl.ok("exec web-0 -- sh -ec", """
-            until grep -q web-1.web /etc/hosts; do sleep 0.1; done
+            until grep -q web-1.web /etc/hosts && grep -q near.web /etc/hosts; do sleep 0.1; done
+            grep elsewhere /etc/hosts || true
             hostname -f; hostname -i
             for to in localhost front:8098 web-1.web.default.svc.cluster.local.; do wget -qO- http://$to/; done
             nc $KUBERNETES_SERVICE_HOST $KUBERNETES_SERVICE_PORT -e true
@@ -416,6 +441,9 @@ class ContainerNodeTest {
                         .run()
                         .output())
                 .contains("/dev/pts/0");
+        assertThat(kubectl.run("exec web-0 -- --cap=CAP_SYS_ADMIN true").failed())
+                .as("a command is never an option of runc")
+                .contains("executable file not found");
         try (Kubectl.Started forward = kubectl.start("port-forward --address=127.0.0.1 web-0 :80")) {
             forward.program().awaitOutput("-> 80");
             assertThat(NodeCluster.fetch(
