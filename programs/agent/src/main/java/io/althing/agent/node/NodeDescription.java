@@ -86,9 +86,7 @@ record NodeDescription(NodeOptions options, String id, String runtime, int logPo
                 .put("osImage", System.getProperty("os.name"))
                 .put("kernelVersion", System.getProperty("os.version"))
                 .put("kubeletVersion", "v1.34.0+althing")
-                .put(
-                        "containerRuntimeVersion",
-                        runtime + "://" + Runtime.version().feature());
+                .put("containerRuntimeVersion", runtime);
         ObjectNode ready = readyCondition(node) instanceof ObjectNode found
                 ? found
                 : status.withArrayProperty("conditions").addObject();

@@ -49,6 +49,7 @@ public final class OciRuntime implements ContainerRuntime {
     private final Path bundles;
     private @Nullable Machine machine;
     private String obstacle = "";
+    private String version = "unknown";
 
     /// Whether it is certain that no container of an earlier agent runs.
     private volatile boolean isClean;
@@ -73,6 +74,7 @@ public final class OciRuntime implements ContainerRuntime {
                     + ". Run `apt install runc skopeo umoci slirp4netns containernetworking-plugins iproute2`,"
                     + " and restart the agent as root");
         }
+        version = programs.run("runc", "--version").replaceFirst("(?s)runc version (\\S+).*", "$1");
         Path defaults = programs.directory().resolve("config.json");
         Files.deleteIfExists(defaults);
         Files.createDirectories(programs.directory().resolve("shm"));
@@ -86,7 +88,7 @@ public final class OciRuntime implements ContainerRuntime {
 
     @Override
     public String name() {
-        return "runc";
+        return "runc://" + version;
     }
 
     @Override

@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// Starts containers. Restarts, probes, volumes and logs are handled outside of the runtime, in the
 /// same way for all runtimes. Implementations must be thread-safe.
 public interface ContainerRuntime {
-    /// Returns the name of the runtime, as it appears in the status of the node and in container
-    /// ids.
+    /// Returns the name and version of the runtime, as they appear in the status of the node.
     String name();
 
     /// Returns whether pods have their own files, users and ports, and run from images.

@@ -46,7 +46,7 @@ public final class ProcessRuntime implements ContainerRuntime, PodSandbox {
 
     @Override
     public String name() {
-        return "process";
+        return "process://" + Runtime.version().feature();
     }
 
     @Override

@@ -118,7 +118,7 @@ class ProcessRuntimeTest {
     @Test
     @Tag("extended")
     void aProgramInNamespacesShutsDownWithItsOwnExitCode() throws Exception {
-        RunningContainer container = startHiddenDaemon("trap 'exit 5' TERM; sleep 90 & echo $$; wait");
+        RunningContainer container = startHiddenDaemon("trap 'exit 5' TERM; (echo $$; exec sleep 90) & wait");
         container.terminate();
         assertThat(container.exit().join()).isEqualTo(5);
     }
