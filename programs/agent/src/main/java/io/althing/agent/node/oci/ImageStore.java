@@ -89,7 +89,8 @@ final class ImageStore {
                     ContainerException.PULL_ERROR,
                     "Failed to pull image \"" + text + "\": "
                             + String.valueOf(e.getMessage()).replaceAll("time=\\S+ level=\\S+ msg=", "")
-                            + ". Check the name and the imagePullSecrets, or put an archive into the agent's --image-dir");
+                            + ". Check the name and the imagePullSecrets,"
+                            + " or put an archive into the agent's --image-dir");
         }
     }
 

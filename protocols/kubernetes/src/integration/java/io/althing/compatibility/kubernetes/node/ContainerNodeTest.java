@@ -379,12 +379,12 @@ class ContainerNodeTest {
         assertThat(folder.resolve("host")).doesNotExist();
 
         cluster.startContainerNode("b", flags("b") + " --privileged-namespaces default");
-        assertThat(
-                        run(
-                                "trusted",
-                                "nodeName: b, hostPID: true, hostNetwork: true, " + volumes,
-                                privileged + ", volumeMounts: [{name: v, mountPath: /v}]",
-                                "touch /v/file && mount -t tmpfs none /v && readlink /proc/self/ns/net && readlink /proc/self/ns/pid"))
+        assertThat(run(
+                        "trusted",
+                        "nodeName: b, hostPID: true, hostNetwork: true, " + volumes,
+                        privileged + ", volumeMounts: [{name: v, mountPath: /v}]",
+                        "touch /v/file && mount -t tmpfs none /v"
+                                + " && readlink /proc/self/ns/net && readlink /proc/self/ns/pid"))
                 .isEqualTo(Files.readSymbolicLink(Path.of("/proc/self/ns/net")) + "\n"
                         + Files.readSymbolicLink(Path.of("/proc/self/ns/pid")));
         assertThat(folder.resolve("host/file")).exists();
