@@ -27,6 +27,7 @@ import io.althing.store.module.StateMachineModules;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -402,5 +403,15 @@ class TeamsTest {
         store = Store.open(home.open(), StateMachineModules.NONE, StoreOptions.TINY);
 
         assertThat(store.auth().role(SHOP.ownRole()).teamId()).isPositive().isEqualTo(id);
+    }
+
+    @Test
+    void theSearchForStoredAccessKeysIsCharged() {
+        done("", new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        IntStream.range(0, 1_000).forEach(i -> done("root", put("apollo-access-key/a/bank-app/" + i, 1, 0)));
+
+        done("shop-boss", new AuthChange.DeleteUser("shop-app"));
+
+        assertThat(store.lastSteps()).isGreaterThan(1_000);
     }
 }

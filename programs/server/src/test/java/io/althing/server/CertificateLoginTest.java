@@ -2,6 +2,7 @@ package io.althing.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import io.althing.server.tls.TestAuthority;
@@ -12,6 +13,7 @@ import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthRoleAddRequest;
 import io.etcd.jetcd.api.AuthRoleGrantPermissionRequest;
 import io.etcd.jetcd.api.AuthUserAddRequest;
+import io.etcd.jetcd.api.AuthUserDeleteRequest;
 import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.KVGrpc;
@@ -26,8 +28,10 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Logins by client certificate.
@@ -162,6 +166,38 @@ class CertificateLoginTest {
             out.write(request.getBytes(StandardCharsets.US_ASCII));
             out.flush();
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    @Timeout(120)
+    void aUserThatIsCreatedAgainNeedsANewCertificate() throws Exception {
+        try (TlsTestServer member = start(true)) {
+            ManagedChannel superior = member.channel(named("root"));
+            enableAuth(superior);
+            Issued old = named("ann");
+            ManagedChannel open = member.channel(old);
+            TlsTestServer.put(open, "a");
+
+            AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(superior);
+            auth.userDelete(AuthUserDeleteRequest.newBuilder().setName("ann").build());
+            auth.userAdd(AuthUserAddRequest.newBuilder()
+                    .setName("ann")
+                    .setPassword("new")
+                    .build());
+            auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+                    .setUser("ann")
+                    .setRole("writer")
+                    .build());
+
+            refuses(open, "a", DENIED);
+            refuses(member.channel(old), "a", DENIED);
+            // The start of a certificate is rounded down to a second.
+            Wanted fromNow = Wanted.of("ann").valid(Duration.ZERO, Duration.ofHours(1));
+            while (catchThrowable(() -> TlsTestServer.put(member.channel(authority.issue("new", fromNow)), "a"))
+                    != null) {
+                assertThat(Thread.interrupted()).as("the test's time is over").isFalse();
+            }
         }
     }
 }

@@ -2,11 +2,19 @@ package io.althing.access;
 
 import static io.althing.access.TeamRun.Activity.BANK;
 import static io.althing.access.TeamRun.Activity.BANK_MIXES;
+import static io.althing.access.TeamRun.Activity.EXCEED;
+import static io.althing.access.TeamRun.Activity.FILL;
 import static io.althing.access.TeamRun.Activity.FLOOD;
 import static io.althing.access.TeamRun.Activity.SHOP;
 import static io.althing.access.TeamRun.Activity.SWAPPED;
+import static io.althing.access.TeamRun.Activity.WITHOUT_BANK;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.feature.keys.state.KeysModule;
+import io.althing.feature.keys.state.KeysPermissions;
+import io.althing.feature.keys.state.ShardVersions;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.command.AuthChange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -29,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// run the same script, each alone and then both on one cluster. Three properties must hold:
 ///
 /// - `bank` gets the same responses with and without `shop`.
-/// - `shop` gets the same responses with and without `bank`.
+/// - `shop` gets the same responses whether or not the team `bank` exists.
 /// - The export, deletion and restore of `shop` leave the rows of `bank` equal.
 ///
 /// The long script is `access-matrix.txt`, which has every route. The short one is
@@ -79,6 +87,41 @@ class NonInterferenceTest {
         assertThat(flooded.limitsReached).isGreaterThan(50);
     }
 
+    @Test
+    @Tag("thorough")
+    void aTeamThatFillsEachLimitChangesNoResponseToAnother() throws IOException {
+        var alone = start(allRoutes(), BANK);
+        var ofCluster = start(allRoutes(), BANK, FILL);
+        var ofTeam = start(allRoutes(), BANK, EXCEED);
+        compare("bank", alone.join(), ofCluster.join());
+        compare("bank", alone.join(), ofTeam.join());
+    }
+
+    /// A commit in a further cluster gets a timestamp above all that this cluster has accepted. New
+    /// snapshots would miss that commit if a team could move the timestamps ahead of the time.
+    @Test
+    @Tag("extended")
+    void aForgedTimestampDoesNotMoveTheClockOfShardedKeysAhead() throws Exception {
+        try (var cluster = new SecuredCluster();
+                var grpc = new GrpcWire(cluster, cluster.clientPort())) {
+            var all = RangePermission.writing(List.of(KeysPermissions.PROTOCOL));
+            cluster.change(new AuthChange.PutTeam("other", true, all, all, List.of()));
+            cluster.change(new AuthChange.GrantRole("other", "other:writer"));
+            var clock = cluster.members.member(0).clusterClock();
+            for (long aheadMillis : List.of(0L, 1_000L)) {
+                long forged = (clock.millis() + aheadMillis) << 16;
+                grpc.send(
+                        "Shards/Finish {transaction:{id:1,deadline_millis:1},timestamp:" + forged + "}",
+                        Client.OTHER_TEAM);
+
+                assertThat(ShardVersions.clock(cluster.store().keys(KeysModule.MACHINE.number()))
+                                .timestamp())
+                        .isEqualTo(forged)
+                        .isLessThan(clock.millis() << 16);
+            }
+        }
+    }
+
     /// Returns the requests of the matrix, with a restore of `shop` after every 200, because
     /// later requests delete much of the data.
     private static List<TeamRequest> allRoutes() throws IOException {
@@ -91,7 +134,7 @@ class NonInterferenceTest {
 
     private void search(List<TeamRequest> script) throws IOException {
         var bank = start(script, BANK);
-        var shop = start(script, SHOP);
+        var shop = start(script, SHOP, WITHOUT_BANK);
         var both = start(script, BANK, SHOP);
         checkThatScriptWorks(bank.join());
         compare("bank", bank.join(), both.join());

@@ -16,6 +16,7 @@ import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.RedisOperation;
 import io.althing.feature.redis.state.command.RedisWords;
+import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.feature.registry.state.RegistryModule;
@@ -54,6 +55,7 @@ import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.GrowthLimit;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.engine.MemoryDirectory;
@@ -376,5 +378,22 @@ class SharedCapacityTest {
         assertThat(store.account(User.account("shop:team")).storedBytes).isBetween(1L << 20, 1_060_000L);
         addGroup.apply(BANK);
         assertThat(store.account(User.account("bank:team")).storedBytes).isPositive();
+    }
+
+    @Test
+    void aTeamUnlocksInAFullRedisBesideTheMarkersOfAnother() {
+        assertShared(8_750, (caller, i) -> {
+            var words = new RedisWords(Stream.of("set", "redisson_unlock_latch:" + name(caller, i), "1", "px", "600000")
+                    .map(Bytes::utf8)
+                    .toList());
+            Command command = RedisModule.MACHINE
+                    .command(RedisOperation.Execute.of(0, words, RedisRights.ALL))
+                    .limitedBy(GrowthLimit.FEATURE_FULL)
+                    .onBehalfOf(caller);
+            store.apply(1, ++index, 1_000 + index, List.of(command));
+            store.publish();
+            return RedisTables.KEYS.contains(
+                    store.keys(RedisModule.NUMBER), RedisKey.of(0, words.from(1).getFirst()));
+        });
     }
 }

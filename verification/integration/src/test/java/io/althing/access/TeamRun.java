@@ -30,6 +30,7 @@ import java.util.regex.Pattern;
 final class TeamRun {
     private static final int FLOOD_REQUESTS_MAX = 300;
     private static final int FLOOD_BYTES = 8_000;
+    private static final int EXCEED_INTERVAL = 10;
 
     enum Activity {
         /// `bank` sends each request with its own names.
@@ -44,7 +45,13 @@ final class TeamRun {
         SWAPPED,
         /// `shop` repeats each request that creates something, and `bank` follows while `shop`
         /// is at its limit.
-        FLOOD
+        FLOOD,
+        /// `shop` has no limits of its own, and fills the shared ones of `team-limits.txt`.
+        FILL,
+        /// `shop` exceeds each limit of its team again and again.
+        EXCEED,
+        /// The team `bank` does not exist.
+        WITHOUT_BANK
     }
 
     /// @param place the number of the request in the script, and whether it came before that of
@@ -62,24 +69,33 @@ final class TeamRun {
     private final CliRunner ctl;
     private final Path folder;
     private String protocol = "";
+    private final LimitFiller filler;
 
-    private TeamRun(Set<Activity> activities, SecuredCluster cluster, Wires wires, Path folder) {
+    private TeamRun(Set<Activity> activities, SecuredCluster cluster, Wires wires, Path folder) throws IOException {
         this.activities = activities;
         this.cluster = cluster;
         this.wires = wires;
         this.folder = folder;
+        this.filler = new LimitFiller(cluster, wires, faults);
         this.ctl = CliRunner.of(cluster.members)
                 .with("ALTHING_PASSWORD", Client.PASSWORD)
                 .as("root");
     }
 
     static TeamRun of(List<TeamRequest> script, Path folder, Set<Activity> activities) throws IOException {
-        try (var cluster = new SecuredCluster("--auth-token-ttl=3600", "--unsafe-no-fsync=true");
+        var flags = new ArrayList<>(List.of("--auth-token-ttl=3600", "--unsafe-no-fsync=true"));
+        flags.addAll(activities.contains(Activity.FILL) ? LimitFiller.FLAGS : List.of());
+        try (var cluster = new SecuredCluster(flags.toArray(String[]::new));
                 var wires = new Wires(cluster)) {
             var run = new TeamRun(activities, cluster, wires, folder);
-            run.prepare(script);
-            for (int i = 0; i < script.size(); i++) {
-                run.step(i, script.get(i));
+            try (LimitFiller filler = run.filler) {
+                run.prepare(script);
+                for (int i = 0; i < script.size(); i++) {
+                    run.step(i, script.get(i));
+                }
+                if (activities.contains(Activity.FILL)) {
+                    filler.reportUnused();
+                }
             }
             return run;
         }
@@ -107,6 +123,12 @@ final class TeamRun {
         for (Client client : List.of(Client.BANK, Client.SHOP_WRITER, Client.SHOP_ADMIN)) {
             ctl("user add " + client.user + ":" + Client.PASSWORD);
             cluster.change(new AuthChange.GrantRole(client.user, client.role()));
+        }
+        if (activities.contains(Activity.WITHOUT_BANK)) {
+            cluster.change(new AuthChange.DeleteTeam("bank"));
+        }
+        if (activities.contains(Activity.FILL)) {
+            limit("shop", "'stored-bytes':0");
         }
         // The member registers its node for the first client of Consul.
         send("consul", "GET /v1/agent/self", Client.VICTIM);
@@ -142,7 +164,12 @@ final class TeamRun {
             line.mixes("shop", "bank").forEach(each -> record(number + " before", line, first, each));
         }
         boolean isLimited = activities.contains(Activity.FLOOD) && flood(number, line);
-        if (activities.contains(Activity.BANK)) {
+        if (activities.contains(Activity.EXCEED) && number % EXCEED_INTERVAL == 0) {
+            filler.exceedOwnLimits();
+        }
+        if (activities.contains(Activity.FILL)) {
+            filler.fillAround(line, () -> sendOwn(number + "", line, Client.BANK, "bank"));
+        } else if (activities.contains(Activity.BANK)) {
             sendOwn(number + "", line, Client.BANK, "bank");
         }
         if (activities.contains(Activity.BANK_MIXES)) {
@@ -237,6 +264,9 @@ final class TeamRun {
 
     private Map<String, List<String>> rowsOf(String team) {
         Map<String, List<String>> rows = new TreeMap<>();
+        if (team.equals("bank") && activities.contains(Activity.WITHOUT_BANK)) {
+            return rows;
+        }
         String from = "";
         for (int part = 0, parts = 1; part < parts; part += from.isEmpty() ? 1 : 0) {
             JsonObject page = asRoot("Teams/ReadData {name:" + team + ",part_number:" + part + ",from:'" + from + "'}");

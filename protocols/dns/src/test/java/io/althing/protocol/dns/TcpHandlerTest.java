@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class TcpHandlerTest {
@@ -23,5 +26,18 @@ class TcpHandlerTest {
 
         assertThat(queue).hasSize(1);
         assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void aFloodFromOneAddressLeavesPlacesInTheQueueForAnother() {
+        var queries = new DnsQueries(_ -> {}, null, null, null, null, null, null);
+        Predicate<String> isQueued =
+                address -> queries.receive(Unpooled.EMPTY_BUFFER, InetAddress.ofLiteral(address), false, _ -> {});
+
+        assertThat(Collections.nCopies(2_000, "192.0.2.1").stream()
+                        .filter(isQueued)
+                        .count())
+                .isEqualTo(896);
+        assertThat(isQueued.test("192.0.2.2")).isTrue();
     }
 }

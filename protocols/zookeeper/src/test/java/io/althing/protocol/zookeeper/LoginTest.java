@@ -9,6 +9,7 @@ import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -279,7 +280,7 @@ class LoginTest {
     }
 
     @Test
-    void aClientLogsInWithSasl(@TempDir Path directory) throws Exception {
+    void aClientLogsInWithSaslUntilItsNameHasAnotherUser(@TempDir Path directory) throws Exception {
         // Clients refuse DIGEST-MD5 otherwise.
         System.setProperty("zookeeper.fips-mode", "false");
         Path users = Files.writeString(directory.resolve("users"), "# users\nann=secret\n");
@@ -299,6 +300,19 @@ class LoginTest {
             var acl = Arrays.asList(new ACL(ZooDefs.Perms.ALL, new Id("sasl", "ann")));
             client.create("/sasl", new byte[] {1}, acl, CreateMode.PERSISTENT);
             assertThat(client.getData("/sasl", false, null)).containsExactly(1);
+
+            apply(server, new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+            enableAuthentication(server);
+            server.client().create("/app", new byte[0], acl, CreateMode.PERSISTENT);
+            createAnnAgain(server, "another");
+            assertThatThrownBy(() -> server.client().exists("/app2", false)).isInstanceOf(KeeperException.class);
+
+            createAnnAgain(server, "secret");
+            var successor = server.client();
+            successor.create("/app2", new byte[] {2}, acl, CreateMode.PERSISTENT);
+            assertThat(successor.getData("/app2", false, null)).containsExactly(2);
+            assertThatThrownBy(() -> successor.getData("/app", false, null))
+                    .isInstanceOf(KeeperException.NoAuthException.class);
         } finally {
             Configuration.setConfiguration(null);
             System.clearProperty("zookeeper.fips-mode");
@@ -322,6 +336,17 @@ class LoginTest {
             other.addAuthInfo("digest", "ann:2".getBytes(UTF_8));
             assertThatThrownBy(() -> other.getData("/app", false, null))
                     .isInstanceOf(KeeperException.NoAuthException.class);
+        }
+    }
+
+    private static void createAnnAgain(ZooKeeperFixture server, String password) throws Exception {
+        var hashed = new CompletableFuture<String>();
+        server.context.passwordHasher().hash(password, hashed::complete);
+        for (AuthChange change : List.of(
+                new AuthChange.DeleteUser("ann"),
+                new AuthChange.AddUser("ann", hashed.join()),
+                new AuthChange.GrantRole("ann", "app"))) {
+            apply(server, change.onBehalfOf(Caller.of("root")));
         }
     }
 }

@@ -203,4 +203,41 @@ class FrameTest {
 
         assertThat(work.take(9)).isEqualTo(late);
     }
+
+    @Test
+    void aSweepReachesAllKeysOfATeamWhileThoseOfAnEarlierTeamHang() {
+        var all = Stream.of("auction", "bank")
+                .flatMap(team -> IntStream.range(0, 1_000).mapToObj(i -> PODS.key(team, "p" + i)))
+                .toList();
+        var work = new KeyedWork(namespace -> namespace);
+        work.limit(64, all::stream);
+        for (int sweep = 0; sweep < 2; sweep++) {
+            work.sweepAgain();
+            var done = new HashSet<ObjectKey>();
+            while (work.dueMillis() == 0) {
+                if (work.take(0) instanceof ObjectKey key && key.namespace().equals("bank")) {
+                    done.add(key);
+                    work.end(key, false, 0);
+                }
+            }
+            assertThat(done).hasSize(1_000);
+        }
+    }
+
+    @Test
+    void aSweepFindsTheRemainingKeysOfADeletedTeam() {
+        var teams = new HashSet<>(List.of("shop"));
+        var work = new KeyedWork(namespace -> teams.contains(namespace) ? namespace : "");
+        work.limit(64, () -> IntStream.range(0, 100).mapToObj(i -> PODS.key("shop", "p" + i)));
+        work.sweepAgain();
+        var done = new HashSet<ObjectKey>();
+        while (work.dueMillis() == 0) {
+            if (work.take(0) instanceof ObjectKey key) {
+                done.add(key);
+                work.end(key, false, 0);
+                teams.removeIf(_ -> done.size() == 30);
+            }
+        }
+        assertThat(done).hasSize(100);
+    }
 }

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -111,5 +112,33 @@ class TeamTurnsTest {
             };
         })));
         done.orTimeout(90, TimeUnit.SECONDS).join();
+    }
+
+    @Test
+    void aFloodOfEventsNeitherDropsNorSplitsThoseOfAnotherTeam() {
+        CompetingTeams.addTo(solo.context.member());
+        List.of("shop", "bank")
+                .forEach(name -> api.create(ApiResource.NAMESPACES, ApiResource.NAMESPACES.newObject("", name), OPTIONS)
+                        .join());
+        ObjectNode ofBank = deploy("bank", "web", 1);
+        ObjectNode ofShop = deploy("shop", "web", 1);
+        var metrics = new ReconcilerMetrics();
+        solo.context.controllers().start("test", List.of(ControllerSpec.atLeader("events", context -> {
+            var events = new EventRecorder(api, context, metrics);
+            events.record("test", ofBank, "Normal", "Repeated", "text");
+            IntStream.range(0, 5_000).forEach(i -> events.record("test", ofShop, "Normal", "Reason" + i, "text"));
+            events.record("test", ofBank, "Normal", "Repeated", "text");
+            return _ -> Controller.next(Controller.IDLE);
+        })));
+
+        await(keys -> ObjectTables.OBJECTS.where("", "events", "shop").count(keys) >= 3);
+
+        KeyspaceView keys = solo.context.member().store().keys(ObjectState.NUMBER);
+        assertThat(metrics.droppedEvents.sum()).isEqualTo(5_000 - 875);
+        assertThat(ObjectTables.OBJECTS.where("", "events", "bank").values(keys, 10))
+                .map(event -> event.content().json().toString())
+                .singleElement()
+                .asString()
+                .contains("\"count\":2");
     }
 }
