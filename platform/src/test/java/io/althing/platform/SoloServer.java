@@ -2,6 +2,7 @@ package io.althing.platform;
 
 import io.althing.node.metrics.EventLoopGuard;
 import io.althing.node.metrics.NodeMetrics;
+import io.althing.platform.endpoint.CertificateUser;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.platform.endpoint.HttpExchange;
@@ -134,7 +135,7 @@ public class SoloServer implements AutoCloseable {
             channel.closeFuture().addListener(_ -> meter.close());
             ScopeHandler.ofConnection(channel, "connection", heldByConnections::addAndGet);
             endpoint.handlers()
-                    .apply(new ClientConnection(clientAddress, certificateUser, meter))
+                    .apply(new ClientConnection(clientAddress, new CertificateUser(certificateUser, 0), meter))
                     .forEach(channel.pipeline()::addLast);
             channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
                 @Override

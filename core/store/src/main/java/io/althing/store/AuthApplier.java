@@ -3,6 +3,7 @@ package io.althing.store;
 import io.althing.store.auth.AccessToken;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.DeletedNames;
 import io.althing.store.auth.StoredAccessKeys;
 import io.althing.store.auth.Team;
 import io.althing.store.auth.TeamChanges;
@@ -54,6 +55,10 @@ final class AuthApplier {
             return Failure.USER_EXISTS;
         }
         Failure failure = change(command);
+        if (failure == null && mayChangeNames(before, command) && !isFirstLevel()) {
+            done(DeletedNames.record(
+                    before, pendingState.auth(), pendingState.time().dateMillis()));
+        }
         if (failure == null && team != null && command instanceof AuthChange.AddUser(var name, var _)) {
             // An administrator's new user is in the team from the start.
             return grantRole(pendingState.auth(), name, team.ownRole());
@@ -73,6 +78,18 @@ final class AuthApplier {
             outdateIdTokens(before);
         }
         return failure;
+    }
+
+    private static boolean mayChangeNames(AuthState auth, AuthChange command) {
+        return switch (command) {
+            case AuthChange.AddUser _,
+                    AuthChange.DeleteUser _,
+                    AuthChange.PutTeam _,
+                    AuthChange.DeleteTeam _,
+                    AuthChange.ExpireTokens _ -> true;
+            case AuthChange.SignIn signIn -> auth.user(signIn.name()) == null;
+            default -> false;
+        };
     }
 
     /// Keeps the ID tokens that exist now from bringing back the users and roles that are gone.
@@ -120,6 +137,9 @@ final class AuthApplier {
     private void charge(AuthState auth, AuthChange command) {
         long stepsPerRole = pendingState.budget().isOfFirstLevel() ? STEPS_PER_ROLE_AT_FIRST_LEVEL : STEPS_PER_ROLE;
         long steps = stepsPerRole * auth.roles().size();
+        if (mayChangeNames(auth, command)) {
+            steps += (long) STEPS_PER_USER * auth.deletedNames().millis().size();
+        }
         for (User user : auth.users().values()) {
             steps += STEPS_PER_USER
                     + (long) STEPS_PER_TOKEN * user.logins().tokens().size();

@@ -2,6 +2,7 @@ package io.althing.store;
 
 import io.althing.store.account.StoredBytesLimit;
 import io.althing.store.auth.AuthState;
+import io.althing.store.auth.StoredAccessKeys;
 import io.althing.store.auth.Team;
 import io.althing.store.auth.User;
 import io.althing.store.cluster.AuditRecord;
@@ -14,6 +15,8 @@ import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.EntryResultBudget;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.command.SiteChange;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
 import io.althing.store.data.StoreInvariant;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.KeyspaceId;
@@ -235,15 +238,24 @@ final class CommandApplier {
 
     private CommandResult changeAuth(AuthChange change) {
         AuthState before = pendingState.auth();
+        boolean deletesKeys = !budget.isOfFirstLevel() && (change instanceof AuthChange.DeleteUser || change instanceof AuthChange.DeleteTeam);
+if (deletesKeys && before.teams().isUnrestricted(modules.caller())) {
+budget.lift();
+}
+// A change of users cannot be undone, so the search must meet the budget first. Root is only charged.
+List<Bytes> accessKeys = deletesKeys ? keys.accessKeys() : List.of();
         if (auth.apply(change, modules.caller()) instanceof Failure failure) {
             return failed(failure);
         }
-        boolean deletesUsers = change instanceof AuthChange.DeleteUser || change instanceof AuthChange.DeleteTeam;
-        if (deletesUsers && pendingState.membership().featureLevel() >= FeatureLevel.SECOND) {
-            // The users are already gone, so no limit may stop this work. Only root decides its amount.
-            return budget.withoutCharge(() -> keys.deleteAccessKeys(before));
+        if (!accessKeys.isEmpty()) {
+            // These secrets would be valid for later users of the same names. Their deletion is charged, but must not
+            // fail.
+            budget.lift();
+            accessKeys.stream()
+                    .filter(StoredAccessKeys.orphanedBy(before, pendingState.auth()))
+                    .forEach(key -> keys.apply(new Command.DeleteRange(KeyRange.single(key), false)));
         }
-        return new CommandResult.Done(pendingState.revision());
+        return new CommandResult.Done(pendingState.readRevision());
     }
 
     private CommandResult.Failed failed(Failure failure) {

@@ -1,6 +1,5 @@
 package io.althing.store;
 
-import io.althing.store.auth.AuthState;
 import io.althing.store.auth.StoredAccessKeys;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -65,17 +64,9 @@ final class KeyApplier {
         return new CommandResult.Transaction(pendingState.readRevision(), isSucceeded, commandResults);
     }
 
-    /// Deletes the stored secrets of the users that were just deleted. They would otherwise be valid
-    /// for later users of the same names.
-    CommandResult deleteAccessKeys(AuthState before) {
-        var stored = clients().entries(KeyRange.prefix(Bytes.utf8(StoredAccessKeys.PREFIX)));
-        if (!stored.isEmpty()) {
-            stored.stream()
-                    .map(entry -> Bytes.wrap(entry.key()))
-                    .filter(StoredAccessKeys.orphanedBy(before, pendingState.auth()))
-                    .forEach(key -> apply(new Command.DeleteRange(KeyRange.single(key), false)));
-        }
-        return new CommandResult.Done(pendingState.readRevision());
+    /// Returns the keys of all [StoredAccessKeys].
+    List<Bytes> accessKeys() {
+        return clients().rangeWithoutValues(KeyRange.prefix(Bytes.utf8(StoredAccessKeys.PREFIX)), Integer.MAX_VALUE).stream().map(KeyValue::key).toList();
     }
 
     /// The branches chosen in a transaction and those nested in it.

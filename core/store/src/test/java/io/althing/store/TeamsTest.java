@@ -414,4 +414,21 @@ class TeamsTest {
 
         assertThat(store.lastSteps()).isGreaterThan(1_000);
     }
+
+    @Test
+    void aTeamThatDeletesManyUsersRevivesNothingAndOutdatesNothingOfAnother() {
+        done("", new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        for (int i = 0; i < 1_002; i++) {
+            done("shop-boss", new AuthChange.AddUser("shop-" + i, ""), new AuthChange.DeleteUser("shop-" + i));
+        }
+        assertThat(store.auth().deletedNames().millis()).hasSize(1_001).doesNotContainKey("shop-0");
+        done("root", new AuthChange.AddUser("shop-0", ""), new AuthChange.AddUser("bank-0", ""));
+        store.flush();
+        store.close();
+        store = Store.open(home.open(), StateMachineModules.NONE, StoreOptions.TINY);
+
+        assertThat(Stream.of("shop-0", "shop-app", "bank-0")
+                        .filter(name -> store.auth().knows(store.auth().vouchedFor(name, 0))))
+                .containsExactly("shop-app", "bank-0");
+    }
 }

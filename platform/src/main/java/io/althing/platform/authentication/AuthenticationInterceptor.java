@@ -2,6 +2,7 @@ package io.althing.platform.authentication;
 
 import io.althing.node.Member;
 import io.althing.platform.concurrent.Background;
+import io.althing.platform.endpoint.CertificateUser;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
@@ -61,7 +62,7 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
     /// The connection attribute that holds the user named in the client's certificate. The server's
     /// listener sets it if certificates are accepted as logins. A token in the metadata of a call
     /// takes precedence.
-    public static final Attributes.Key<String> CERTIFICATE_USER = Attributes.Key.create("certificate-user");
+    public static final Attributes.Key<CertificateUser> CERTIFICATE_USER = Attributes.Key.create("certificate-user");
 
     /// The header in which an in-process gateway passes on the address of its own client. It is
     /// ignored on calls from outside the process.
@@ -215,7 +216,8 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
         if (policy.isForDiagnosis(method) && authentication.diagnosisCaller(token(headers)) instanceof Caller caller) {
             return CompletableFuture.completedFuture(new Identity(caller, null));
         }
-        String certificateUser = Objects.requireNonNullElse(call.getAttributes().get(CERTIFICATE_USER), "");
+        CertificateUser certificateUser =
+                Objects.requireNonNullElse(call.getAttributes().get(CERTIFICATE_USER), CertificateUser.NONE);
         return authentication
                 .identify(token(headers), certificateUser, clientAddress(call, headers))
                 .thenApply(caller -> new Identity(caller, null))

@@ -3,6 +3,7 @@ package io.althing.platform.authentication;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
+import io.althing.platform.endpoint.CertificateUser;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
@@ -112,13 +113,15 @@ public final class ClientAuthentication {
     ///     has signed in before; null if the client sent none
     /// @param certificateUser the user in the client's certificate; empty if there is none
     /// @throws RequestException if the token is invalid or has expired
-    public Caller caller(@Nullable String token, String certificateUser) {
+    public Caller caller(@Nullable String token, CertificateUser certificateUser) {
         AuthState authState = member.store().auth();
         if (!authState.isEnabled()) {
             return Caller.ANONYMOUS;
         }
         if (token == null) {
-            return certificateUser.isEmpty() ? anonymous() : authState.vouchedFor(certificateUser);
+            return certificateUser.isEmpty()
+                    ? anonymous()
+                    : authState.vouchedFor(certificateUser.name(), certificateUser.issuedMillis());
         }
         if (DiagnosisLogins.isDiagnosisToken(token)) {
             throw diagnosisLogins.refusal(authState, token);
@@ -142,7 +145,7 @@ public final class ClientAuthentication {
     /// be verified at its first use. The future is already complete for all other tokens.
     ///
     /// @param address the IP address of the client
-    public CompletableFuture<Caller> identify(@Nullable String token, String certificateUser, String address) {
+    public CompletableFuture<Caller> identify(@Nullable String token, CertificateUser certificateUser, String address) {
         try {
             return CompletableFuture.completedFuture(caller(token, certificateUser));
         } catch (RequestException e) {

@@ -3,6 +3,7 @@ package io.althing.platform.authentication;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.concurrent.Background;
+import io.althing.platform.endpoint.CertificateUser;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRoute;
@@ -96,7 +97,7 @@ public final class TokenCallers {
                 .thenApply(caller -> authentication.require(access, caller, client.meter()));
     }
 
-    private CompletableFuture<Caller> identify(String token, String address, String certificateUser) {
+    private CompletableFuture<Caller> identify(String token, String address, CertificateUser certificateUser) {
         int separator = token.indexOf(':');
         if (separator < 0 || !member.store().auth().isEnabled()) {
             boolean isNone = token.isEmpty() || separator >= 0;

@@ -10,10 +10,10 @@ import io.althing.platform.usage.ClientMeter;
 /// @param meter enforces the user's limits for the connection, or with HTTP for one request. Once
 ///     the caller of a request is known, call [ClientMeter#admit]; `ClientAuthentication.require`
 ///     does that for you
-public record ClientConnection(String address, String certificateUser, ClientMeter meter) {
+public record ClientConnection(String address, CertificateUser certificateUser, ClientMeter meter) {
     /// Creates a client to which no limits apply.
     public ClientConnection(String address, String certificateUser) {
-        this(address, certificateUser, ClientMeter.NONE);
+        this(address, new CertificateUser(certificateUser, 0), ClientMeter.NONE);
     }
 
     /// Returns a copy with a separate meter for one request on this connection.

@@ -21,9 +21,9 @@ public final class RequestErrors {
     /// The message of the error for a token that has expired, or that no member has issued.
     public static final String INVALID_TOKEN = "etcdserver: invalid auth token";
 
-    public static final String STORED_BYTES_LIMIT = "the user would store more than its limit stored-bytes: delete"
-            + " some of its data, or raise the limit with `ctl limit set`. Its old versions count too, until they are"
-            + " compacted";
+    public static final String STORED_BYTES_LIMIT = "the team or user would store more than its limit stored-bytes:"
+            + " delete some of its data, or raise the limit with `ctl limit set`. Its old versions count too, until"
+            + " they are compacted";
 
     public static final String FEATURE_FULL = "this feature has reached its quota and accepts no more data: delete some"
             + " of its data, or raise --feature-quota-bytes. `ctl doctor` shows what uses the space";

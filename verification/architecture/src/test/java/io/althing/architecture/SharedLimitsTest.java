@@ -50,7 +50,7 @@ class SharedLimitsTest {
 
     @Test
     void aFalseClaimWouldBeFound() {
-        var unshared = Set.of("Recursors", "AclWriter", "RefusalAudit", "DatacentersModule");
+        var unshared = Set.of("SignIns", "AclWriter", "RefusalAudit", "DatacentersModule");
         assertThat(LIMITS.stream()
                         .filter(field ->
                                 unshared.contains(field.getDeclaringClass().getSimpleName())))

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
 /// A user or team that is created again gets nothing that only names its predecessor. The tests of
 /// certificates and of SASL are in `CertificateLoginTest` and ZooKeeper's `LoginTest`.
-
 @Tag("extended")
 class ReusedNamesTest {
 
@@ -67,7 +67,8 @@ class ReusedNamesTest {
         uses.asRoot(
                 "kubernetes",
                 "POST " + BINDINGS + " {'metadata':{'name':'b" + round + "'},"
-                        + "'roleRef':{'kind':'ClusterRole','name':'view'},'subjects':[{'kind':'User','name':'other'}]}");
+                        + "'roleRef':{'kind':'ClusterRole','name':'view'},"
++ "'subjects':[{'kind':'User','name':'other'}]}");
         return List.of(
                 "etcd Lease/LeaseKeepAlive {ID:'" + lease + "'}",
                 "etcd Lease/LeaseKeepAlive {ID:'" + session + "'}",

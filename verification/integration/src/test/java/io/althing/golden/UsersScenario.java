@@ -14,6 +14,12 @@ import io.althing.feature.transactions.state.TransactionOperation;
 import io.althing.feature.transactions.state.TransactionRequest;
 import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.feature.zookeeper.state.AclEntry;
+import io.althing.feature.zookeeper.state.NodeKind;
+import io.althing.feature.zookeeper.state.TreeOperation;
+import io.althing.feature.zookeeper.state.ZooKeeperModule;
+import io.althing.feature.zookeeper.state.ZooKeeperRequest;
+import io.althing.feature.zookeeper.state.ZooKeeperResponse;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
@@ -21,6 +27,7 @@ import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.util.List;
@@ -38,6 +45,7 @@ record UsersScenario(Recording log) {
         List.of("eve/", "key/eve/", "session/", "transaction/").forEach(this::grant);
         lockRows();
         useSessionOfRoot();
+        reuseName();
 
         var message = new Message("", "", "", List.of(), Recording.LABELS, utf8("for eve"), 0);
         var publish = new MessagingOperation.Publish("orders", List.of(message), "", 0, 0, User.account("eve"));
@@ -48,6 +56,18 @@ record UsersScenario(Recording log) {
         log.writeRefused(new Command.GrantLease(2_000, Recording.LONG).onBehalfOf(EVE));
         log.writeRefused(new Command.Put(utf8("eve/a"), utf8("1"), 0, false, false, false).onBehalfOf(EVE));
         log.write(new Command.Put(utf8("eve/a"), Bytes.EMPTY, 0, false, false, false).onBehalfOf(EVE));
+    }
+
+    /// An earlier user of the name `bob` was deleted, so the lease and the ACL get stamps.
+    private void reuseName() {
+        asRoot(new AuthChange.AddUser("bob", ""));
+        log.write(new Command.GrantLease(2_001, Recording.LONG).onBehalfOf(Caller.of("bob")));
+        var acl = List.of(new AclEntry(AclEntry.ALL, "sasl", "bob"));
+        var open = new ZooKeeperRequest.CreateSession(Recording.LONG, utf8("example password"), "192.0.2.3:1");
+        var result = (CommandResult.ModuleResult) log.write(ZooKeeperModule.MACHINE.command(CoreScenario.ROOT, open));
+        var create = new TreeOperation.Create("/bob", null, acl, NodeKind.PERSISTENT, false, 0);
+        asRoot(ZooKeeperModule.MACHINE.command(new ZooKeeperRequest.Write(
+                ((ZooKeeperResponse.Attached) result.response()).session(), List.of(), false, List.of(create))));
     }
 
     private void lockRows() {

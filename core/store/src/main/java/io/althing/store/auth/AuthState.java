@@ -25,6 +25,7 @@ public final class AuthState {
     private final long revision;
     private final Bytes tokenKey;
     private final long personDeletedMillis;
+    private final DeletedNames deletedNames;
     private final SortedMap<String, User> users;
     private final SortedMap<String, UserRole> userRoles;
 
@@ -44,7 +45,7 @@ public final class AuthState {
             Bytes tokenKey,
             SortedMap<String, User> users,
             SortedMap<String, UserRole> userRoles) {
-        this(isEnabled, revision, tokenKey, users, userRoles, DerivedRoles.NONE, 0);
+        this(isEnabled, revision, tokenKey, users, userRoles, DerivedRoles.NONE, 0, DeletedNames.NONE);
     }
 
     private AuthState(
@@ -54,7 +55,9 @@ public final class AuthState {
             SortedMap<String, User> users,
             SortedMap<String, UserRole> userRoles,
             DerivedRoles derivedRoles,
-            long personDeletedMillis) {
+            long personDeletedMillis,
+            DeletedNames deletedNames) {
+        this.deletedNames = deletedNames;
         this.personDeletedMillis = personDeletedMillis;
         this.derivedRoles = derivedRoles;
         this.isEnabled = isEnabled;
@@ -69,7 +72,7 @@ public final class AuthState {
     /// Returns this state with the cache of the store to which it belongs. All states that follow
     /// from it share that cache.
     public AuthState using(DerivedRoles cache) {
-        return new AuthState(isEnabled, revision, tokenKey, users, userRoles, cache, personDeletedMillis);
+        return new AuthState(isEnabled, revision, tokenKey, users, userRoles, cache, personDeletedMillis, deletedNames);
     }
 
     public DerivedRoles derivedRoles() {
@@ -126,6 +129,12 @@ public final class AuthState {
                 : Caller.of(name);
     }
 
+    /// Works like [#vouchedFor(String)] for a proof with a [stamp][DeletedNames]. The caller has no
+    /// access if that proof was meant for an earlier user of the name.
+    public Caller vouchedFor(String name, long stamp) {
+        return stamp < DeletedNames.stampOf(this, name) ? Caller.of(name, LoginProof.OUTDATED) : vouchedFor(name);
+    }
+
     /// Returns the logins of a user from single sign-on. If the user does not exist, they revoke
     /// the ID tokens from before the last deletion of such a user, which may have been this one.
     public UserLogins loginsOfPerson(String name) {
@@ -140,7 +149,11 @@ public final class AuthState {
     }
 
     public AuthState withPersonDeletedAt(long millis) {
-        return new AuthState(isEnabled, revision, tokenKey, users, userRoles, derivedRoles, millis);
+        return new AuthState(isEnabled, revision, tokenKey, users, userRoles, derivedRoles, millis, deletedNames);
+    }
+
+    public DeletedNames deletedNames() {
+        return deletedNames;
     }
 
     /// Returns the user who has the token with this [AccessToken#id], or null if there is none.
@@ -261,11 +274,16 @@ public final class AuthState {
     }
 
     public AuthState enabled(Bytes key) {
-        return new AuthState(true, revision, key, users, userRoles, derivedRoles, personDeletedMillis);
+        return new AuthState(true, revision, key, users, userRoles, derivedRoles, personDeletedMillis, deletedNames);
     }
 
     public AuthState disabled() {
-        return new AuthState(false, revision + 1, Bytes.EMPTY, users, userRoles, derivedRoles, personDeletedMillis);
+        return new AuthState(
+                false, revision + 1, Bytes.EMPTY, users, userRoles, derivedRoles, personDeletedMillis, deletedNames);
+    }
+
+    public AuthState with(DeletedNames next) {
+        return new AuthState(isEnabled, revision, tokenKey, users, userRoles, derivedRoles, personDeletedMillis, next);
     }
 
     public AuthState with(User user) {
@@ -279,7 +297,8 @@ public final class AuthState {
     public AuthState withLoginsOf(List<User> changed) {
         TreeMap<String, User> next = new TreeMap<>(users);
         changed.forEach(user -> next.put(user.name(), user));
-        return new AuthState(isEnabled, revision, tokenKey, next, userRoles, derivedRoles, personDeletedMillis);
+        return new AuthState(
+                isEnabled, revision, tokenKey, next, userRoles, derivedRoles, personDeletedMillis, deletedNames);
     }
 
     public AuthState withoutUser(String name) {
@@ -305,6 +324,13 @@ public final class AuthState {
 
     public AuthState changed(SortedMap<String, User> nextUsers, SortedMap<String, UserRole> nextRoles) {
         return new AuthState(
-                isEnabled, revision + 1, tokenKey, nextUsers, nextRoles, derivedRoles, personDeletedMillis);
+                isEnabled,
+                revision + 1,
+                tokenKey,
+                nextUsers,
+                nextRoles,
+                derivedRoles,
+                personDeletedMillis,
+                deletedNames);
     }
 }

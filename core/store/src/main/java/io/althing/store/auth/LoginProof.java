@@ -13,6 +13,9 @@ public record LoginProof(long userId, long generation, long token) {
     /// Stands for whichever user has the name.
     public static final LoginProof NONE = new LoginProof(ANY, ANY, 0);
 
+    /// Stands for a deleted user of the name, and so holds for no user.
+    public static final LoginProof OUTDATED = new LoginProof(Long.MAX_VALUE, ANY, 0);
+
     boolean holdsFor(User user) {
         return isOf(user) && (generation == ANY || generation == user.identity().generation());
     }

@@ -159,7 +159,7 @@ public final class TeamRules {
     /// Returns the team whose name is the first word of an id, such as `shop-17` or `SHOP:17`, or
     /// null if there is no such team.
     public @Nullable Team ofId(String id) {
-        return ofName(SEPARATOR.split(id.toLowerCase(Locale.ROOT), 2)[0]);
+        return ofName(firstWord(id));
     }
 
     /// Returns whether an id belongs to a team that the caller is not in. Such a caller must not
@@ -168,6 +168,21 @@ public final class TeamRules {
         return !isUnrestricted(caller)
                 && ofId(id) instanceof Team team
                 && !ofUser(Objects.requireNonNullElse(caller.user(), "")).contains(team);
+    }
+
+    /// Works like [#isForeignId], but for the user of a team it does not depend on which other teams
+    /// exist. Use it for ids that are not in use, so that no team can probe for the names of teams.
+    public boolean mayBeForeignId(Caller caller, String id) {
+        if (ofCaller(caller) == null || RANDOM_ID.matcher(id).lookingAt()) {
+            return isForeignId(caller, id);
+        }
+        String word = firstWord(id);
+        return Team.isName(word)
+                && !ofUser(Objects.requireNonNull(caller.user())).contains(new Team(word));
+    }
+
+    private static String firstWord(String id) {
+        return SEPARATOR.split(id.toLowerCase(Locale.ROOT), 2)[0];
     }
 
     /// Checks a new id that a client has chosen, and that must be unique among all teams. The id
@@ -181,15 +196,22 @@ public final class TeamRules {
         if (isUnrestricted(caller)) {
             return;
         }
-        Team named = ofId(id);
         // Nacos puts the namespace before "@@", and a Kubernetes Service has it before a slash.
-        Team team = ofName(owner.split("@@|/", 2)[0]);
-        if (Objects.equals(named, team)
-                || named == null && RANDOM_ID.matcher(id).find()) {
+        String prefix = owner.split("@@|/|-", 2)[0];
+        boolean isInTeam = ofCaller(caller) != null;
+        Team team = ofName(prefix);
+        boolean fitsOwner =
+                isInTeam ? firstWord(id).equalsIgnoreCase(prefix) || id.equals(owner) : Objects.equals(ofId(id), team);
+        if (fitsOwner
+                || ofId(id) == null
+                        && !mayBeForeignId(caller, id)
+                        && RANDOM_ID.matcher(id).find()) {
             return;
         }
         throw new IllegalArgumentException("the id of this " + what + " could be that of another team: "
-                + (team == null ? "do not begin it with the name of a team" : "begin it with " + team.name() + "-")
+                + (isInTeam || team != null
+                        ? "begin it with " + prefix + "-"
+                        : "do not begin it with the name of a team")
                 + ", or use a random UUID");
     }
 

@@ -129,7 +129,13 @@ public final class Authorizer {
     /// @param user the user to treat as the owner if the store has not recorded one; null if that
     ///     user is not known
     public @Nullable Failure checkLeaseRenewal(Caller caller, long leaseId, @Nullable String user) {
-        boolean isOwn = user != null && user.equals(caller.user());
+        boolean isOwn = user != null
+                && user.equals(caller.user())
+                && !authState
+                        .deletedNames()
+                        .isOutdated(
+                                user,
+                                LeaseOwner.decode(leaseOwners.apply(leaseId)).stamp());
         return authorize(
                 caller,
                 userPermissions -> userPermissions.isRoot()

@@ -1,6 +1,7 @@
 package io.althing.store.encoding;
 
 import io.althing.store.auth.AuthState;
+import io.althing.store.auth.DeletedNames;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserIdentity;
@@ -23,11 +24,12 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /// Stores users and roles in the engine's meta column. There is one row for each user, one for each
-/// role, and one that says whether authentication is enabled.
+/// role, one for each deleted name, and one that says whether authentication is enabled.
 public final class AuthRows {
     private static final byte STATE = 'P';
     private static final byte ROLE = 'Q';
     private static final byte USER = 'R';
+    private static final byte DELETED_NAME = 'V';
 
     private AuthRows() {}
 
@@ -35,6 +37,16 @@ public final class AuthRows {
         difference.write(new byte[] {STATE}, state(after));
         differences(USER, before.users(), after.users(), AuthRows::encode, difference);
         differences(ROLE, before.roles(), after.roles(), AuthRows::encode, difference);
+        if (!before.deletedNames().equals(after.deletedNames())) {
+            Function<Long, byte[]> encode =
+                    millis -> new ByteWriter(Long.BYTES).writeLong(millis).toByteArray();
+            differences(
+                    DELETED_NAME,
+                    before.deletedNames().millis(),
+                    after.deletedNames().millis(),
+                    encode,
+                    difference);
+        }
     }
 
     /// Compares two sorted maps in one pass.
@@ -80,7 +92,11 @@ public final class AuthRows {
         var userRoles = new TreeMap<String, UserRole>();
         scan(engine, USER, (name, row) -> users.put(name, decodeUser(name, row)));
         scan(engine, ROLE, (name, row) -> userRoles.put(name, decodeRole(name, row)));
-        return new AuthState(isEnabled, revision, tokenKey, users, userRoles).withPersonDeletedAt(personDeletedMillis);
+        var deleted = new TreeMap<String, Long>();
+        scan(engine, DELETED_NAME, (name, row) -> deleted.put(name, row.readLong()));
+        return new AuthState(isEnabled, revision, tokenKey, users, userRoles)
+                .with(new DeletedNames(deleted))
+                .withPersonDeletedAt(personDeletedMillis);
     }
 
     private interface Row {

@@ -29,11 +29,6 @@ public final class FairSlots {
         return FairShares.isReached(max, total - freed, owner.equals(FairShares.NO_OWNER) ? 0 : heldBy(owner));
     }
 
-    /// Returns whether [#isFullFor(String, long)] is true for any owner.
-    public synchronized boolean isFullForAny(long freed) {
-        return byOwner.keySet().stream().anyMatch(owner -> isFullFor(owner, freed));
-    }
-
     /// Takes one slot if the owner's share allows it.
     public synchronized boolean tryAcquire(String owner) {
         if (isFullFor(owner)) {

@@ -14,6 +14,7 @@ import io.althing.feature.kubernetes.custom.CustomResources;
 import io.althing.feature.kubernetes.rbac.Authorization;
 import io.althing.feature.kubernetes.rbac.DefaultRoles;
 import io.althing.feature.kubernetes.rbac.RbacAdmission;
+import io.althing.feature.kubernetes.rbac.SubjectStamps;
 import io.althing.feature.kubernetes.service.storage.ObjectRules;
 import io.althing.feature.kubernetes.webhook.IgnoredFailures;
 import io.althing.feature.kubernetes.webhook.PolicyAdmission;
@@ -50,7 +51,8 @@ public final class StandardRules {
                         new LimitRanges(local),
                         new PolicyAdmission(local, violations),
                         new UnenforcedRules(),
-                        new WebhookAdmission(webhooks, local, ignored)),
+                        new WebhookAdmission(webhooks, local, ignored),
+                        new SubjectStamps(() -> member.store().auth())),
                 DefaultRoles::all);
     }
 }

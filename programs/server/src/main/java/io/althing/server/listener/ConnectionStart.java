@@ -2,6 +2,7 @@ package io.althing.server.listener;
 
 import io.althing.node.transport.Channels;
 import io.althing.node.transport.NettyChannels;
+import io.althing.platform.endpoint.CertificateUser;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.usage.ClientMeter;
 import io.althing.server.tls.ClientTls;
@@ -59,20 +60,20 @@ final class ConnectionStart extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         if (!isEncrypted) {
-            begin(context, "");
+            begin(context, CertificateUser.NONE);
         }
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
-            begin(context, isCertificateLogin ? ClientTls.commonName(context.pipeline()) : "");
+            begin(context, isCertificateLogin ? ClientTls.userOf(context.pipeline()) : CertificateUser.NONE);
         } else {
             context.fireUserEventTriggered(event);
         }
     }
 
-    private void begin(ChannelHandlerContext context, String certificateUser) {
+    private void begin(ChannelHandlerContext context, CertificateUser certificateUser) {
         isStarted.complete(true);
         InetSocketAddress remote = NettyChannels.remoteAddress(context.channel());
         if (remote == null) {

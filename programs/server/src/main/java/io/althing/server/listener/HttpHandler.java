@@ -2,6 +2,7 @@ package io.althing.server.listener;
 
 import io.althing.node.transport.Channels;
 import io.althing.node.transport.NettyChannels;
+import io.althing.platform.endpoint.CertificateUser;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.endpoint.HttpRouter;
@@ -56,7 +57,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             text(HttpResponseStatus.METHOD_NOT_ALLOWED, "Method Not Allowed\n");
 
     private final HttpServices services;
-    private final String certificateUser;
+    private final CertificateUser certificateUser;
     private final BooleanSupplier isCertificateIgnored;
     private final ClientMeter meter;
 
@@ -76,7 +77,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     ///     or certificate login is disabled
     /// @param isCertificateIgnored returns whether gateway requests must be rejected because the
     ///     gateway would ignore the certificate's user
-    HttpHandler(HttpServices services, String certificateUser, BooleanSupplier isCertificateIgnored) {
+    HttpHandler(HttpServices services, CertificateUser certificateUser, BooleanSupplier isCertificateIgnored) {
 
         this.services = services;
         this.meter = services.userMeters().connect();

@@ -3,6 +3,7 @@ package io.althing.server.listener;
 import io.althing.node.environment.Peer;
 import io.althing.node.transport.Channels;
 import io.althing.node.transport.NettyChannels;
+import io.althing.platform.endpoint.CertificateUser;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.tls.ClientTls;
 import io.netty.bootstrap.ServerBootstrap;
@@ -51,7 +52,7 @@ final class MetricsListener implements AutoCloseable {
                         if (tls != null) {
                             accepted.pipeline().addLast(tls.handshakeHandler());
                         }
-                        var handler = new HttpHandler(services, "", () -> false);
+                        var handler = new HttpHandler(services, CertificateUser.NONE, () -> false);
                         HttpPipeline.handlers(
                                         accepted,
                                         new HttpServerCodec(),

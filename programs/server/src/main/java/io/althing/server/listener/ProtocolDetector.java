@@ -2,6 +2,7 @@ package io.althing.server.listener;
 
 import io.althing.node.transport.Channels;
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.endpoint.CertificateUser;
 import io.althing.platform.expansion.CountedRequests;
 import io.althing.platform.usage.UsageInterceptor;
 import io.althing.server.limit.ConnectionLimits;
@@ -79,7 +80,7 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
         ///
         /// @param user the user that the client's certificate names; empty if there is none or
         ///     certificate login is disabled
-        HttpHandler create(String user);
+        HttpHandler create(CertificateUser user);
     }
 
     /// Creates the detector for one port.
@@ -223,7 +224,7 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
                 before = context.pipeline().context(handler).name();
             }
             if (negotiation != null) {
-                String user = user(context);
+                CertificateUser user = user(context);
                 var attributes = InternalProtocolNegotiationEvent.getAttributes(negotiation).toBuilder()
                         .set(CountedRequests.CONNECTION_MEMORY, FlowControl.of(context.channel())::holdFromAnyThread)
                         .set(CHANNEL, context.channel());
@@ -236,9 +237,9 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
             context.pipeline().remove(this);
         }
 
-        private String user(ChannelHandlerContext context) {
+        private CertificateUser user(ChannelHandlerContext context) {
             boolean isEncrypted = context.pipeline().get(SslHandler.class) != null;
-            return isCertificateLogin && isEncrypted ? ClientTls.commonName(context.pipeline()) : "";
+            return isCertificateLogin && isEncrypted ? ClientTls.userOf(context.pipeline()) : CertificateUser.NONE;
         }
 
         private void refuse(ChannelHandlerContext context, byte first) {

@@ -1,5 +1,6 @@
 package io.althing.server.tls;
 
+import io.althing.platform.endpoint.CertificateUser;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
@@ -35,17 +36,18 @@ public final class ClientTls implements AutoCloseable {
         return new TlsHandshakeHandler(resources, HANDSHAKE_MAX);
     }
 
-    /// Returns the common name in the client's certificate, or an empty string if the client has
-    /// presented no certificate.
-    public static String commonName(ChannelPipeline pipeline) {
+    /// Returns the user that the client's certificate names, if the client has presented one.
+    public static CertificateUser userOf(ChannelPipeline pipeline) {
         SslHandler tls = pipeline.get(SslHandler.class);
         try {
             Certificate[] shown = tls.engine().getSession().getPeerCertificates();
             return shown[0] instanceof X509Certificate certificate
-                    ? CertificateNames.commonName(certificate.getSubjectX500Principal())
-                    : "";
+                    ? new CertificateUser(
+                            CertificateNames.commonName(certificate.getSubjectX500Principal()),
+                            Math.max(0, certificate.getNotBefore().toInstant().toEpochMilli()))
+                    : CertificateUser.NONE;
         } catch (SSLPeerUnverifiedException _) {
-            return "";
+            return CertificateUser.NONE;
         }
     }
 

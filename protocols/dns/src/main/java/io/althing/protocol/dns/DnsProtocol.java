@@ -25,12 +25,6 @@ import java.util.concurrent.TimeUnit;
 /// The running DNS protocol of one member. It answers queries on a dedicated thread, because anyone
 /// can send queries and a flood must not delay the clients of other protocols.
 final class DnsProtocol implements Protocol {
-    @Limit(
-            of = "queries that wait at one member",
-            per = Limit.Per.CLUSTER,
-            beyond = "further queries fail",
-            unshared = "DNS has no login")
-    private static final int WAITING_QUERIES_MAX = 1024;
 
     private static final int MESSAGE_BYTES_MAX = 65_535;
     private static final int LENGTH_BYTES = 2;
@@ -47,7 +41,7 @@ final class DnsProtocol implements Protocol {
 
     DnsProtocol(ProtocolContext context, DnsResponder responder, Recursors recursors, SourceLimits sourceLimits) {
         this.thread = ScopedThreads.fixed(
-                "DNS query", 1, new ArrayBlockingQueue<>(WAITING_QUERIES_MAX), context.threads("dns"));
+                "DNS query", 1, new ArrayBlockingQueue<>(DnsQueries.WAITING_MAX), context.threads("dns"));
         this.queries = new DnsQueries(
                 thread,
                 context.blockingExecutor(),

@@ -1,5 +1,6 @@
 package io.althing.protocol.dns;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
@@ -8,6 +9,8 @@ import io.althing.platform.usage.ClientMeter;
 import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.protocol.dns.answer.Recursors;
 import io.althing.protocol.dns.answer.SourceLimits;
+import io.althing.store.data.Limit;
+import io.althing.store.share.RoundRobinQueue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -24,7 +27,18 @@ import org.xbill.DNS.Rcode;
 /// Passes queries to the DNS thread, applies the rate limits, and counts the responses.
 /// Thread-safe.
 final class DnsQueries implements MetricsSource {
+    @Limit(
+            of = "queries that wait at one member",
+            per = Limit.Per.CLUSTER,
+            shared = true,
+            beyond = "further queries fail")
+    static final int WAITING_MAX = 1024;
+
     private static final int CODE_BITS = 0xf;
+
+    /// DNS has no login, so the addresses of the clients take turns.
+    @GuardedBy("this")
+    private final RoundRobinQueue<Runnable> waiting = new RoundRobinQueue<>();
 
     private final Executor thread;
     private final Executor blocking;
@@ -77,7 +91,7 @@ final class DnsQueries implements MetricsSource {
             respond.accept(Unpooled.wrappedBuffer(response));
         };
         try {
-            thread.execute(() -> {
+            enqueue(source.getHostAddress(), () -> {
                 byte[] response;
                 try (var _ = WorkScope.ofRequest("DNS query").begin()) {
                     response = response(bytes, isUdp ? source : null);
@@ -97,6 +111,18 @@ final class DnsQueries implements MetricsSource {
             dropped.increment();
             return false;
         }
+    }
+
+    private synchronized void enqueue(String address, Runnable query) {
+        if (waiting.isFullFor(address, WAITING_MAX)) {
+            throw new RejectedExecutionException("too many queries wait");
+        }
+        thread.execute(() -> dequeue().run());
+        waiting.add(address, query);
+    }
+
+    private synchronized Runnable dequeue() {
+        return waiting.remove();
     }
 
     private byte @Nullable [] response(byte[] query, @Nullable InetAddress udpSource) {

@@ -196,14 +196,12 @@ final class KeyTransactionMethods {
             }
             return requests.commit(
                     caller,
-                    KeysModule.MACHINE.command(
-                            caller,
-                            new KeysOperation.CommitInOneStep(
-                                    transaction,
-                                    userOf(caller),
-                                    request.getSnapshot(),
-                                    reads,
-                                    KeysMessages.shardWrites(request.getWritesList()))));
+                    new KeysOperation.CommitInOneStep(
+                            transaction,
+                            userOf(caller),
+                            request.getSnapshot(),
+                            reads,
+                            KeysMessages.shardWrites(request.getWritesList())));
         }
         var puts = new ArrayList<Bytes>();
         var deletes = new ArrayList<Bytes>();

@@ -32,6 +32,12 @@ public interface KeysReplica {
     /// one second at the latest.
     CompletableFuture<Void> awaitTurn(Caller caller, TxId transaction);
 
+    /// Delays a team's request until its timestamp is in the past. A forged timestamp would otherwise
+    /// move the commits of all teams into the future, where new snapshots miss them.
+    default CompletableFuture<?> awaitTimestamp(Caller caller, long timestamp) {
+        return CompletableFuture.completedFuture(null);
+    }
+
     boolean mayRead(Caller caller, KeyRange range);
 
     /// Refuses the request if the data takes more than this percentage of the storage quota. It

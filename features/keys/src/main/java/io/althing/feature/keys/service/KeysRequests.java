@@ -29,7 +29,17 @@ final class KeysRequests {
     }
 
     CompletableFuture<KeysResponse> send(Caller caller, KeysOperation operation) {
-        return send(caller, KeysModule.MACHINE.command(caller, operation));
+        Command command = KeysModule.MACHINE.command(caller, operation);
+        long timestamp = switch (operation) {
+            case KeysOperation.Observe observe -> observe.timestamp();
+            case KeysOperation.CommitInOneStep commit -> commit.snapshot();
+            case KeysOperation.Prewrite prewrite -> prewrite.snapshot();
+            case KeysOperation.ValidateReads validate -> validate.timestamp();
+            case KeysOperation.CommitPrimary commit -> commit.timestamp();
+            case KeysOperation.FinishSecondaries finish -> finish.timestamp();
+            default -> 0;
+        };
+        return replica.awaitTimestamp(caller, timestamp).thenCompose(_ -> send(caller, command));
     }
 
     /// Replicates a command, and turns a conflict, a deadlock or another refusal into an error.
@@ -92,7 +102,15 @@ final class KeysRequests {
     /// Sends a step of a commit. If another transaction's prewrite lock blocks it, the response
     /// describes that lock, so that the client can resolve it.
     CompletableFuture<CommitKeysResponse> commit(Caller caller, Command command) {
-        return send(caller, command).thenApply(response -> switch (response) {
+        return responseToCommit(send(caller, command));
+    }
+
+    CompletableFuture<CommitKeysResponse> commit(Caller caller, KeysOperation operation) {
+        return responseToCommit(send(caller, operation));
+    }
+
+    private CompletableFuture<CommitKeysResponse> responseToCommit(CompletableFuture<KeysResponse> sent) {
+        return sent.thenApply(response -> switch (response) {
             case KeysResponse.Ended ended ->
                 CommitKeysResponse.newBuilder().setRevision(ended.revision()).build();
             case KeysResponse.Repeated(long revision) ->

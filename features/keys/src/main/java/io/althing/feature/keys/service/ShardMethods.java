@@ -21,7 +21,6 @@ import io.althing.api.v1.ShardsResponse;
 import io.althing.api.v1.ValidateReadsRequest;
 import io.althing.feature.keys.state.KeyOutcomes;
 import io.althing.feature.keys.state.KeysLimits;
-import io.althing.feature.keys.state.KeysModule;
 import io.althing.feature.keys.state.KeysOperation;
 import io.althing.feature.keys.state.KeysPermissions;
 import io.althing.feature.keys.state.KeysResponse;
@@ -167,26 +166,22 @@ final class ShardMethods {
         replica.requireQuota(KeysLimits.PREWRITE_QUOTA_PERCENT_MAX);
         return requests.commit(
                 caller,
-                KeysModule.MACHINE.command(
-                        caller,
-                        new KeysOperation.Prewrite(
-                                id(request.getTransaction()),
-                                request.getSnapshot(),
-                                request.getPrimaryCluster(),
-                                KeysMessages.shardWrites(request.getWritesList()))));
+                new KeysOperation.Prewrite(
+                        id(request.getTransaction()),
+                        request.getSnapshot(),
+                        request.getPrimaryCluster(),
+                        KeysMessages.shardWrites(request.getWritesList())));
     }
 
     private CompletableFuture<CommitKeysResponse> validate(Caller caller, ValidateReadsRequest request) {
         KeysMessages.check(request.getReadsList(), request.getRangesList(), List.of());
         return requests.commit(
                 caller,
-                KeysModule.MACHINE.command(
-                        caller,
-                        new KeysOperation.ValidateReads(
-                                id(request.getTransaction()),
-                                request.getSnapshot(),
-                                request.getTimestamp(),
-                                KeysMessages.reads(request.getReadsList(), request.getRangesList()))));
+                new KeysOperation.ValidateReads(
+                        id(request.getTransaction()),
+                        request.getSnapshot(),
+                        request.getTimestamp(),
+                        KeysMessages.reads(request.getReadsList(), request.getRangesList())));
     }
 
     private CompletableFuture<ShardSlice> release(Caller caller, ShardMove request) {

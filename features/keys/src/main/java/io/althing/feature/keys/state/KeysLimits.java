@@ -69,9 +69,8 @@ public final class KeysLimits {
     /// The maximum tolerated difference between the times of two clusters.
     static final long SKEW_MILLIS_MAX = 60_000;
 
-    /// The same for the timestamps that a team sends. A forged timestamp can hide the commits of
-    /// other teams for this long.
-    static final long TEAM_SKEW_MILLIS_MAX = 2_000;
+    /// The same for the timestamps that a team sends. Its request waits for this long at most.
+    public static final long TEAM_SKEW_MILLIS_MAX = 2_000;
 
     private KeysLimits() {}
 

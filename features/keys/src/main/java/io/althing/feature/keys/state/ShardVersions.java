@@ -50,6 +50,10 @@ public final class ShardVersions {
         return Objects.requireNonNullElse(KeysTables.CLOCK.get(keys, KeysTables.ONLY), new KeysTables.Clock(0, 0));
     }
 
+    public static long millisOf(long timestamp) {
+        return timestamp >> COUNTER_BITS;
+    }
+
     static long nextTimestamp(Workspace keys) {
         long next = Math.max(clock(keys).timestamp() + 2, keys.dateMillis() << COUNTER_BITS);
         advance(keys, next, 0);
@@ -62,11 +66,11 @@ public final class ShardVersions {
             throw Refusal.Kind.INVALID_ARGUMENT.because(
                     timestamp + " is not a valid timestamp: get one from Shards.Timestamp");
         }
-        long skewMillis = keys.team() == null ? KeysLimits.SKEW_MILLIS_MAX : KeysLimits.TEAM_SKEW_MILLIS_MAX;
         if (timestamp > clock(keys).timestamp()
-                && timestamp >> COUNTER_BITS > keys.time().dates().after(skewMillis)) {
-            throw Refusal.Kind.INVALID_ARGUMENT.because("the timestamp is more than " + skewMillis / 1_000
-                    + " s after this cluster's time: check the clocks of all clusters");
+                && millisOf(timestamp) > keys.time().dates().after(KeysLimits.SKEW_MILLIS_MAX)) {
+            throw Refusal.Kind.INVALID_ARGUMENT.because(
+                    "the timestamp is more than " + KeysLimits.SKEW_MILLIS_MAX / 1_000
+                            + " s after this cluster's time: check the clocks of all clusters");
         }
         advance(keys, timestamp, 0);
     }

@@ -11,8 +11,12 @@ import io.althing.feature.kubernetes.object.Timestamps;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.store.data.Limit;
 import io.althing.store.share.RoundRobinQueue;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -41,10 +45,10 @@ final class EventRecorder {
     private final ReconcilerMetrics metrics;
 
     /// The latest event for each object, reason and message.
-    private final LinkedHashMap<String, ObjectNode> known = new LinkedHashMap<>();
+    private final Recent<ObjectNode> known = new Recent<>();
 
     /// For each object and reason, the time at which its rate limit allows a full burst again.
-    private final LinkedHashMap<String, Long> refilledMillis = new LinkedHashMap<>();
+    private final Recent<Long> refilledMillis = new Recent<>();
 
     private final LinkedHashMap<String, ObjectNode> waiting = new LinkedHashMap<>();
     private final RoundRobinQueue<String> turns = new RoundRobinQueue<>();
@@ -62,7 +66,8 @@ final class EventRecorder {
         String message = text.substring(0, Math.min(text.length(), MESSAGE_LENGTH_MAX));
         String source = Metadata.uid(object) + " " + reason;
         String identity = source + " " + message;
-        ObjectNode event = known.get(identity);
+        String owner = platform.ownerOf(Metadata.namespace(object));
+        ObjectNode event = known.of(owner).get(identity);
         if (event == null) {
             event = newEvent(reconciler, object, nowMillis)
                     .put("type", type)
@@ -70,24 +75,35 @@ final class EventRecorder {
                     .put("message", message);
         }
         event.put("count", event.path("count").asLong() + 1).put("lastTimestamp", Timestamps.seconds(nowMillis));
-        remember(known, identity, event);
-        long refilled = Math.max(nowMillis, refilledMillis.getOrDefault(source, 0L)) + PERIOD_MILLIS;
-        String owner = platform.ownerOf(Metadata.namespace(object));
+        known.put(owner, identity, event);
+        long refilled = Math.max(nowMillis, refilledMillis.of(owner).getOrDefault(source, 0L)) + PERIOD_MILLIS;
         if (refilled - nowMillis > BURST * PERIOD_MILLIS || turns.isFullFor(owner, WAITING_MAX)) {
             metrics.droppedEvents.increment();
             return;
         }
-        remember(refilledMillis, source, refilled);
+        refilledMillis.put(owner, source, refilled);
         if (waiting.put(identity, event) == null) {
             turns.add(owner, identity);
         }
         writeNext();
     }
 
-    private static <V> void remember(LinkedHashMap<String, V> recent, String key, V value) {
-        recent.putLast(key, value);
-        if (recent.size() > REMEMBERED_MAX) {
-            recent.pollFirstEntry();
+    /// A bounded map that forgets the oldest entry of the owner who has the most.
+    private static final class Recent<V> {
+        private final Map<String, SequencedMap<String, V>> byOwner = new LinkedHashMap<>();
+        private int size;
+
+        SequencedMap<String, V> of(String owner) {
+            return byOwner.computeIfAbsent(owner, _ -> new LinkedHashMap<>());
+        }
+
+        void put(String owner, String key, V value) {
+            if (of(owner).putLast(key, value) == null && ++size > REMEMBERED_MAX) {
+                Collections.max(byOwner.values(), Comparator.comparingInt(Map::size))
+                        .pollFirstEntry();
+                byOwner.values().removeIf(Map::isEmpty);
+                size--;
+            }
         }
     }
 

@@ -2,11 +2,11 @@ package io.althing.feature.kubernetes.controller;
 
 import io.althing.feature.kubernetes.object.ObjectKey;
 import io.althing.store.data.Limit;
+import io.althing.store.share.FairShares;
 import io.althing.store.share.FairSlots;
 import io.althing.store.share.RoundRobinQueue;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -55,15 +55,13 @@ final class KeyedWork {
     private final Map<ObjectKey, Long> restsUntilMillis = new HashMap<>();
 
     private int keysMax = Integer.MAX_VALUE;
-    private Supplier<Stream<ObjectKey>> sweeps = Stream::empty;
-
-    /// The rest of the current sweep; null between sweeps.
-    private @Nullable Iterator<ObjectKey> sweep;
+    private FairSweep sweep;
 
     private long nextSweepMillis = Long.MAX_VALUE;
 
     KeyedWork(UnaryOperator<String> ownerOfNamespace) {
         this.ownerOfNamespace = ownerOfNamespace;
+        this.sweep = new FairSweep(Stream::empty, ownerOfNamespace, _ -> true);
     }
 
     /// Limits the number of keys that are ready, and of those that are delayed. A key that does not
@@ -71,7 +69,7 @@ final class KeyedWork {
     /// that may need work. The queue consumes it only as fast as the keys are reconciled.
     void limit(int max, Supplier<Stream<ObjectKey>> allKeys) {
         keysMax = max;
-        sweeps = allKeys;
+        sweep = new FairSweep(allKeys, ownerOfNamespace, this::needsKeysFromSweep);
     }
 
     /// Starts a sweep as soon as the current one, if there is one, has ended.
@@ -92,7 +90,7 @@ final class KeyedWork {
             if (!delayOf.containsKey(key)) {
                 failures.remove(key);
             }
-            sweepAgain();
+            sweep.request(owner);
             return false;
         }
         owners.put(key, owner);
@@ -100,28 +98,22 @@ final class KeyedWork {
         return true;
     }
 
-    /// Fills at most half of the queue from the sweep, so that new changes still fit.
     private void continueSweep(long nowMillis) {
-        if (sweep == null && nextSweepMillis <= nowMillis) {
-            sweep = sweeps.get().iterator();
+        if (nextSweepMillis <= nowMillis) {
+            sweep.request(FairShares.NO_OWNER);
             nextSweepMillis = Long.MAX_VALUE;
         }
-        // If reading fails, the sweep is lost. So plan the next one first.
-        Iterator<ObjectKey> rest = sweep;
-        long planned = nextSweepMillis;
-        if (rest != null) {
-            sweep = null;
-            nextSweepMillis = Math.min(planned, nowMillis + BACK_OFF_MILLIS_MAX);
-            while (needsKeysFromSweep() && rest.hasNext()) {
-                add(rest.next());
-            }
-            sweep = needsKeysFromSweep() ? null : rest;
-            nextSweepMillis = planned;
+        try {
+            sweep.advance(this::add);
+        } catch (RuntimeException e) {
+            nextSweepMillis = Math.min(nextSweepMillis, nowMillis + BACK_OFF_MILLIS_MAX);
+            throw e;
         }
     }
 
-    private boolean needsKeysFromSweep() {
-        return ready.size() < Math.min(RUNNING_MAX, keysMax / 2);
+    /// A sweep adds only a few keys of each owner at a time, so that new changes still fit.
+    private boolean needsKeysFromSweep(String owner) {
+        return ready.countOf(owner) < Math.min(RUNNING_MAX, keysMax / 2) && !ready.isFullFor(owner, keysMax);
     }
 
     /// Schedules a key for a later time. If it is already scheduled, the earlier time wins. Handing
@@ -210,12 +202,10 @@ final class KeyedWork {
     /// Returns the time at which [#take] should be called next: 0 for now, and [Long#MAX_VALUE] if
     /// nothing is scheduled.
     long dueMillis() {
-        if (ready.nextOwner(runningSlots) != null || sweep != null && needsKeysFromSweep()) {
+        if (ready.nextOwner(runningSlots) != null || sweep.canAdvance()) {
             return 0;
         }
-        return Math.min(
-                delayed.isEmpty() ? Long.MAX_VALUE : delayed.first().dueMillis,
-                sweep == null ? nextSweepMillis : Long.MAX_VALUE);
+        return Math.min(delayed.isEmpty() ? Long.MAX_VALUE : delayed.first().dueMillis, nextSweepMillis);
     }
 
     int waiting() {

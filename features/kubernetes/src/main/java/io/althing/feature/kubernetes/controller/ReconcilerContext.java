@@ -69,7 +69,9 @@ public final class ReconcilerContext {
 
     /// Enqueues keys until the queue is full. See [#limitQueue] for the remaining keys.
     public void enqueueAll(Stream<ObjectKey> keys) {
-        var _ = keys.allMatch(work::add);
+        if (!keys.allMatch(work::add)) {
+            work.sweepAgain();
+        }
         platform.wake();
     }
 

@@ -11,6 +11,7 @@ import io.althing.feature.kubernetes.object.UserInfo;
 import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.DeletedNames;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserRole;
 import io.althing.store.command.Authorizer;
@@ -197,14 +198,23 @@ public final class Authorization {
                 "get", "/api /api/* /apis /apis/* /openapi /openapi/* /version /version/ /healthz /livez /readyz"));
         List<ObjectNode> ofNamespace = namespace.isEmpty() ? List.of() : objects.list(BINDINGS, namespace);
         Stream.concat(objects.list(CLUSTER_BINDINGS, "").stream(), ofNamespace.stream())
-                .filter(binding -> PolicyRules.elements(binding.path("subjects"))
-                        .anyMatch(subject -> isUser(subject, Metadata.namespace(binding), user)))
+                .filter(binding -> appliesTo(binding, user))
                 .map(binding -> List.of(
                         binding.path("roleRef"), binding.path("metadata").path("namespace")))
                 .distinct()
                 .forEach(role ->
                         rulesOf(role.getFirst(), role.getLast().asText("")).ifPresent(rules::addAll));
         return rules;
+    }
+
+    private boolean appliesTo(ObjectNode binding, UserInfo user) {
+        DeletedNames deleted = auth.get().deletedNames();
+        // Few names have had an earlier user, so the stamps are rarely read.
+        boolean isOutdated = deleted.isOutdated(user.name(), 0)
+                && deleted.isOutdated(user.name(), SubjectStamps.of(binding).getOrDefault(user.name(), 0L));
+        return PolicyRules.elements(binding.path("subjects"))
+                .filter(subject -> !isOutdated || !subject.path("kind").asText().equals("User"))
+                .anyMatch(subject -> isUser(subject, Metadata.namespace(binding), user));
     }
 
     private static boolean isUser(JsonNode subject, String bindingNamespace, UserInfo user) {

@@ -4,6 +4,7 @@ import static io.althing.feature.kubernetes.object.ApiResource.PODS;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.controller.FairSweep;
 import io.althing.feature.kubernetes.controller.ObjectLookup;
 import io.althing.feature.kubernetes.controller.PodFacts;
 import io.althing.feature.kubernetes.object.Metadata;
@@ -12,10 +13,10 @@ import io.althing.feature.kubernetes.object.ObjectTags;
 import io.althing.platform.program.ProgramException;
 import io.althing.platform.program.Steps;
 import io.althing.store.data.Limit;
+import io.althing.store.share.FairShares;
 import io.althing.store.share.FairSlots;
 import io.althing.store.share.RoundRobinQueue;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -38,8 +39,6 @@ final class SchedulingQueue {
     @Limit(of = "steps of the scheduler for one pod", per = Limit.Per.REQUEST, beyond = "the pod stays pending")
     private static final long STEPS_MAX = 2_000_000;
 
-    private static final int SWEPT_PER_TURN = 64;
-
     private static final Comparator<Entry> ORDER = Comparator.comparingLong((Entry each) -> -each.priority)
             .thenComparingLong(each -> each.creationMillis)
             .thenComparing(each -> each.key);
@@ -59,10 +58,7 @@ final class SchedulingQueue {
     /// is full.
     private final NavigableSet<Entry> explained = new TreeSet<>(ORDER);
 
-    /// The rest of the current sweep; null between sweeps.
-    private @Nullable Iterator<ObjectKey> sweep;
-
-    private boolean needsSweep;
+    private final FairSweep sweep;
     private boolean hasDroppedUnfit;
     private boolean canRetryHelp;
     private boolean hasUnfitThatNeedPods;
@@ -98,6 +94,10 @@ final class SchedulingQueue {
         this.ownerOfNamespace = ownerOfNamespace;
         this.slots = new FairSlots(entriesMax);
         this.loads = new NodeLoads(objects);
+        this.sweep = new FairSweep(
+                () -> objects.taggedWithPrefix(PODS, ObjectTags.UNBOUND),
+                ownerOfNamespace,
+                owner -> !slots.isFullFor(owner, explained.size()));
     }
 
     /// Reads the nodes and the queued pods again, because changes may have been missed.
@@ -171,7 +171,7 @@ final class SchedulingQueue {
 
     private void admit(Entry entry) {
         if (slots.isFullFor(entry.owner, explained.size())) {
-            sweepAgain();
+            sweep.request(entry.owner);
             return;
         }
         while (!slots.tryAcquire(entry.owner)) {
@@ -182,36 +182,26 @@ final class SchedulingQueue {
         waiting.add(entry.owner, entry);
     }
 
-    /// Returns whether the next pod of a sweep fits for every owner.
-    private boolean hasSpace() {
-        return !slots.isFullForAny(explained.size());
-    }
-
     /// Starts a sweep as soon as the current one, if there is one, has ended.
     void sweepAgain() {
-        needsSweep = true;
+        sweep.request(FairShares.NO_OWNER);
     }
 
     /// Does a bounded part of the work that must precede decisions. Returns whether decisions may
     /// follow.
     boolean prepare() {
-        if (sweep == null && needsSweep) {
-            sweep = objects.taggedWithPrefix(PODS, ObjectTags.UNBOUND).iterator();
-            needsSweep = false;
-        }
-        for (int i = 0; i < SWEPT_PER_TURN && sweep != null && hasSpace(); i++) {
-            if (sweep.hasNext()) {
-                refresh(sweep.next());
-            } else {
-                sweep = null;
-            }
+        try {
+            sweep.advance(this::refresh);
+        } catch (RuntimeException e) {
+            sweepAgain();
+            throw e;
         }
         return hasWaiting() && loads.warmUp();
     }
 
     /// Returns whether [#prepare] or [#decideNext] has something to do.
     boolean hasWork() {
-        return hasWaiting() || ((sweep != null || needsSweep) && hasSpace());
+        return hasWaiting() || sweep.canAdvance();
     }
 
     private static boolean isPending(JsonNode pod) {
@@ -259,7 +249,9 @@ final class SchedulingQueue {
         unfit.forEach(entry -> waiting.add(entry.owner, entry));
         unfit.clear();
         explained.clear();
-        needsSweep |= hasDroppedUnfit;
+        if (hasDroppedUnfit) {
+            sweepAgain();
+        }
         hasDroppedUnfit = false;
         canRetryHelp = false;
         hasUnfitThatNeedPods = false;

@@ -428,13 +428,12 @@ class SchedulingQueueTest {
 
     @Test
     void aNewLeaderFindsThePodOfATeamBehindThoseOfAnother() {
-        zones("x");
         IntStream.range(0, 50).forEach(i -> put("web-" + i, "{}"));
         ObjectNode other = pod("other", "{}");
         other.withObjectProperty("metadata").put("namespace", "zoo");
         put(other);
         queue = new SchedulingQueue(store, _ -> ObjectJson.object(), namespace -> namespace, 32);
-        queue.reload();
+        zones("x");
         queue.sweepAgain();
 
         assertThat(decideAll()).startsWith("web-0 n0", "other n0");

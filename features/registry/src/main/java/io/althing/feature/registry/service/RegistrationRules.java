@@ -1,5 +1,7 @@
 package io.althing.feature.registry.service;
 
+import io.althing.feature.registry.state.model.CheckId;
+import java.util.function.BiPredicate;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
@@ -103,7 +105,7 @@ public final class RegistrationRules {
                 var known = view.check(check.id());
                 boolean isNew = known == null || !known.value().instance().equals(id.name());
                 // An absent instance could be registered before this request is applied.
-                if (service.isEmpty() && teams.isForeignId(caller, name)) {
+                if (service.isEmpty() && teams.mayBeForeignId(caller, name)) {
                     throw new RequestException(
                             ErrorKind.PERMISSION_DENIED, "althing: the id of this check belongs to another team");
                 }
@@ -114,12 +116,15 @@ public final class RegistrationRules {
         }
     }
 
-    /// Returns whether the name of a node or a check shows that it belongs to another team than the
-    /// caller's.
-    public static boolean isOfOtherTeam(TeamRules teams, Caller caller, String name) {
-        String plain = DERIVED_CHECK.matcher(name).replaceFirst("").replaceFirst("(?i)^(sdk|nacos)-", "");
-        return teams.ofCaller(caller) != null && teams.isForeignId(caller, ownerOf(plain));
-    }
+    /// Returns whether the name of a node or of one of its checks shows that it belongs to another
+/// team than the caller's.
+public static boolean isOfOtherTeam(TeamRules teams, Caller caller, RegistryView view, String node, List<String> checks) {
+BiPredicate<String, Boolean> isForeign = (name, exists) -> exists ? teams.isForeignId(caller, name) : teams.mayBeForeignId(caller, name);
+Predicate<String> isForeignCheck = check -> isForeign.test(DERIVED_CHECK.matcher(check).replaceFirst(""), view.check(new CheckId(node, check)) != null);
+String owner = ownerOf(node.replaceFirst("(?i)^(sdk|nacos)-", ""));
+return teams.ofCaller(caller) != null
+&& (isForeign.test(owner, view.node(view.spellingOfNode(node)) != null) && !view.isOfMember(node) || checks.stream().anyMatch(isForeignCheck));
+}
 
     /// Returns the service of an instance, or the empty string if there is no such instance. One
     /// that the caller may not replace counts as absent, so that no error reveals it.

@@ -76,7 +76,7 @@ public record TransactionAccess(StateAccess<TransactionRequest> state) {
 
     /// Refuses an unused id of another team just as a used one, so that no team can probe for ids.
     private void refuseForeignId(Caller caller, String id) {
-        if (state.teams().isForeignId(caller, id)) {
+        if (state.teams().mayBeForeignId(caller, id)) {
             throw RequestErrors.of(CommandResult.Failure.PERMISSION_DENIED);
         }
     }

@@ -6,6 +6,7 @@ import io.althing.feature.zookeeper.state.Identity;
 import io.althing.feature.zookeeper.state.Znode;
 import io.althing.feature.zookeeper.state.ZooKeeperError;
 import io.althing.store.StoreView;
+import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Authorizer;
 import java.util.List;
@@ -13,23 +14,23 @@ import java.util.List;
 /// Decides which nodes a caller of the native API may access. Root acts as ZooKeeper's superuser.
 /// Any other user needs a role that covers the node, and the node's ACL must also allow the access.
 /// The ACL treats the user like a ZooKeeper client that has logged in with the user's password.
-record TreeAccess(Authorizer authorizer, Caller caller, List<Identity> identities) {
+record TreeAccess(AuthState auth, Caller caller, List<Identity> identities) {
     private static final List<Identity> SUPER = List.of(new Identity("super", ""));
 
     static TreeAccess of(StoreView store, Caller caller) {
-        Authorizer authorizer = Authorizer.forReads(store.auth());
-        if (authorizer.checkRoot(caller) == null) {
-            return new TreeAccess(authorizer, caller, SUPER);
+        AuthState auth = store.auth();
+        if (Authorizer.forReads(auth).checkRoot(caller) == null) {
+            return new TreeAccess(auth, caller, SUPER);
         }
         String user = caller.user();
         if (user == null) {
-            return new TreeAccess(authorizer, caller, List.of());
+            return new TreeAccess(auth, caller, List.of());
         }
-        return new TreeAccess(authorizer, caller, List.of(AclCheck.ofUser(user), new Identity("sasl", user)));
+        return new TreeAccess(auth, caller, List.of(AclCheck.ofUser(user), new Identity("sasl", user)));
     }
 
     boolean hasRole(String path) {
-        return AclCheck.checkRoleToRead(authorizer, caller, path) == null;
+        return AclCheck.checkRoleToRead(Authorizer.forReads(auth), caller, path) == null;
     }
 
     boolean isInAcl(Znode node) {
@@ -37,7 +38,7 @@ record TreeAccess(Authorizer authorizer, Caller caller, List<Identity> identitie
     }
 
     boolean isInAcl(List<AclEntry> acl) {
-        return AclCheck.isAllowed(acl, AclEntry.READ, identities);
+        return AclCheck.isAllowed(acl, AclEntry.READ, identities, auth);
     }
 
     void requireAcl(String path, Znode node) {

@@ -1,14 +1,18 @@
 package io.althing.feature.zookeeper.state;
 
+import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.DeletedNames;
 import io.althing.store.command.Authorizer;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.Limit;
-import io.althing.store.data.WorkBudget;
+import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Checks whether ZooKeeper's ACLs and the cluster's roles allow a client to access a node.
@@ -21,6 +25,7 @@ public final class AclCheck {
     private static final String X509 = "x509";
     private static final String SASL = "sasl";
     private static final String SUPER = "super";
+    private static final Pattern COMMON_NAME = Pattern.compile("(?:^|[,+])CN=((?:[^\\\\,+]|\\\\.)++)");
 
     /// The suffix that replaces the password hash in the `digest` identity of a cluster user. No
     /// real hash looks like this. See [#ofUser].
@@ -47,13 +52,42 @@ public final class AclCheck {
     /// always allowed.
     ///
     /// @param permission one of the permission bits in [AclEntry], such as [AclEntry#READ]
-    public static boolean isAllowed(List<AclEntry> acl, int permission, List<Identity> identities) {
+    public static boolean isAllowed(List<AclEntry> acl, int permission, List<Identity> identities, AuthState auth) {
         for (AclEntry entry : acl) {
-            if ((entry.permissions() & permission) != 0 && matches(entry, identities)) {
+            if ((entry.permissions() & permission) != 0 && matches(entry, identities) && !isOutdated(entry, auth)) {
                 return true;
             }
         }
         return isSuper(identities);
+    }
+
+    /// Returns whether an entry was written for a deleted user whose name now has another user.
+    private static boolean isOutdated(AclEntry entry, AuthState auth) {
+        return userOf(entry) instanceof String user
+                && auth.deletedNames().isOutdated(user, entry.stamp())
+                && auth.user(user) != null;
+    }
+
+    /// Binds the entries of a new ACL to the current users of the names in them.
+    static List<AclEntry> stamped(List<AclEntry> acl, AuthState auth) {
+        return acl.stream()
+                .map(entry -> userOf(entry) instanceof String user
+                        ? new AclEntry(
+                                entry.permissions(), entry.scheme(), entry.id(), DeletedNames.stampOf(auth, user))
+                        : entry)
+                .toList();
+    }
+
+    private static @Nullable String userOf(AclEntry entry) {
+        return switch (entry.scheme()) {
+            case SASL -> entry.id();
+            case DIGEST -> entry.id().split(":", 2)[0];
+            case X509 ->
+                COMMON_NAME.matcher(entry.id()) instanceof Matcher name && name.find()
+                        ? name.group(1).replace("\\", "")
+                        : null;
+            default -> null;
+        };
     }
 
     /// Checks whether the caller's roles allow reading a node. Returns null if they do, and the
@@ -125,10 +159,10 @@ public final class AclCheck {
         return entry.scheme().equals(WORLD) && entry.id().equals(ANYONE);
     }
 
-    static @Nullable List<AclEntry> resolve(List<AclEntry> acl, List<Identity> identities, WorkBudget budget) {
+    static @Nullable List<AclEntry> resolve(List<AclEntry> acl, List<Identity> identities, Workspace keys) {
         long entries = Math.min(acl.size(), ENTRIES_MAX);
-        budget.step(entries * (entries + identities.size()));
-        return resolve(acl, identities);
+        keys.budget().step(entries * (entries + identities.size()));
+        return resolve(acl, identities) instanceof List<AclEntry> resolved ? stamped(resolved, keys.auth()) : null;
     }
 
     /// Returns the ACL in the form in which it is stored: duplicates are removed, and each `auth`

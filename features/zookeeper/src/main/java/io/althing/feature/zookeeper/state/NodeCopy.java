@@ -95,7 +95,7 @@ final class NodeCopy {
         var after = new ChildCounts(before.created(), before.current() + siblings.size(), before.pzxid());
         writer.putChildCounts(parentPath, parent, before, after);
         for (var each : siblings) {
-            var node = NodeRecord.imported(each, 0).timed(keys.time());
+            var node = NodeRecord.imported(each, 0, keys.auth()).timed(keys.time());
             var counts = new ChildCounts(each.createdChildren(), 0, each.pzxid());
             if (node.content().isLarge()) {
                 writer.putWithData(each.path(), node, each.data());

@@ -1,6 +1,7 @@
 package io.althing.feature.zookeeper.state;
 
 import io.althing.platform.encoding.Since;
+import io.althing.store.auth.AuthState;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.ClusterTime;
 import java.util.List;
@@ -68,7 +69,7 @@ record NodeRecord(
         return new NodeRecord(zxid, timeMillis, create.kind(), ttlMillis, owner, 0, own(acl), content);
     }
 
-    static NodeRecord imported(ZooKeeperRequest.ImportedNode node, long owner) {
+    static NodeRecord imported(ZooKeeperRequest.ImportedNode node, long owner, AuthState auth) {
         var content = Content.of(node.mzxid(), node.mtimeMillis(), node.version(), node.data());
         return new NodeRecord(
                 node.czxid(),
@@ -77,7 +78,7 @@ record NodeRecord(
                 node.ttlMillis(),
                 owner,
                 node.aversion(),
-                own(node.acl()),
+                own(AclCheck.stamped(node.acl(), auth)),
                 content);
     }
 

@@ -115,7 +115,7 @@ final class TreeWriter {
                 !hasTtl || create.ttlMillis() > 0 && create.ttlMillis() <= TTL_MILLIS_MAX,
                 ZooKeeperError.BAD_ARGUMENTS);
         String parentPath = parent(create.path());
-        var acl = AclCheck.resolve(create.acl(), identities, keys.budget());
+        var acl = AclCheck.resolve(create.acl(), identities, keys);
         if (acl == null) {
             throw new RefusedException(ZooKeeperError.INVALID_ACL);
         }
@@ -198,7 +198,7 @@ final class TreeWriter {
 
     private ZooKeeperResponse.OperationResult setAcl(TreeOperation.SetAcl setAcl, List<Identity> identities) {
         String path = validPath(setAcl.path());
-        var acl = AclCheck.resolve(setAcl.acl(), identities, keys.budget());
+        var acl = AclCheck.resolve(setAcl.acl(), identities, keys);
         if (acl == null) {
             throw new RefusedException(ZooKeeperError.INVALID_ACL);
         }
@@ -287,7 +287,7 @@ final class TreeWriter {
         require(latest < zxid, ZooKeeperError.BAD_ARGUMENTS);
         require(imported.kind() == NodeKind.PERSISTENT || !ZnodePaths.isReserved(path), ZooKeeperError.BAD_ARGUMENTS);
         var before = tree.node(path);
-        var node = NodeRecord.imported(imported, owner).timed(time);
+        var node = NodeRecord.imported(imported, owner, keys.auth()).timed(time);
         if (before == null) {
             String parentPath = parent(path);
             var parent = existing(parentPath);
@@ -408,7 +408,7 @@ final class TreeWriter {
 
     private void requirePermission(NodeRecord node, int permission, List<Identity> identities) {
         keys.budget().step(AclCheck.steps(node.acl(), identities));
-        require(AclCheck.isAllowed(node.acl(), permission, identities), ZooKeeperError.NO_AUTH);
+        require(AclCheck.isAllowed(node.acl(), permission, identities, keys.auth()), ZooKeeperError.NO_AUTH);
     }
 
     /// Checks that the version is the expected one, and returns the next version. The version -1 is

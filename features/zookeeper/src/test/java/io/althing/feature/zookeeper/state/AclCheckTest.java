@@ -2,6 +2,7 @@ package io.althing.feature.zookeeper.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.store.auth.AuthState;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -21,19 +22,20 @@ class AclCheckTest {
     void oneMatchingEntryWithThePermissionIsEnough() {
         var acl = List.of(READ_BY_ALL, all("digest", "ann:hash"));
 
-        assertThat(AclCheck.isAllowed(acl, AclEntry.READ, List.of())).isTrue();
-        assertThat(AclCheck.isAllowed(acl, AclEntry.WRITE, List.of(TreeFixture.ADDRESS)))
-                .isFalse();
-        assertThat(AclCheck.isAllowed(acl, AclEntry.WRITE, List.of(TreeFixture.ADDRESS, ANN)))
+        assertThat(AclCheck.isAllowed(acl, AclEntry.READ, List.of(), AuthState.OFF))
                 .isTrue();
-        assertThat(AclCheck.isAllowed(acl, AclEntry.WRITE, List.of(new Identity("sasl", "ann:hash"))))
+        assertThat(AclCheck.isAllowed(acl, AclEntry.WRITE, List.of(TreeFixture.ADDRESS), AuthState.OFF))
+                .isFalse();
+        assertThat(AclCheck.isAllowed(acl, AclEntry.WRITE, List.of(TreeFixture.ADDRESS, ANN), AuthState.OFF))
+                .isTrue();
+        assertThat(AclCheck.isAllowed(acl, AclEntry.WRITE, List.of(new Identity("sasl", "ann:hash")), AuthState.OFF))
                 .isFalse();
     }
 
     @Test
     void theSuperUserMayDoEverything() {
         var acl = List.of(all("digest", "ann:hash"));
-        assertThat(AclCheck.isAllowed(acl, AclEntry.ADMIN, List.of(new Identity("super", ""))))
+        assertThat(AclCheck.isAllowed(acl, AclEntry.ADMIN, List.of(new Identity("super", "")), AuthState.OFF))
                 .isTrue();
     }
 

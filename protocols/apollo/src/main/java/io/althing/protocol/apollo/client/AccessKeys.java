@@ -7,6 +7,7 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AccessTokens;
 import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.concurrent.Background;
+import io.althing.platform.endpoint.CertificateUser;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
@@ -137,7 +138,7 @@ public final class AccessKeys {
     ///     signature
     private Caller caller(ApolloRequest request, String application) {
         AuthState auth = member.store().auth();
-        String certificateUser = request.client().certificateUser();
+        CertificateUser certificateUser = request.client().certificateUser();
         if (!auth.isEnabled()) {
             return Caller.ANONYMOUS;
         }

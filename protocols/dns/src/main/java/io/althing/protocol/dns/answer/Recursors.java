@@ -2,6 +2,7 @@ package io.althing.protocol.dns.answer;
 
 import io.althing.platform.TargetNetworks;
 import io.althing.store.data.Limit;
+import io.althing.store.share.FairSlots;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +35,7 @@ import org.xbill.DNS.Type;
 public final class Recursors {
     public static final Recursors NONE = new Recursors(List.of(), TargetNetworks.NONE, _ -> true);
 
-    @Limit(
-            of = "queries that wait for a recursor",
-            per = Limit.Per.CLUSTER,
-            beyond = "SERVFAIL",
-            unshared = "DNS has no login")
+    @Limit(of = "queries that wait for a recursor", per = Limit.Per.CLUSTER, beyond = "SERVFAIL", shared = true)
     private static final int WAITING_MAX = 256;
 
     private static final int TIMEOUT_MILLIS = 2_000;
@@ -49,7 +45,7 @@ public final class Recursors {
     private final List<InetSocketAddress> servers;
     private final TargetNetworks clients;
     private final Predicate<Name> isServed;
-    private final Semaphore waiting = new Semaphore(WAITING_MAX);
+    private final FairSlots waiting = new FairSlots(WAITING_MAX);
 
     Recursors(List<InetSocketAddress> servers, TargetNetworks clients, Predicate<Name> isServed) {
         this.servers = servers;
@@ -107,7 +103,9 @@ public final class Recursors {
         int bytesMax = isUdp ? DnsResponder.udpBytesMax(asked.getOPT()) : MESSAGE_BYTES_MAX;
         if (!isServed.test(question.getName())) {
             boolean isUnknown = response.getRcode() == Rcode.REFUSED || response.getRcode() == Rcode.NXDOMAIN;
-            return isUnknown && type != Type.AXFR && type != Type.IXFR ? () -> forward(asked, isUdp, bytesMax) : null;
+            return isUnknown && type != Type.AXFR && type != Type.IXFR
+                    ? () -> forward(client, asked, isUdp, bytesMax)
+                    : null;
         }
         // Resolve a CNAME that points outside of the served domains, because the resolvers of C libraries do not
         // follow it.
@@ -117,18 +115,23 @@ public final class Recursors {
                                         .orElse(null)
                                 instanceof CNAMERecord alias
                         && !isServed.test(alias.getTarget())
-                ? () -> followAlias(response, alias.getTarget(), bytesMax)
+                ? () -> followAlias(client, response, alias.getTarget(), bytesMax)
                 : null;
     }
 
-    private byte[] forward(Message query, boolean isUdp, int bytesMax) {
-        Message response = resolve(query.clone(), isUdp).orElseGet(() -> DnsResponder.begin(query, Rcode.SERVFAIL));
+    private byte[] forward(InetAddress client, Message query, boolean isUdp, int bytesMax) {
+        Message response =
+                resolve(client, query.clone(), isUdp).orElseGet(() -> DnsResponder.begin(query, Rcode.SERVFAIL));
         response.getHeader().setID(query.getHeader().getID());
         return response.toWire(bytesMax);
     }
 
-    private byte[] followAlias(Message response, Name target, int bytesMax) {
-        resolve(Message.newQuery(Record.newRecord(target, response.getQuestion().getType(), DClass.IN)), true)
+    private byte[] followAlias(InetAddress client, Message response, Name target, int bytesMax) {
+        resolve(
+                        client,
+                        Message.newQuery(
+                                Record.newRecord(target, response.getQuestion().getType(), DClass.IN)),
+                        true)
                 .ifPresent(found ->
                         found.getSection(Section.ANSWER).forEach(each -> response.addRecord(each, Section.ANSWER)));
         response.getHeader().setFlag(Flags.RA);
@@ -137,8 +140,8 @@ public final class Recursors {
 
     /// Queries the recursors in order, and returns the first valid answer. Returns no answer if too
     /// many queries are already waiting.
-    private Optional<Message> resolve(Message query, boolean isUdp) {
-        if (!waiting.tryAcquire()) {
+    private Optional<Message> resolve(InetAddress client, Message query, boolean isUdp) {
+        if (!waiting.tryAcquire(client.getHostAddress())) {
             return Optional.empty();
         }
         try {
@@ -152,7 +155,7 @@ public final class Recursors {
                                     && (response.getRcode() == Rcode.NOERROR || response.getRcode() == Rcode.NXDOMAIN))
                     .findFirst();
         } finally {
-            waiting.release();
+            waiting.release(client.getHostAddress());
         }
     }
 

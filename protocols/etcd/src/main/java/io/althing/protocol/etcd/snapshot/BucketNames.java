@@ -41,6 +41,7 @@ final class BucketNames {
     static final long MODULE_FORMAT = 4;
 
     // Keys in the bucket `auth`.
+    static final byte[] ALTHING_DELETED_NAMES = name("althingDeletedNames");
     static final byte[] AUTH_ENABLED = name("authEnabled");
     static final byte[] AUTH_REVISION = name("authRevision");
 

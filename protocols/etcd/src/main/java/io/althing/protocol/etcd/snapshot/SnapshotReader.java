@@ -7,11 +7,13 @@ import io.althing.format.bolt.BoltFile;
 import io.althing.node.recovery.SnapshotRestore;
 import io.althing.store.StoreImporter;
 import io.althing.store.auth.AuthState;
+import io.althing.store.auth.DeletedNames;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserRole;
 import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.data.ByteReader;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
 import io.althing.store.encoding.KeyspaceId;
@@ -299,7 +301,13 @@ public final class SnapshotReader {
         if (isEnabled && (root == null || !root.roles().contains(UserRole.ROOT))) {
             throw new SnapshotException(path + " is damaged: auth is enabled, but no user root has the role root");
         }
+        var deleted = new TreeMap<String, Long>();
+        if (value(path, file, BucketNames.AUTH, BucketNames.ALTHING_DELETED_NAMES) instanceof byte[] names) {
+            for (var in = new ByteReader(names); in.remaining() > 0; ) {
+                deleted.put(in.readText(), in.readLong());
+            }
+        }
         // The key that signs tokens is not part of a snapshot: the first login creates a new one.
-        return new AuthState(isEnabled, revision, Bytes.EMPTY, users, userRoles);
+        return new AuthState(isEnabled, revision, Bytes.EMPTY, users, userRoles).with(new DeletedNames(deleted));
     }
 }

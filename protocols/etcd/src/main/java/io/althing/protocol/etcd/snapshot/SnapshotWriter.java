@@ -7,6 +7,7 @@ import io.althing.store.auth.UserRole;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.GrantedLease;
+import io.althing.store.data.ByteWriter;
 import io.althing.store.data.KeyValue;
 import io.althing.store.encoding.KeyspaceId;
 import io.etcd.jetcd.api.AlarmMember;
@@ -158,6 +159,14 @@ public final class SnapshotWriter {
     private void auth() throws IOException {
         var authState = storeSnapshot.auth();
         out.bucket(BucketNames.AUTH);
+        if (!authState.deletedNames().millis().isEmpty()) {
+            var names = new ByteWriter(256);
+            authState
+                    .deletedNames()
+                    .millis()
+                    .forEach((name, millis) -> names.writeText(name).writeLong(millis));
+            out.put(BucketNames.ALTHING_DELETED_NAMES, names.toByteArray());
+        }
         out.put(BucketNames.AUTH_ENABLED, new byte[] {(byte) (authState.isEnabled() ? 1 : 0)});
         out.put(BucketNames.AUTH_REVISION, BucketNames.number(authState.revision()));
         out.bucket(BucketNames.AUTH_ROLES);

@@ -463,4 +463,21 @@ class SnapshotReaderTest {
             assertThat(restored.membership().featureLevel()).isEqualTo(testLevel);
         }
     }
+
+    @Test
+    void theNamesOfDeletedUsersAreRestored() throws IOException {
+        try (Store original = Store.open(new MemoryDirectory().open(), StateMachineModules.NONE)) {
+            original.apply(
+                    1,
+                    1,
+                    List.of(
+                            new Command.RaiseFeatureLevel(FeatureLevel.SECOND),
+                            new AuthChange.AddUser("ann", ""),
+                            new AuthChange.DeleteUser("ann")));
+            original.publish();
+            try (Store restored = read(write(original))) {
+                assertThat(restored.auth().deletedNames().isOutdated("ann", 0)).isTrue();
+            }
+        }
+    }
 }

@@ -15,6 +15,7 @@ import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.kubernetes.http.StatusResponses;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.DeletedNames;
 import io.althing.store.auth.LoginProof;
 import io.althing.store.auth.Team;
 import io.althing.store.auth.User;
@@ -51,6 +52,7 @@ public final class SignedTokens {
     private static final String ACCESS_TOKEN = "accessToken";
     private static final String USER_ID = "userId";
     private static final String TEAM_ID = "teamId";
+    private static final String TEAM_STAMP = "teamStamp";
     private static final long NO_TEAM = -1;
     private static final String GENERATION = "generation";
     private static final String PASSWORD_REVISION = "passwordRevision";
@@ -132,6 +134,8 @@ public final class SignedTokens {
         long teamId = teamIdOf(state, account);
         if (teamId != NO_TEAM) {
             claims.put(TEAM_ID, teamId);
+        } else {
+            claims.put(TEAM_STAMP, DeletedNames.stampOf(state, teamRoleOf(account)));
         }
         if (account.has("pod") && state.teams().ofCaller(issuer) == null) {
             // The token ends with its pod. A new password of a node's agent must not break all its pods.
@@ -143,10 +147,12 @@ public final class SignedTokens {
     }
 
     private static long teamIdOf(AuthState state, JsonNode account) {
-        return state.teams().ofName(account.path("namespace").asText()) instanceof Team team
-                        && state.role(team.ownRole()) instanceof UserRole role
-                ? role.teamId()
-                : NO_TEAM;
+        return state.role(teamRoleOf(account)) instanceof UserRole role ? role.teamId() : NO_TEAM;
+    }
+
+    /// Returns the role of the team that owns the namespace of an account whenever that team exists.
+    private static String teamRoleOf(JsonNode account) {
+        return new Team(account.path("namespace").asText().split("-", 2)[0]).ownRole();
     }
 
     /// Returns whether a token's namespace still has the same team. A token without a team may be
@@ -156,7 +162,12 @@ public final class SignedTokens {
         long current = teamIdOf(auth.get(), account);
         return claims.has(TEAM_ID)
                 ? claims.path(TEAM_ID).asLong() == current
-                : current == NO_TEAM || current == 0 || account.has("pod");
+                : (current == NO_TEAM || current == 0 || account.has("pod"))
+                        && !auth.get()
+                                .deletedNames()
+                                .isOutdated(
+                                        teamRoleOf(account),
+                                        claims.path(TEAM_STAMP).asLong());
     }
 
     private static ObjectNode identityOf(User user) {

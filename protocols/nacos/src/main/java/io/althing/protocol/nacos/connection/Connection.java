@@ -3,6 +3,7 @@ package io.althing.protocol.nacos.connection;
 import com.alibaba.nacos.api.remote.request.ClientDetectionRequest;
 import com.alibaba.nacos.api.remote.request.ServerRequest;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.althing.platform.endpoint.CertificateUser;
 import io.althing.protocol.nacos.wire.Messages;
 import io.althing.protocol.nacos.wire.Payload;
 import io.althing.store.data.Limit;
@@ -34,7 +35,7 @@ public final class Connection {
     private static final long ACKNOWLEDGE_SECONDS_MAX = 30;
 
     private final String id;
-    private final String certificateUser;
+    private final CertificateUser certificateUser;
     private final ScheduledExecutorService timers;
 
     @GuardedBy("this")
@@ -79,7 +80,7 @@ public final class Connection {
     private record Push(Runnable acknowledged, Future<?> timeout) {}
 
     /// @param certificateUser the user named in the client's certificate; empty if there is none
-    Connection(String id, String certificateUser, ScheduledExecutorService timers) {
+    Connection(String id, CertificateUser certificateUser, ScheduledExecutorService timers) {
         this.id = id;
         this.certificateUser = certificateUser;
         this.timers = timers;
@@ -89,7 +90,7 @@ public final class Connection {
         return id;
     }
 
-    String certificateUser() {
+    CertificateUser certificateUser() {
         return certificateUser;
     }
 

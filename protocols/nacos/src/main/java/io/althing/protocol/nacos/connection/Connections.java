@@ -2,6 +2,7 @@ package io.althing.protocol.nacos.connection;
 
 import com.alibaba.nacos.api.remote.request.ConnectResetRequest;
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.endpoint.CertificateUser;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -42,9 +43,9 @@ public final class Connections extends ServerTransportFilter implements ServerIn
 
     @Override
     public Attributes transportReady(Attributes transport) {
-        String user = transport.get(AuthenticationInterceptor.CERTIFICATE_USER);
-        var connection =
-                new Connection(member + "_" + last.incrementAndGet(), Objects.requireNonNullElse(user, ""), timers);
+        CertificateUser user = transport.get(AuthenticationInterceptor.CERTIFICATE_USER);
+        var connection = new Connection(
+                member + "_" + last.incrementAndGet(), Objects.requireNonNullElse(user, CertificateUser.NONE), timers);
         connection.isOpenedWhileDraining = isDraining;
         if (transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote) {
             connection.host = remote.getAddress().getHostAddress();

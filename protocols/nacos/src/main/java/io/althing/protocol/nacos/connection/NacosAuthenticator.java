@@ -2,6 +2,7 @@ package io.althing.protocol.nacos.connection;
 
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.ClientAuthentication;
+import io.althing.platform.endpoint.CertificateUser;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
@@ -27,7 +28,7 @@ public final class NacosAuthenticator {
     /// @param token the client's token; null or empty if it sent none
     /// @param certificateUser the user named in the client's certificate; empty if there is none
     /// @throws RequestException if authentication is on and the route does not admit the client
-    public Caller find(RouteAccess access, @Nullable String token, String certificateUser, ClientMeter meter) {
+    public Caller find(RouteAccess access, @Nullable String token, CertificateUser certificateUser, ClientMeter meter) {
         Caller caller = authentication.caller(token == null || token.isEmpty() ? null : token, certificateUser);
         if (caller.user() == null && !authentication.admits(access, caller)) {
             throw new RequestException(

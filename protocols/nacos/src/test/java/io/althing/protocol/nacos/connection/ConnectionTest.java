@@ -2,6 +2,7 @@ package io.althing.protocol.nacos.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.platform.endpoint.CertificateUser;
 import io.althing.protocol.nacos.wire.Messages;
 import io.althing.protocol.nacos.wire.Payload;
 import io.grpc.stub.StreamObserver;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class ConnectionTest {
     private final ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(1);
-    private final Connection connection = new Connection("1", "", timers);
+    private final Connection connection = new Connection("1", CertificateUser.NONE, timers);
     private final List<Payload> sent = new ArrayList<>();
 
     @AfterEach

@@ -25,6 +25,7 @@ import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
+import io.althing.platform.endpoint.CertificateUser;
 import io.althing.protocol.nacos.config.ConfigRequests;
 import io.althing.protocol.nacos.config.NacosConfigs;
 import io.althing.protocol.nacos.config.Publication;
@@ -57,7 +58,7 @@ class RequestsTest {
     private final ConfigAccess access = new ConfigAccess(context);
     private final NacosConfigs configs = new NacosConfigs(access, SentReleases.of(context), "default");
     private final NamingRequests naming = new NamingRequests(context, InstantSource.system());
-    private final Connection connection = new Connection("1", "", context.timers());
+    private final Connection connection = new Connection("1", CertificateUser.NONE, context.timers());
 
     @AfterEach
     void close() {
@@ -219,7 +220,7 @@ class RequestsTest {
         sendInstance(NamingRemoteConstants.REGISTER_INSTANCE, instance());
         var request =
                 new InstanceRequest("", "web", "DEFAULT_GROUP", NamingRemoteConstants.REGISTER_INSTANCE, instance());
-        send(new Connection("2", "", context.timers()), naming.handlers(), ROOT, request);
+        send(new Connection("2", CertificateUser.NONE, context.timers()), naming.handlers(), ROOT, request);
         sendInstance(NamingRemoteConstants.DE_REGISTER_INSTANCE, instance());
         assertThat(instances()).hasSize(1);
     }

@@ -1,6 +1,7 @@
 package io.althing.protocol.rocketmq.client;
 
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.endpoint.CertificateUser;
 import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -22,7 +23,7 @@ record CallHeaders(
         String clientId,
         String authorization,
         String dateTime,
-        String certificateUser,
+        CertificateUser certificateUser,
         @Nullable SocketAddress address) {
     private static final Context.Key<CallHeaders> CURRENT = Context.key("rocketmq-headers");
     private static final Metadata.Key<String> CLIENT_ID = key("x-mq-client-id");
@@ -50,7 +51,8 @@ record CallHeaders(
                     text(headers.get(CLIENT_ID)),
                     text(headers.get(AUTHORIZATION)),
                     text(headers.get(DATE_TIME)),
-                    text(call.getAttributes().get(AuthenticationInterceptor.CERTIFICATE_USER)),
+                    Objects.requireNonNullElse(
+                            call.getAttributes().get(AuthenticationInterceptor.CERTIFICATE_USER), CertificateUser.NONE),
                     call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
             var listener = Contexts.interceptCall(Context.current().withValue(CURRENT, read), call, headers, next);
             String namespace = text(headers.get(NAMESPACE));

@@ -165,7 +165,7 @@ public final class SendRequests {
         if (!isCommit && request.getResolution() != TransactionResolution.ROLLBACK) {
             throw new StatusException(Code.BAD_REQUEST, "the request must commit or roll back");
         }
-        if (access.teams().isForeignId(client.caller(), request.getTransactionId())) {
+        if (access.teams().mayBeForeignId(client.caller(), request.getTransactionId())) {
             throw new StatusException(Code.FORBIDDEN, "the transaction belongs to another team");
         }
         return access.send(client.caller(), new MessagingOperation.EndPrepared(request.getTransactionId(), isCommit))

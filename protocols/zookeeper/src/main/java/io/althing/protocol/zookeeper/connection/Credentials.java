@@ -83,15 +83,21 @@ final class Credentials {
         return hasEndedLogin()
                 ? Stream.empty()
                 : Stream.concat(users.values().stream(), Stream.of(authentication.anonymous()))
-                        .filter(caller -> caller.user() != null);
+                        .filter(caller ->
+                                caller.user() != null && !caller.proof().equals(LoginProof.OUTDATED));
     }
 
-    /// A login without a proof has not ended: its certificate or SASL name has no user yet.
     private boolean hasEndedLogin() {
-        return !users.isEmpty()
-                && users.values().stream()
-                        .anyMatch(caller -> !caller.proof().equals(LoginProof.NONE)
-                                && !member.store().auth().knows(caller));
+        return !users.isEmpty() && users.values().stream().anyMatch(this::hasEnded);
+    }
+
+    /// A login without a proof has not ended: its certificate or SASL name has no user yet. That of a
+    /// deleted user still serves for ACLs, until the name has another user.
+    private boolean hasEnded(Caller caller) {
+        var auth = member.store().auth();
+        return caller.proof().equals(LoginProof.OUTDATED)
+                ? auth.user(Objects.requireNonNull(caller.user())) != null
+                : !caller.proof().equals(LoginProof.NONE) && !auth.knows(caller);
     }
 
     private boolean hasNoUser() {
@@ -150,17 +156,12 @@ final class Credentials {
         }
     }
 
-    /// Logs in a user whose password is in the member's settings instead of the cluster.
-    void logIn(String user) {
-        logIn(member.store().auth().vouchedFor(user));
-    }
-
     boolean mayRead(String path, List<AclEntry> acl) {
         return isAllowed(acl, AclEntry.READ) && hasRoleToRead(path);
     }
 
     boolean isAllowed(List<AclEntry> acl, int permission) {
-        return AclCheck.isAllowed(acl, permission, identities);
+        return AclCheck.isAllowed(acl, permission, identities, member.store().auth());
     }
 
     /// Returns whether the client acts as some user. Always returns true while authentication is

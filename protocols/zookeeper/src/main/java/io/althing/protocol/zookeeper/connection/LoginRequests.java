@@ -89,7 +89,7 @@ final class LoginRequests {
         var identity = new Identity("digest", user + ":" + hash(login));
         User known = environment.member().store().auth().user(user);
         if (identity.id().equals(environment.options().superDigest())) {
-            credentials.logIn(User.ROOT);
+            credentials.logIn(environment.member().store().auth().vouchedFor(User.ROOT));
             reply.accept(credentials.add(SUPER) && credentials.add(identity) ? Response.EMPTY : FAILED);
         } else if (acceptsAnyDigest() && (known == null || userAndPassword.length == 1)) {
             reply.accept(credentials.add(identity) ? Response.EMPTY : FAILED);
@@ -154,7 +154,7 @@ final class LoginRequests {
     }
 
     /// Handles one step of a SASL login.
-    Response sasl(@Nullable GetSASLRequest request) {
+    void sasl(@Nullable GetSASLRequest request, Consumer<Response> reply) {
         byte[] token = request == null ? null : request.getToken();
         if (saslLogin == null) {
             saslLogin = SaslLogin.start(environment.options().saslPasswords());
@@ -162,16 +162,33 @@ final class LoginRequests {
         byte[] challenge = saslLogin == null ? null : saslLogin.next(token == null ? new byte[0] : token);
         if (saslLogin == null || challenge == null) {
             environment.authentication().loginFailed("", client.address());
-            return FAILED;
-        }
-        String user = saslLogin.user();
-        if (user != null) {
-            if (!credentials.add(new Identity("sasl", user))) {
-                return FAILED;
-            }
-            credentials.logIn(user);
+            reply.accept(FAILED);
+        } else if (saslLogin.user() instanceof String user) {
             saslLogin = null;
+            finishSasl(user, Response.of(new SetSASLResponse(challenge)), reply);
+        } else {
+            reply.accept(Response.of(new SetSASLResponse(challenge)));
         }
-        return Response.of(new SetSASLResponse(challenge));
+    }
+
+    /// The lines of the SASL file have no dates. So if a name had an earlier user, its line counts
+    /// only if it has a password or token of the current user.
+    private void finishSasl(String user, Response success, Consumer<Response> reply) {
+        Consumer<Caller> finish = caller -> {
+            boolean isAccepted = caller.user() != null && credentials.add(new Identity("sasl", user));
+            if (isAccepted) {
+                credentials.logIn(caller);
+            }
+            reply.accept(isAccepted ? success : FAILED);
+        };
+        var auth = environment.member().store().auth();
+        if (auth.user(user) != null && auth.deletedNames().isOutdated(user, 0)) {
+            String password = environment.options().saslPasswords().getOrDefault(user, "");
+            connection.<CheckedPassword>submit(
+                    then -> environment.authentication().checkPassword(user, client.address(), password, then),
+                    checked -> finish.accept(checked.caller()));
+        } else {
+            finish.accept(auth.vouchedFor(user, 0));
+        }
     }
 }

@@ -228,8 +228,12 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
                 isBusy = true;
                 logins.addAuth(request, response -> loggedIn(request, response));
             }
-            case OpCode.SASL ->
-                loggedIn(request, logins.sasl(request.body() instanceof GetSASLRequest sasl ? sasl : null));
+            case OpCode.SASL -> {
+                isBusy = true;
+                logins.sasl(
+                        request.body() instanceof GetSASLRequest sasl ? sasl : null,
+                        response -> loggedIn(request, response));
+            }
             case OpCode.CLOSE_SESSION -> {
                 isBusy = true;
                 session.end(request);

@@ -5,18 +5,22 @@ import io.althing.feature.keys.service.KeysReplica;
 import io.althing.feature.keys.state.ConflictTallies;
 import io.althing.feature.keys.state.KeyName;
 import io.althing.feature.keys.state.KeyOutcomes;
+import io.althing.feature.keys.state.KeysLimits;
 import io.althing.feature.keys.state.KeysModule;
 import io.althing.feature.keys.state.KeysOperation;
 import io.althing.feature.keys.state.KeysResponse;
 import io.althing.feature.keys.state.KeysTables;
+import io.althing.feature.keys.state.ShardVersions;
 import io.althing.feature.keys.state.TxId;
 import io.althing.feature.messaging.service.nativeapi.CommitCommands;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.node.StorageQuota;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.read.Consistency;
@@ -127,6 +131,31 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
             timeout.cancel(false);
             subscription.close();
         });
+    }
+
+    @Override
+    public CompletableFuture<?> awaitTimestamp(Caller caller, long timestamp) {
+        long aheadMillis = ShardVersions.millisOf(timestamp) - timeMillis();
+        if (aheadMillis < 0 || state.teams().ofCaller(caller) == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return read(caller, ReadPermission.ANY_USER, Consistency.LINEARIZABLE, ShardVersions::clock)
+                .thenCompose(clock -> {
+                    if (timestamp <= clock.timestamp()) {
+                        return CompletableFuture.completedFuture(true);
+                    }
+                    if (aheadMillis > KeysLimits.TEAM_SKEW_MILLIS_MAX) {
+                        throw new RequestException(
+                                ErrorKind.INVALID_ARGUMENT,
+                                "the timestamp is more than 2 s after this cluster's time:"
++ " check the clocks of all clusters");
+                    }
+                    var due = new CompletableFuture<Boolean>();
+                    Background.schedule(
+                            context.timers(), () -> due.complete(true), aheadMillis + 1, TimeUnit.MILLISECONDS);
+                    return due.thenCompose(_ -> awaitTimestamp(caller, timestamp))
+                            .thenApply(_ -> true);
+                });
     }
 
     @Override

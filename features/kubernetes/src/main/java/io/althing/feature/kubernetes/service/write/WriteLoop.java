@@ -130,8 +130,8 @@ record WriteLoop(
                 throw new ApiStatusException(
                         403,
                         "Forbidden",
-                        "exceeded quota: the user who wrote the owner of this object has reached the limit"
-                                + " stored-bytes: delete some of the user's data, or raise the limit");
+                        "exceeded quota: the team or user who wrote the owner of this object has reached the limit"
+                                + " stored-bytes: delete some of its data, or raise the limit");
             }
             return again(read(), number);
         });

@@ -1,0 +1,64 @@
+package io.althing.feature.kubernetes.rbac;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.resource.Admission;
+import io.althing.feature.kubernetes.resource.ObjectWrite;
+import io.althing.store.auth.AuthState;
+import io.althing.store.auth.DeletedNames;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/// Ties each subject of a binding to the user who has its name when the subject is added. If one of
+/// the names had an earlier user, an annotation lists the [stamps][DeletedNames] of all subjects.
+/// Clients cannot change that annotation. This check must come after the webhooks.
+public record SubjectStamps(Supplier<AuthState> auth) implements Admission {
+
+    private static final String ANNOTATION = "althing.io/user-stamps";
+
+    /// Returns the stamps of the users in a binding, by name.
+    static Map<String, Long> of(JsonNode binding) {
+        String[] stamps = annotationOf(binding).split(",", -1);
+        Map<String, Long> byName = new HashMap<>();
+        List<String> users = usersOf(binding);
+        for (int i = 0; i < users.size(); i++) {
+            byName.put(
+                    users.get(i), i < stamps.length && stamps[i].matches("\\d{1,18}") ? Long.parseLong(stamps[i]) : 0);
+        }
+        return byName;
+    }
+
+    @Override
+    public CompletionStage<ObjectNode> mutate(ObjectWrite write, ObjectNode object) {
+        if (!write.type().group().equals(Authorization.GROUP) || write.operation() == ObjectWrite.Operation.DELETE) {
+            return CompletableFuture.completedFuture(object);
+        }
+        Map<String, Long> kept = write.old() instanceof ObjectNode old ? of(old) : Map.of();
+        String stamps = usersOf(object).stream()
+                .map(name -> kept.getOrDefault(name, DeletedNames.stampOf(auth.get(), name))
+                        .toString())
+                .collect(Collectors.joining(","));
+        if (stamps.matches("[0,]*") && annotationOf(object).isEmpty()) {
+            return CompletableFuture.completedFuture(object);
+        }
+        ObjectNode stamped = object.deepCopy();
+        stamped.withObject("/metadata/annotations").put(ANNOTATION, stamps);
+        return CompletableFuture.completedFuture(stamped);
+    }
+
+    private static String annotationOf(JsonNode binding) {
+        return binding.at("/metadata/annotations").path(ANNOTATION).asText();
+    }
+
+    private static List<String> usersOf(JsonNode binding) {
+        return PolicyRules.elements(binding.path("subjects"))
+                .filter(subject -> subject.path("kind").asText().equals("User"))
+                .map(subject -> subject.path("name").asText())
+                .toList();
+    }
+}
