@@ -238,12 +238,13 @@ final class CommandApplier {
 
     private CommandResult changeAuth(AuthChange change) {
         AuthState before = pendingState.auth();
-        boolean deletesKeys = !budget.isOfFirstLevel() && (change instanceof AuthChange.DeleteUser || change instanceof AuthChange.DeleteTeam);
-if (deletesKeys && before.teams().isUnrestricted(modules.caller())) {
-budget.lift();
-}
-// A change of users cannot be undone, so the search must meet the budget first. Root is only charged.
-List<Bytes> accessKeys = deletesKeys ? keys.accessKeys() : List.of();
+        boolean deletesKeys = !budget.isOfFirstLevel()
+                && (change instanceof AuthChange.DeleteUser || change instanceof AuthChange.DeleteTeam);
+        if (deletesKeys && before.teams().isUnrestricted(modules.caller())) {
+            budget.lift();
+        }
+        // A change of users cannot be undone, so the search must meet the budget first. Root is only charged.
+        List<Bytes> accessKeys = deletesKeys ? keys.accessKeys() : List.of();
         if (auth.apply(change, modules.caller()) instanceof Failure failure) {
             return failed(failure);
         }

@@ -66,7 +66,11 @@ final class KeyApplier {
 
     /// Returns the keys of all [StoredAccessKeys].
     List<Bytes> accessKeys() {
-        return clients().rangeWithoutValues(KeyRange.prefix(Bytes.utf8(StoredAccessKeys.PREFIX)), Integer.MAX_VALUE).stream().map(KeyValue::key).toList();
+        return clients()
+                .rangeWithoutValues(KeyRange.prefix(Bytes.utf8(StoredAccessKeys.PREFIX)), Integer.MAX_VALUE)
+                .stream()
+                .map(KeyValue::key)
+                .toList();
     }
 
     /// The branches chosen in a transaction and those nested in it.

@@ -68,7 +68,7 @@ class ReusedNamesTest {
                 "kubernetes",
                 "POST " + BINDINGS + " {'metadata':{'name':'b" + round + "'},"
                         + "'roleRef':{'kind':'ClusterRole','name':'view'},"
-+ "'subjects':[{'kind':'User','name':'other'}]}");
+                        + "'subjects':[{'kind':'User','name':'other'}]}");
         return List.of(
                 "etcd Lease/LeaseKeepAlive {ID:'" + lease + "'}",
                 "etcd Lease/LeaseKeepAlive {ID:'" + session + "'}",

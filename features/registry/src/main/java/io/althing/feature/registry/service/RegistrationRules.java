@@ -1,11 +1,10 @@
 package io.althing.feature.registry.service;
 
-import io.althing.feature.registry.state.model.CheckId;
-import java.util.function.BiPredicate;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.format.json.InvalidJsonException;
@@ -25,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -117,14 +117,18 @@ public final class RegistrationRules {
     }
 
     /// Returns whether the name of a node or of one of its checks shows that it belongs to another
-/// team than the caller's.
-public static boolean isOfOtherTeam(TeamRules teams, Caller caller, RegistryView view, String node, List<String> checks) {
-BiPredicate<String, Boolean> isForeign = (name, exists) -> exists ? teams.isForeignId(caller, name) : teams.mayBeForeignId(caller, name);
-Predicate<String> isForeignCheck = check -> isForeign.test(DERIVED_CHECK.matcher(check).replaceFirst(""), view.check(new CheckId(node, check)) != null);
-String owner = ownerOf(node.replaceFirst("(?i)^(sdk|nacos)-", ""));
-return teams.ofCaller(caller) != null
-&& (isForeign.test(owner, view.node(view.spellingOfNode(node)) != null) && !view.isOfMember(node) || checks.stream().anyMatch(isForeignCheck));
-}
+    /// team than the caller's.
+    public static boolean isOfOtherTeam(
+            TeamRules teams, Caller caller, RegistryView view, String node, List<String> checks) {
+        BiPredicate<String, Boolean> isForeign =
+                (name, exists) -> exists ? teams.isForeignId(caller, name) : teams.mayBeForeignId(caller, name);
+        Predicate<String> isForeignCheck = check -> isForeign.test(
+                DERIVED_CHECK.matcher(check).replaceFirst(""), view.check(new CheckId(node, check)) != null);
+        String owner = ownerOf(node.replaceFirst("(?i)^(sdk|nacos)-", ""));
+        return teams.ofCaller(caller) != null
+                && (isForeign.test(owner, view.node(view.spellingOfNode(node)) != null) && !view.isOfMember(node)
+                        || checks.stream().anyMatch(isForeignCheck));
+    }
 
     /// Returns the service of an instance, or the empty string if there is no such instance. One
     /// that the caller may not replace counts as absent, so that no error reveals it.

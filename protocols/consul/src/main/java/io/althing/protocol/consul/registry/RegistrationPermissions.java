@@ -6,7 +6,6 @@ import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.feature.registry.state.model.Check;
-import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.CheckKind;
 import io.althing.platform.error.RequestException;
 import io.althing.protocol.consul.http.ApiCall;
@@ -14,7 +13,6 @@ import io.althing.protocol.consul.http.ApiException;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /// Checks the extra permissions that some registrations need. These are the [RegistrationRules],
@@ -76,7 +74,8 @@ public final class RegistrationPermissions {
     /// exists.
     public static void refuseOtherTeams(ApiCall call, RegistryView view, String node, List<String> checks) {
         var teams = call.environment().member().store().auth().teams();
-        if (RegistrationRules.isOfOtherTeam(teams, call.caller(), view, node, checks) && !call.permissions().allows(RegistryView.nodeName(node))) {
+        if (RegistrationRules.isOfOtherTeam(teams, call.caller(), view, node, checks)
+                && !call.permissions().allows(RegistryView.nodeName(node))) {
             throw ApiException.permissionDenied();
         }
     }

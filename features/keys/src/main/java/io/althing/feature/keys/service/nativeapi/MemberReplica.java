@@ -148,7 +148,7 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
                         throw new RequestException(
                                 ErrorKind.INVALID_ARGUMENT,
                                 "the timestamp is more than 2 s after this cluster's time:"
-+ " check the clocks of all clusters");
+                                        + " check the clocks of all clusters");
                     }
                     var due = new CompletableFuture<Boolean>();
                     Background.schedule(
