@@ -10,6 +10,7 @@ import io.althing.testkit.redis.RespClient;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,9 +26,9 @@ import java.util.stream.Stream;
 final class LimitFiller implements AutoCloseable {
 
     /// The quotas are small, so that a test can fill them.
-    static final List<String> FLAGS = List.of("--feature-quota-bytes=audit=1500000,consul=2000000,keys=300000");
+    static final List<String> FLAGS = List.of("--feature-quota-bytes=audit=1000000,consul=2000000,keys=150000");
 
-    private static final int REQUESTS_MAX = 30_000;
+    private static final int REQUESTS_MAX = 5_000;
     private static final Pattern LINE = Pattern.compile("(\\S+) (fill|exceed) (\\w+) (.*?)(?: ~ (.*))?");
 
     private final SecuredCluster cluster;
@@ -77,6 +78,7 @@ final class LimitFiller implements AutoCloseable {
 
     private void run(MatchResult line) {
         String verb = line.group(2);
+        System.out.println(Instant.now() + " after " + number + " requests, shop fills " + line.group(1));
         int times = verb.equals("fill") ? REQUESTS_MAX : valueOf(line.group(1)) + 1;
         Wire.Reply reply = new Wire.Reply(true, "");
         for (int i = 0; i < times && reply.isOk(); i++) {
