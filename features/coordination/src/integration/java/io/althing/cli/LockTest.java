@@ -109,8 +109,9 @@ class LockTest {
             Waiting.until(() -> first.locks().lockState("line").await().waitingTotal() == 1);
             Ran shown = cliRunner.run("lock", "show", "line");
             String holder = Long.toHexString(grant.session().id());
-            assertThat(shown.lines().get(1)).matches("holder +" + holder + " +" + grant.token() + " +\\d+ s +pid \\d+");
-            assertThat(shown.lines().get(2)).matches("waits 1 +[0-9a-f]+ +\\d+ s +0 +pid \\d+");
+            assertThat(shown.lines().get(1))
+                    .matches("holder +" + holder + " +" + grant.token() + " +\\d+ s +pid \\d+ .*on .+ from 127.0.0.1");
+            assertThat(shown.lines().get(2)).matches("waits 1 +[0-9a-f]+ +\\d+ s +0 +pid \\d+ .*on .+ from 127.0.0.1");
             assertThat(cliRunner.run("lock", "show", "line", "-o", "json").out())
                     .contains("\"holders\":[{\"session\":\"" + holder + "\",\"token\":" + grant.token())
                     .contains("\"waitingTotal\":1");
@@ -137,8 +138,8 @@ class LockTest {
                     .matches("NAME +KIND +HOLDERS +WAITING +FIRST HOLDER +TOKEN +FOR +LABEL +CLIENT");
             assertThat(lines)
                     .hasSize(4)
-                    .anyMatch(line -> line.matches(
-                            "list/lock +lock +1 +0 +" + session + " +" + lock.token() + " +\\d+ s +pid \\d+"))
+                    .anyMatch(line -> line.matches("list/lock +lock +1 +0 +" + session + " +" + lock.token()
+                            + " +\\d+ s +pid \\d+ .*on .+ from 127.0.0.1"))
                     .anyMatch(line -> line.matches("list/pool +semaphore +1 of 3 +0 +" + session + " +.*"))
                     .anyMatch(line -> line.contains("election"));
             assertThat(cliRunner

@@ -201,7 +201,7 @@ class EveryStreamFieldTest {
                 .unset("the member measures it coarsely", "holders.since_millis")
                 .notInSdk("observers get only the leader", "permits", "holders_total", "waiting_total", "waiting")
                 .notInSdk("a leader is always alone", "holders.alone", "holders.shared")
-                .notInSdk("the list for operators has them", "holders.since_millis", "holders.label")
+                .notInSdk("the list for operators has them", "holders.since_millis", "holders.label", "holders.client")
                 .receive(sdk -> first(next -> sdk.locks().election("manager").observe(next)));
 
         assertThat(found).isPresent().isEqualTo(election.leader().await());
