@@ -45,11 +45,10 @@ class SessionTest {
             assertThat(list.lines().getFirst())
                     .matches("SESSION +USER +OPEN FOR +LEFT +TTL +LABEL +CLIENT +HOLDS +WAITS FOR");
             assertThat(line(list, grant.session()))
-                    .matches(
-                            "[0-9a-f]+ +- +\\d+ s +[56]\\d s +60 s +report on web-1 .*from 127.0.0.1 +lock jobs/report");
+                    .matches("[0-9a-f]+ +- +\\d+ s +[56]\\d s +60 s +report on web-1  .*127.0.0.1 +lock jobs/report");
             assertThat(line(list, waiter.sessions().defaultSession().await()))
                     .matches(
-                            "[0-9a-f]+ +- +\\d+ s +[56]\\d s +60 s +report on web-2 .*from 127.0.0.1 +- +lock jobs/report");
+                            "[0-9a-f]+ +- +\\d+ s +[56]\\d s +60 s +report on web-2  .*127.0.0.1 +- +lock jobs/report");
             assertThat(line(cliRunner.run("session", "list", "-o", "json"), grant.session()))
                     .contains("\"label\":\"report on web-1\"", "\"remainingSeconds\":", "\"ttlSeconds\":60")
                     .contains("\"holds\":[{\"kind\":\"lock\",\"name\":\"jobs/report\"")

@@ -72,7 +72,7 @@ public class MappingTest {
     @Test
     void unitsAndMissingValuesSurviveBothDirections() {
         var write = Mapping.of(Session.class, SessionState.class)
-                .omit("session", "lockDelaySeconds", "holds", "waitsFor", "user");
+                .omit("client", "session", "lockDelaySeconds", "holds", "waitsFor", "user");
         for (var since : List.of(Optional.of(Instant.ofEpochMilli(5)), Optional.<Instant>empty())) {
             var session = new Session("a", Duration.ofMinutes(1), since);
             SessionState message = write.apply(session);

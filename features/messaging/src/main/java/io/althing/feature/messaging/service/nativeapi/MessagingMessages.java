@@ -1,6 +1,7 @@
 package io.althing.feature.messaging.service.nativeapi;
 
 import io.althing.api.mapping.Mapping;
+import io.althing.api.v1.FindMessagesRequest;
 import io.althing.api.v1.MessagePosition;
 import io.althing.api.v1.PublishRequest;
 import io.althing.api.v1.ReceivedMessage;
@@ -15,6 +16,7 @@ import io.althing.feature.messaging.state.model.DeliveryFailure;
 import io.althing.feature.messaging.state.model.FailureReport;
 import io.althing.feature.messaging.state.model.Handle;
 import io.althing.feature.messaging.state.model.Message;
+import io.althing.feature.messaging.state.model.MessageQuery;
 import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.feature.messaging.state.model.Topic;
@@ -118,6 +120,15 @@ final class MessagingMessages {
                 new TreeMap<>(message.getPropertiesMap()),
                 ByteStrings.toBytes(message.getBody()),
                 orDefault(message.getBornMillis(), nowMillis));
+    }
+
+    static MessageQuery query(FindMessagesRequest request) {
+        boolean isById = !request.getId().isEmpty();
+        if (isById && !request.getKey().isEmpty()) {
+            throw new IllegalArgumentException("a search has an id or a key, but not both");
+        }
+        return new MessageQuery(
+                request.getTopic(), isById, isById ? request.getId() : request.getKey(), 0, Long.MAX_VALUE);
     }
 
     static MessagePosition wire(Position position) {

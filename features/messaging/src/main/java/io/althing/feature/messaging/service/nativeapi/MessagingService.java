@@ -50,7 +50,6 @@ import io.althing.feature.messaging.state.MessagingResponse.Published;
 import io.althing.feature.messaging.state.MessagingResponse.Replayed;
 import io.althing.feature.messaging.state.MessagingResponse.Saved;
 import io.althing.feature.messaging.state.model.Handle;
-import io.althing.feature.messaging.state.model.MessageQuery;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
@@ -307,12 +306,7 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
     @Override
     public void find(FindMessagesRequest request, StreamObserver<FindMessagesResponse> call) {
         respond(call, caller -> {
-            boolean isById = !request.getId().isEmpty();
-            if (isById && !request.getKey().isEmpty()) {
-                throw new IllegalArgumentException("a search has an id or a key, but not both");
-            }
-            var query = new MessageQuery(
-                    request.getTopic(), isById, isById ? request.getId() : request.getKey(), 0, Long.MAX_VALUE);
+            var query = MessagingMessages.query(request);
             return access.read(caller, MessagingAccess.toRead(request.getTopic()), reader -> {
                 var found = MessageSearch.find(reader, query, request.getPage(), PageLimit.of(request.getLimit()));
                 return FindMessagesResponse.newBuilder()
