@@ -67,9 +67,11 @@ class LargePrefixTest {
 
         StoreFixture fixture = filled(FeatureLevel.SECOND);
         assertThat(fixture.apply(DELETION)).isEqualTo(new CommandResult.Deleted(3, KEYS, List.of()));
-        assertThat(rows(fixture.store, Column.DELETIONS)).isZero();
+        assertThat(rows(fixture.store, Column.DELETIONS))
+                .as("only the change that holds the author")
+                .isOne();
         fixture.store.maintenance().maintainIndex(false);
-        assertThat(rows(fixture.store, Column.DELETIONS)).isBetween(1, KEYS / 5);
+        assertThat(rows(fixture.store, Column.DELETIONS)).isBetween(2, KEYS / 5);
         fixture.put("key100000", "again");
         atOnce.put("key100000", "again");
         crash(fixture);
