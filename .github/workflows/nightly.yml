@@ -65,6 +65,25 @@ jobs:
             target/suite/maven.log
           retention-days: 14
 
+  # The image of a release runs in containers, which need root. The job above skips this test.
+  chart:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: '25'
+          cache: maven
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq mmdebstrap debian-archive-keyring
+      - run: sudo -E env "PATH=$PATH" .ci/run --only ChartOnNodeTest
+
   # The servers of Nacos and Apollo are in no package registry, so the job above skips these comparisons.
   configuration-servers:
     runs-on: ubuntu-24.04

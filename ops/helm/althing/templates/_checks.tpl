@@ -83,6 +83,10 @@
 {{- if $errors }}{{ fail (printf "\n\n%s" (join "\n" $errors)) }}{{ end }}
 {{- end }}
 
+{{- define "althing.otherValuesHash" -}}
+{{- list .Chart.Version (omit .Values "members") | toJson | sha256sum -}}
+{{- end }}
+
 {{/* Refuses an upgrade after which members would not start. `helm template` cannot see the running cluster. */}}
 {{- define "althing.checkUpgrade" -}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "althing.name" .) }}
@@ -93,6 +97,21 @@
 {{- $majority := add1 (div .spec.replicas 2) }}
 {{- if lt (int $.Values.members) (int $majority) }}
 {{- fail (printf "\n\nThe remaining members must be a majority of the %d that you have: set members=%d or more, and wait until `ctl member list` shows the change. For a single member, restore a backup into another release." (int .spec.replicas) $majority) }}
+{{- end }}
+{{- /* Pods stop before their members are removed. Until then, the majority may need all remaining members. */}}
+{{- if lt (int $.Values.members) (int .spec.replicas) }}
+{{- if ne (get $before "althing.io/other-values") (include "althing.otherValuesHash" $) }}
+{{- fail "\n\nA restart while members are removed could stop the cluster: reduce members in an upgrade that changes nothing else." }}
+{{- end }}
+{{- range $pod := include "althing.forEachMember" (list $ "POD" ",") | splitList "," }}
+{{- $isReady := false }}
+{{- range lookup "v1" "Pod" $.Release.Namespace $pod | dig "status" "conditions" list }}
+{{- if and (eq .type "Ready") (eq .status "True") }}{{ $isReady = true }}{{ end }}
+{{- end }}
+{{- if not $isReady }}
+{{- fail (printf "\n\nThe pod %s is not ready, so fewer members could lose their majority: repair it first." $pod) }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- if eq $.Values.clusterState "new" }}
 {{- if ne (get $before "althing.io/cluster-token") (include "althing.token" $) }}

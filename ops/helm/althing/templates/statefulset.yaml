@@ -34,6 +34,7 @@ metadata:
   # The next upgrade compares its values with these.
   annotations:
     althing.io/cluster-token: {{ include "althing.token" . | quote }}
+    althing.io/other-values: {{ include "althing.otherValuesHash" . | quote }}
     althing.io/peer-scheme: {{ include "althing.scheme" . }}
 spec:
   serviceName: {{ $name }}-members

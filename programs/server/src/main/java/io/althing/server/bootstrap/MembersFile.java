@@ -17,6 +17,7 @@ import io.althing.raft.membership.MemberId;
 import io.althing.server.config.ServerConfig;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -102,7 +103,11 @@ public final class MembersFile implements MemberList {
 
     private void logFailure(String url, IOException failure) {
         if (failures.admit(url, System.nanoTime()) >= 0) {
-            LOG.log(System.Logger.Level.INFO, "event=member_silent url={0} reason=\"{1}\"", url, failure.getMessage());
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "event=member_silent url={0} reason=\"{1}\"",
+                    url,
+                    failure instanceof UnknownHostException ? "unknown host" : failure.getMessage());
         }
     }
 

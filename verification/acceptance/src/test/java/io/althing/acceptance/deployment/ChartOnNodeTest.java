@@ -54,6 +54,8 @@ class ChartOnNodeTest {
         List<String> flags = List.of(
                 "--node",
                 "--containers",
+                "--privileged-namespaces",
+                "default",
                 "--name",
                 "a",
                 "--server",
@@ -82,15 +84,41 @@ class ChartOnNodeTest {
 
     @Test
     void aMemberReplacesItsLostClaim() throws IOException {
-        new CheckoutImage(OPS.getParent(), imageWork).writeFromThisMachine(folder.resolve("images/althing.tar"));
-        loseClaim("althing-0", install());
+        Path mounted = new CheckoutImage(OPS.getParent(), imageWork)
+                .writeFromThisMachine(folder.resolve("images/althing.tar"));
+        loseClaim("althing-0", install(chartWithMount(mounted)));
+    }
+
+    /// Returns a copy of the chart whose pods have one more volume.
+    private String chartWithMount(Path source) throws IOException {
+        Path copy = Files.createDirectory(folder.resolve("chart"));
+        FileTrees.copy(Path.of(CHART), copy);
+        for (String name : List.of("statefulset.yaml", "create-cluster.yaml")) {
+            Path file = copy.resolve("templates").resolve(name);
+            Files.writeString(
+                    file,
+                    Files.readString(file)
+                            .replaceFirst(
+                                    "( +- .name: )tmp, mountPath.*",
+                                    "$0\n$1mounted, mountPath: /mounted, readOnly: true}")
+                            .replaceFirst(
+                                    "( +- .name: )tmp, emptyDir.*",
+                                    "$0\n$1mounted, hostPath: {path: '" + source + "'}}"));
+        }
+        return copy.toString();
     }
 
     @Test
     @Tag("thorough")
     void theImageOfAReleaseHealsScalesAndUpgrades() throws IOException {
         new CheckoutImage(OPS.getParent(), imageWork).writeAsReleased(folder.resolve("images/althing.tar"));
-        Map<String, Long> founders = install();
+        Map<String, Long> founders = install(CHART);
+        assertThat(command("kubectl exec althing-0 -- bash -c")
+                        .arguments(": </dev/tcp/10.88.127.1/2380")
+                        .run()
+                        .output())
+                .as("a connection to an address that no pod has")
+                .contains("No route to host");
         run("kubectl delete pod althing-1");
         run("kubectl wait pod/althing-1 --for=create --timeout=5m");
         run("kubectl wait pod/althing-1 --for=condition=Ready --timeout=5m");
@@ -128,7 +156,7 @@ class ChartOnNodeTest {
         assertThat(run("kubectl get jobs -o name")).isEmpty();
     }
 
-    private Map<String, Long> install() throws IOException {
+    private Map<String, Long> install(String chart) throws IOException {
         ChildProgram.of(
                         OPS + "/make-certificates",
                         folder + "/tls",
@@ -139,7 +167,7 @@ class ChartOnNodeTest {
         run("kubectl create secret generic tls", "--from-file=" + folder + "/tls/member");
         run(
                 "helm install althing",
-                CHART,
+                chart,
                 "--set=image.tag=test,tls.secretName=tls,antiAffinity=preferred",
                 "--set=resources.requests.cpu=200m,resources.limits.memory=1Gi,storage.size=1Gi");
         awaitThreeReady();

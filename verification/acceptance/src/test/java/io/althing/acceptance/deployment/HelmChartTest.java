@@ -268,6 +268,23 @@ class HelmChartTest {
         assertThat(run("helm", "upgrade", "althing", CHART, "--reuse-values", "--set=members=1")
                         .ofFailure())
                 .contains("must be a majority", "members=2");
+        assertThat(run("helm", "upgrade", "althing", CHART, "--reuse-values", "--set=members=2,image.tag=next")
+                        .ofFailure())
+                .contains("changes nothing else");
+        assertThat(run("helm", "upgrade", "althing", CHART, "--reuse-values", "--set=members=2")
+                        .ofFailure())
+                .contains("althing-0 is not ready");
+        // No pod has run here, so an upgrade must still create the cluster.
+        assertThat(run(
+                                "helm",
+                                "upgrade",
+                                "althing",
+                                CHART,
+                                "--reuse-values",
+                                "--set=image.tag=next",
+                                "--dry-run=server")
+                        .ofSuccess())
+                .contains("--create-cluster");
         assertThat(folder.resolve("var/backups/althing")).isNotEmptyDirectory();
     }
 

@@ -12,15 +12,18 @@ public final class CheckoutImage {
     /// Takes the program and the running JDK as they are, and packs the few programs that the chart
     /// calls with their libraries. The second JIT compiler would only cost time in a short test.
     private static final String FROM_THIS_MACHINE = """
-        cd "$1" && mkdir -p program/runtime/bin base/tmp
-        cp -r "$2"/*.jar "$2/lib" "$2/jvm.options" program
+        cd "$1" && mkdir -p program mounted/runtime base/tmp
+        cp "$2/althing.jar" "$2/jvm.options" program
+        cp -r "$2/lib" mounted
+        ln -s /mounted/lib /mounted/runtime program
         printf '%s\\n' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-BytecodeVerificationRemote >>program/jvm.options
         tar -C "$3" -ch --ignore-failed-read --exclude=src.zip --exclude=ct.sym --exclude=classes.jsa \\
-            --exclude='*nocoops*' bin/java conf lib | tar -C program/runtime -x
-        programs='/bin/sh /bin/bash /bin/cat /bin/grep /bin/sleep'
+            --exclude='*nocoops*' bin/java conf lib | tar -C mounted/runtime -x
+        programs='/bin/sh /bin/bash /bin/sleep'
         loaded=$(/sbin/ldconfig -p | grep -oE '/.*/lib(stdc..|z|rt|dl|pthread)[.]so[.][0-9]$')
         linked=$(ldd $programs $loaded | grep -oE '/[^ ]+ ' | sort -u)
         cp -L --parents $programs $loaded $linked base
+        chmod -R a+rX base mounted
         tar -C base -cf base.tar .
         """;
 
@@ -52,11 +55,14 @@ public final class CheckoutImage {
         ProgramFolder.create(checkout, platform.id(), work.resolve("program"));
         new JavaRuntime(programs, platform, inputs.resolve(platform.id() + "/jdk"))
                 .link(work.resolve("program/runtime"), inputs.resolve("authorities"));
-        write(file, inputs.resolve(platform.id() + "/base.tar"), true);
+        write(file, inputs.resolve(platform.id() + "/base.tar"));
     }
 
     /// Writes an image with the same settings and scripts in a few seconds, without a download.
-    public void writeFromThisMachine(Path file) throws IOException {
+    ///
+    /// @return the folder with Java and the libraries, which containers need at `/mounted`. To pack
+    ///     and unpack it would take as long as the rest of a short test
+    public Path writeFromThisMachine(Path file) throws IOException {
         programs.run(
                 "sh",
                 "-ec",
@@ -65,11 +71,12 @@ public final class CheckoutImage {
                 work,
                 checkout.resolve("programs/server/target/althing"),
                 System.getProperty("java.home"));
-        write(file, work.resolve("base.tar"), false);
+        write(file, work.resolve("base.tar"));
+        return work.resolve("mounted");
     }
 
-    private void write(Path file, Path base, boolean compresses) throws IOException {
+    private void write(Path file, Path base) throws IOException {
         new Image(new Packer(programs, Instant.EPOCH), checkout.resolve("ops/image"), work.resolve("image"))
-                .write(file, "test", platform, base, work.resolve("program"), compresses);
+                .write(file, "test", platform, base, work.resolve("program"));
     }
 }

@@ -27,10 +27,12 @@ final class CniNetwork implements PodNetwork {
         """;
 
     /// Link-local addresses are blocked, because clouds serve the machine's credentials there.
+    /// Traffic for a deleted pod must not leave the node either.
     private static final String ROUTER_SETUP = """
         echo 2 >/proc/sys/net/ipv4/conf/all/arp_announce
         echo 1 >/proc/sys/net/ipv4/conf/all/rp_filter
         echo 0 >/proc/sys/net/ipv4/conf/default/rp_filter
+        ip route add unreachable 10.88.0.0/17
         ip route add prohibit 169.254.0.0/16
         iptables -w -t nat -A POSTROUTING -o uplink -j MASQUERADE
         """;
