@@ -28,7 +28,7 @@ final class LimitFiller implements AutoCloseable {
     /// The quotas are small, so that a test can fill them.
     static final List<String> FLAGS = List.of("--feature-quota-bytes=audit=1000000,consul=2000000,keys=150000");
 
-    private static final int REQUESTS_MAX = 5_000;
+    private static final int REQUESTS_MAX = 20_000;
     private static final Pattern LINE = Pattern.compile("(\\S+) (fill|exceed) (\\w+) (.*?)(?: ~ (.*))?");
 
     private final SecuredCluster cluster;
@@ -78,7 +78,6 @@ final class LimitFiller implements AutoCloseable {
 
     private void run(MatchResult line) {
         String verb = line.group(2);
-        System.out.println(Instant.now() + " after " + number + " requests, shop fills " + line.group(1));
         int times = verb.equals("fill") ? REQUESTS_MAX : valueOf(line.group(1)) + 1;
         Wire.Reply reply = new Wire.Reply(true, "");
         for (int i = 0; i < times && reply.isOk(); i++) {
