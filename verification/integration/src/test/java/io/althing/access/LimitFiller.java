@@ -10,7 +10,6 @@ import io.althing.testkit.redis.RespClient;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
