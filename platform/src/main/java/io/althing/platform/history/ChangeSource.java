@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// Explains the changes of one kind of object, such as znodes. The objects are the rows in
 /// [io.althing.store.module.StateMachineModule#authoredKeys].
 public interface ChangeSource {
+    /// The number of the keyspace that has the keys of etcd's clients.
+    int CLIENT_KEYSPACE = 0;
+
     /// What a row means to users.
     ///
     /// @param instance distinguishes the objects that share a name; usually empty

@@ -12,7 +12,7 @@ import io.althing.store.auth.Team;
 import io.althing.store.cluster.AuditAction;
 import io.althing.store.cluster.AuditRecord;
 import io.althing.store.data.Bytes;
-import io.althing.store.encoding.ChangeAuthor;
+import io.althing.store.data.ChangeAuthor;
 import io.althing.store.query.ChangeScan;
 import java.util.List;
 import java.util.Map;
@@ -67,14 +67,13 @@ final class ChangeViewer {
     /// Returns the message for a stored change, or null if the change is not shown.
     @Nullable
     PastChange show(ChangeSource source, ChangeScan.Change change, @Nullable ChangeAuthor author) {
-        boolean isDelete = change.head().isDelete();
-        boolean isNew = change.head().createRevision() == change.revision();
+        boolean isDelete = change.isDelete();
+        boolean isNew = change.createRevision() == change.revision();
         boolean isRelease = !(source instanceof ChangeSource.Versioned);
         if (isRelease && !isNew || isDelete && change.isCompacted()) {
             return null;
         }
-        var subject =
-                source.describe(scope, change.key(), isDelete ? change.head().previousRevision() : change.revision());
+        var subject = source.describe(scope, change.key(), isDelete ? change.previousRevision() : change.revision());
         if (subject == null || !isOfShownTeam(subject.permissionKey(), author == null ? 0 : author.atMillis())) {
             return null;
         }

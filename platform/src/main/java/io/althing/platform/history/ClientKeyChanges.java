@@ -11,7 +11,6 @@ import io.althing.store.command.KeyCondition;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
-import io.althing.store.encoding.KeyspaceId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +26,7 @@ record ClientKeyChanges(Member member) implements ChangeSource.Versioned {
 
     @Override
     public int keyspace() {
-        return KeyspaceId.CLIENTS;
+        return ChangeSource.CLIENT_KEYSPACE;
     }
 
     @Override

@@ -16,8 +16,6 @@ import io.althing.platform.search.NameSource.Scope;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
-import io.althing.store.encoding.ChangeRecord;
-import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.query.ChangeScan;
 import java.util.Objects;
 import java.util.Optional;
@@ -65,7 +63,7 @@ final class NameVersions implements AutoCloseable {
             if (keys.isSingle() && change.isCompacted()) {
                 scan.seek(Bytes.EMPTY);
             } else if (keys.isSingle() && keys.contains(change.key())) {
-                skipTo(change.head().previousRevision());
+                skipTo(change.previousRevision());
             }
         }
         return response.setNextPage(viewer.seal(scan.position())).build();
@@ -91,16 +89,16 @@ final class NameVersions implements AutoCloseable {
     }
 
     private PastVersion version(ChangeScan.Change change, PastChange shown) {
-        ChangeRecord head = change.head();
+
         var version = PastVersion.newBuilder()
                 .setChange(shown)
-                .setCreateRevision(head.createRevision())
-                .setVersion(head.version())
-                .setLease(source.keyspace() == KeyspaceId.CLIENTS ? head.lease() : 0)
+                .setCreateRevision(change.createRevision())
+                .setVersion(change.version())
+                .setLease(source.keyspace() == ChangeSource.CLIENT_KEYSPACE ? change.lease() : 0)
                 .setCurrentRevision(revisionOf(source.current(scope, change.key())));
         valueAt(change.key(), change.revision()).ifPresent(version::setValue);
         if (!change.isCompacted()) {
-            valueAt(change.key(), head.previousRevision()).ifPresent(version::setPreviousValue);
+            valueAt(change.key(), change.previousRevision()).ifPresent(version::setPreviousValue);
         }
         return version.build();
     }

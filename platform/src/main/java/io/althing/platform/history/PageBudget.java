@@ -29,7 +29,7 @@ final class PageBudget {
 
     void examined(ChangeScan.Change change) {
         WorkScope.step();
-        examined += 1 + (change.key().length() + change.head().valueBytes()) / PART_BYTES;
+        examined += 1 + (change.key().length() + change.valueBytes()) / PART_BYTES;
     }
 
     void added(int sizeBytes) {

@@ -7,7 +7,7 @@ import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
-import io.althing.store.encoding.ChangeAuthor;
+import io.althing.store.data.ChangeAuthor;
 import io.althing.store.query.ChangeScan;
 import java.time.Duration;
 import java.util.ArrayDeque;

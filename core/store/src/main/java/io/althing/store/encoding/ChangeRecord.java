@@ -3,6 +3,7 @@ package io.althing.store.encoding;
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.ChangeAuthor;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.SupersededVersion;
 import io.althing.store.data.UnreadableDataException;

@@ -20,7 +20,7 @@ public final class ChangeRows {
     /// @param place the position of the change within its revision
     /// @param milestone the revision of the key's previous milestone, if this change is a
     ///     milestone; see [ChangeRecord]
-    /// @param author an encoded [ChangeAuthor]; empty for none
+    /// @param author the encoded author of the revision; empty for none
     public static void write(
             Engine.Batch out,
             int keyspace,

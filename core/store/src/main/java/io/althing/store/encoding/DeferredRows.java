@@ -131,7 +131,7 @@ public final class DeferredRows {
         deletions = written == 0 ? List.copyOf(deletions.subList(1, deletions.size())) : deletions;
     }
 
-    /// The first row is written with its revision if it holds the [ChangeAuthor].
+    /// The first row is written with its revision if it holds the author.
     private boolean hasFirstRow(LargeDeletion deletion) {
         byte[] key = deletion.changes().apply(0).pair().key().array();
         return engine.get(Column.CHANGES, ChangeKey.of(KeyspaceId.CLIENTS, key, deletion.revision())) != null;

@@ -1,9 +1,9 @@
 package io.althing.store.query;
 
 import io.althing.store.data.Bytes;
+import io.althing.store.data.ChangeAuthor;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
-import io.althing.store.encoding.ChangeAuthor;
 import io.althing.store.encoding.ChangeKey;
 import io.althing.store.encoding.ChangeRecord;
 import io.althing.store.encoding.ChangeRows;
@@ -20,7 +20,16 @@ public final class ChangeScan implements AutoCloseable {
     /// One stored change, without its value.
     ///
     /// @param isCompacted whether the history before this change is gone
-    public record Change(Bytes key, long revision, ChangeRecord head, boolean isCompacted) {}
+    public record Change(
+            Bytes key,
+            long revision,
+            boolean isDelete,
+            long previousRevision,
+            long createRevision,
+            long version,
+            long lease,
+            int valueBytes,
+            boolean isCompacted) {}
 
     private final Engine engine;
     private final int keyspace;
@@ -104,10 +113,16 @@ public final class ChangeScan implements AutoCloseable {
             author = own;
             authorRevision = revision;
         }
+        var row = ChangeRecord.decodeHead(head);
         return new Change(
                 Bytes.wrap(ChangeKey.userKey(position)),
                 revision,
-                ChangeRecord.decodeHead(head),
+                row.isDelete(),
+                row.previousRevision(),
+                row.createRevision(),
+                row.version(),
+                row.lease(),
+                row.valueBytes(),
                 revision <= compactedRevision);
     }
 

@@ -1,9 +1,4 @@
-package io.althing.store.encoding;
-
-import io.althing.store.data.ByteReader;
-import io.althing.store.data.ByteWriter;
-import io.althing.store.data.Bytes;
-import io.althing.store.data.Flags;
+package io.althing.store.data;
 
 /// Says who made the changes of one revision, when, and how.
 ///
@@ -16,7 +11,7 @@ import io.althing.store.data.Flags;
 /// @param protocol the protocol that received the request; empty for the cluster's own work
 public record ChangeAuthor(long atMillis, String user, String protocol, Cause cause) {
     /// The maximum size of an encoded author, whose length is stored in one byte.
-    static final int BYTES_MAX = 255;
+    public static final int BYTES_MAX = 255;
 
     private static final int USER_BYTES_MAX = 200;
     private static final int PROTOCOL_BYTES_MAX = 32;
@@ -41,7 +36,7 @@ public record ChangeAuthor(long atMillis, String user, String protocol, Cause ca
         return whole.length() <= bytesMax ? whole : Bytes.utf8(text.substring(0, bytesMax / 3 - 1) + "…");
     }
 
-    static ChangeAuthor read(ByteReader in) {
+    public static ChangeAuthor read(ByteReader in) {
         return new ChangeAuthor(in.readVarint(), in.readText(), in.readText(), Flags.readEnum(Cause.values(), in));
     }
 }
