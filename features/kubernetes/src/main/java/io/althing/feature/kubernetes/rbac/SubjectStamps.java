@@ -14,9 +14,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Ties each subject of a binding to the user who has its name when the subject is added. If one of
-/// the names had an earlier user, an annotation lists the [stamps][DeletedNames] of all subjects.
-/// Clients cannot change that annotation. This check must come after the webhooks.
+/// Ties each subject of a binding to the user who has its name when the subject is added. An
+/// annotation lists the [stamps][DeletedNames] of these users, unless all are 0. Clients cannot
+/// change that annotation. This check must come after the webhooks.
 public record SubjectStamps(Supplier<AuthState> auth) implements Admission {
 
     private static final String ANNOTATION = "althing.io/user-stamps";
@@ -40,8 +40,7 @@ public record SubjectStamps(Supplier<AuthState> auth) implements Admission {
         }
         Map<String, Long> kept = write.old() instanceof ObjectNode old ? of(old) : Map.of();
         String stamps = usersOf(object).stream()
-                .map(name -> kept.getOrDefault(name, DeletedNames.stampOf(auth.get(), name))
-                        .toString())
+                .map(name -> kept.getOrDefault(name, newStamp(write, name)).toString())
                 .collect(Collectors.joining(","));
         if (stamps.matches("[0,]*") && annotationOf(object).isEmpty()) {
             return CompletableFuture.completedFuture(object);
@@ -49,6 +48,14 @@ public record SubjectStamps(Supplier<AuthState> auth) implements Admission {
         ObjectNode stamped = object.deepCopy();
         stamped.withObject("/metadata/annotations").put(ANNOTATION, stamps);
         return CompletableFuture.completedFuture(stamped);
+    }
+
+    /// A team must not learn whether a user outside of it was deleted, so such a user gets the time.
+    private long newStamp(ObjectWrite write, String name) {
+        AuthState state = auth.get();
+        String team = state.ownerOfName(write.key().namespace());
+        boolean isForeign = !team.isEmpty() && !team.equals(state.ownerOfName(name));
+        return Math.max(DeletedNames.stampOf(state, name), isForeign ? write.nowMillis() : 0);
     }
 
     private static String annotationOf(JsonNode binding) {
