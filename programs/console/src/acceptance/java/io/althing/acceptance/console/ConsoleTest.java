@@ -226,7 +226,7 @@ class ConsoleTest {
             assertThat(page.locator("#side [aria-current]")).isFocused();
             page.keyboard().press("ArrowDown");
             page.keyboard().press("Enter");
-            assertThat(page.locator("h1")).hasText("Keys");
+            assertThat(page.locator("h1")).hasText("Changes");
             assertThat(page.locator("#side")).isHidden();
         }
     }
