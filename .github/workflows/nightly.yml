@@ -20,8 +20,13 @@ jobs:
         folders:
           - core examples features platform programs
           - sdk
-          - protocols
-          - verification
+          - protocols/kubernetes
+          - protocols/terraform protocols/rocketmq
+          - protocols/apollo protocols/consul protocols/etcd protocols/nacos
+          - protocols/redis protocols/seata protocols/zookeeper
+          - verification/acceptance
+          - verification/architecture verification/bench verification/chaos verification/fuzz
+          - verification/integration verification/simulation verification/threads
     steps:
       - uses: actions/checkout@v5
         with:
@@ -53,7 +58,7 @@ jobs:
           init-shell: none
       - run: .ci/run --thorough ${{ matrix.folders }}
       - name: Run the tests of containers, which need root
-        if: contains(matrix.folders, 'protocols')
+        if: contains(matrix.folders, 'kubernetes')
         run: sudo -E env "PATH=$PATH" .ci/run --only ContainerNodeTest
       - name: Keep the test reports of a failed run
         if: failure()
