@@ -88,6 +88,7 @@ class ArchitectureRulesTest {
             "OptionalTls",
             "TrainingLoad",
             "InitialPeers",
+            "MembersFile",
             "MemberRuntime",
             "SiteLinks",
             "DirectoryProgress",
@@ -163,7 +164,7 @@ class ArchitectureRulesTest {
                 Map.entry("client", "api"),
                 Map.entry("format.json", ""),
                 Map.entry("format.hcl", "format.json"),
-                Map.entry("stacks", "client format.hcl format.json"),
+                Map.entry("stacks", "api client format.hcl format.json"),
                 Map.entry("tasks", "client api"),
                 Map.entry("cli", "api client stacks format.hcl format.json"),
                 Map.entry(
