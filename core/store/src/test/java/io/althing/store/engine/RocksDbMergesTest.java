@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Frees the space of deleted rows with much less space than the store's size.
@@ -47,7 +48,8 @@ class RocksDbMergesTest {
         }
     }
 
-    @TempDir
+    /// RocksDB's manifest and log are kept after a failure, because they show which merges have run.
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
 
     private final Space space = new Space();
