@@ -22,7 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,7 @@ final class ImageStore {
     /// Below this free space, downloads stop, and all unused images are removed.
     private static final long FREE_BYTES_MIN = 1L << 30;
 
+    private static final String DISK_FULL = "the disk of the agent's --data-dir needs more than 1 GiB of free space";
     private static final String NAME_ANNOTATION = "org.opencontainers.image.ref.name";
 
     /// @param id the name with the digest of the manifest
@@ -45,6 +48,7 @@ final class ImageStore {
 
     private final HostPrograms programs;
     private final OciSettings settings;
+    private final LongSupplier freeBytes;
     private final Path images;
     private final Path names;
     private final Path scratch;
@@ -60,7 +64,11 @@ final class ImageStore {
     /// registry delays no other namespace.
     private final Set<String> busyNamespaces = ConcurrentHashMap.newKeySet();
 
-    ImageStore(HostPrograms programs, OciSettings settings) throws IOException {
+    /// A download that has filled the disk deletes its files, so the disk no longer looks full.
+    private final AtomicBoolean needsSpace = new AtomicBoolean();
+
+    ImageStore(HostPrograms programs, OciSettings settings, LongSupplier freeBytes) throws IOException {
+        this.freeBytes = freeBytes;
         this.programs = programs;
         this.settings = settings;
         this.images = Files.createDirectories(programs.directory().resolve("images"));
@@ -85,12 +93,14 @@ final class ImageStore {
                 programs.delete(work);
             }
         } catch (IOException e) {
+            String advice = DISK_FULL.equals(e.getMessage())
+                    ? ". The node removes unused images and tries again; if that fails, enlarge the disk"
+                    : ". Check the name and the imagePullSecrets, or put an archive into the agent's --image-dir";
             throw new ContainerException(
                     ContainerException.PULL_ERROR,
                     "Failed to pull image \"" + text + "\": "
                             + String.valueOf(e.getMessage()).replaceAll("time=\\S+ level=\\S+ msg=", "")
-                            + ". Check the name and the imagePullSecrets,"
-                            + " or put an archive into the agent's --image-dir");
+                            + advice);
         }
     }
 
@@ -106,7 +116,9 @@ final class ImageStore {
     }
 
     void removeUnused() throws IOException {
-        long keepNanos = isDiskFull() ? 0 : settings.keepTime().toNanos();
+        long keepNanos = needsSpace.getAndSet(false) || isDiskFull()
+                ? 0
+                : settings.keepTime().toNanos();
         Path removed = scratch.resolve("removed");
         programs.delete(removed);
         synchronized (this) {
@@ -128,7 +140,7 @@ final class ImageStore {
     }
 
     private boolean isDiskFull() {
-        return images.toFile().getUsableSpace() < FREE_BYTES_MIN;
+        return freeBytes.getAsLong() < FREE_BYTES_MIN;
     }
 
     static List<Path> list(Path folder) throws IOException {
@@ -318,7 +330,8 @@ final class ImageStore {
         private void checkDownload() throws IOException {
             checkWanted();
             if (isDiskFull()) {
-                throw new IOException("the disk of the agent's --data-dir needs more than 1 GiB of free space");
+                needsSpace.set(true);
+                throw new IOException(DISK_FULL);
             }
         }
     }

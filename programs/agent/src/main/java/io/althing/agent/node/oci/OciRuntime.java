@@ -82,7 +82,7 @@ public final class OciRuntime implements ContainerRuntime {
         return new Machine(
                 ObjectJson.MAPPER.readTree(defaults.toFile()),
                 KernelRights.ofMachine(programs),
-                new ImageStore(programs, settings),
+                new ImageStore(programs, settings, programs.directory().toFile()::getUsableSpace),
                 new CniNetwork(programs));
     }
 
