@@ -94,12 +94,20 @@
 {{- if ne (get $before "althing.io/peer-scheme") (include "althing.scheme" $) }}
 {{- fail "\n\ntls.enabled cannot be changed, because the members know each other by their URLs: install another release, and restore a backup there." }}
 {{- end }}
-{{- $majority := add1 (div .spec.replicas 2) }}
+{{- /* `kubectl scale` changes the replicas, but not the members. The chart of 1.0 has no list. */}}
+{{- $current := int .spec.replicas }}
+{{- with lookup "v1" "ConfigMap" $.Release.Namespace (printf "%s-members" (include "althing.name" $)) | dig "data" "peers" "" }}
+{{- $current = trim . | splitList "\n" | len }}
+{{- end }}
+{{- if and $.Values.restore.cluster (ne (int $.Values.members) $current) }}
+{{- fail "\n\nPods that restore the backup for another number of members would form a second cluster: remove the values of restore before you change members." }}
+{{- end }}
+{{- $majority := add1 (div $current 2) }}
 {{- if lt (int $.Values.members) (int $majority) }}
-{{- fail (printf "\n\nThe remaining members must be a majority of the %d that you have: set members=%d or more, and wait until `ctl member list` shows the change. For a single member, restore a backup into another release." (int .spec.replicas) $majority) }}
+{{- fail (printf "\n\nThe remaining members must be a majority of the %d that you have: set members=%d or more, and wait until `ctl member list` shows the change. For a single member, restore a backup into another release." $current $majority) }}
 {{- end }}
 {{- /* Pods stop before their members are removed. Until then, the majority may need all remaining members. */}}
-{{- if lt (int $.Values.members) (int .spec.replicas) }}
+{{- if lt (int $.Values.members) $current }}
 {{- if ne (get $before "althing.io/other-values") (include "althing.otherValuesHash" $) }}
 {{- fail "\n\nA restart while members are removed could stop the cluster: reduce members in an upgrade that changes nothing else." }}
 {{- end }}

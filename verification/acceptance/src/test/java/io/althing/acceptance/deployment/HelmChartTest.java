@@ -75,6 +75,10 @@ class HelmChartTest {
         return run("helm", "template", "althing", CHART, "--set=" + String.join(",", values));
     }
 
+    private Output upgrade(String values) throws IOException {
+        return run("helm", "upgrade", "althing", CHART, "--reuse-values", "--dry-run=server", "--set=" + values);
+    }
+
     private static String forEachProtocol(String value) {
         return Deployment.protocols().stream()
                 .map(name -> "protocols." + name + "." + value + "=true")
@@ -265,26 +269,16 @@ class HelmChartTest {
 
         assertThat(run("helm", "install", "althing", CHART, "--set=" + all).ofSuccess())
                 .contains("ROCKETMQ_ENDPOINTS: althing.shop.svc:8081", "No backups are made");
-        assertThat(run("helm", "upgrade", "althing", CHART, "--reuse-values", "--set=members=1")
-                        .ofFailure())
-                .contains("must be a majority", "members=2");
-        assertThat(run("helm", "upgrade", "althing", CHART, "--reuse-values", "--set=members=2,image.tag=next")
-                        .ofFailure())
-                .contains("changes nothing else");
-        assertThat(run("helm", "upgrade", "althing", CHART, "--reuse-values", "--set=members=2")
-                        .ofFailure())
-                .contains("althing-0 is not ready");
+        assertThat(upgrade("members=1").ofFailure()).contains("must be a majority", "members=2");
+        assertThat(upgrade("members=2,image.tag=next").ofFailure()).contains("changes nothing else");
+        assertThat(upgrade("members=2").ofFailure()).contains("althing-0 is not ready");
+        assertThat(upgrade("members=7," + EVERYTHING).ofFailure()).contains("second cluster");
+        // The number of pods does not change the number of members.
+        run("kubectl", "scale", "statefulset/althing", "--replicas=1").ofSuccess();
+        assertThat(upgrade("members=1").ofFailure()).contains("a majority of the 3");
+        run("kubectl", "scale", "statefulset/althing", "--replicas=7").ofSuccess();
         // No pod has run here, so an upgrade must still create the cluster.
-        assertThat(run(
-                                "helm",
-                                "upgrade",
-                                "althing",
-                                CHART,
-                                "--reuse-values",
-                                "--set=image.tag=next",
-                                "--dry-run=server")
-                        .ofSuccess())
-                .contains("--create-cluster");
+        assertThat(upgrade("image.tag=next").ofSuccess()).contains("--create-cluster");
         assertThat(folder.resolve("var/backups/althing")).isNotEmptyDirectory();
     }
 
