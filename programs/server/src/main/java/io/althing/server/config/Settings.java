@@ -80,7 +80,8 @@ public final class Settings {
             String flag = withoutExperimentalPrefix(Setting.flagOf(name));
             if (merged.all.getOrDefault(flag, value).equals(value)) {
                 merged.set(flag, value);
-            } else {
+            } else if (!flag.equals("secret-keys")) {
+                // ALTHING_SECRET_KEYS may be meant for ctl, so the file overrides it with a warning.
                 configErrors.add(ALTHING_PREFIX + name + " and " + flag + " in " + file
                         + " have different values: remove one of them");
             }

@@ -198,4 +198,20 @@ class ServerConfigTest {
             of(Map.of("ALTHING_" + ofClients, "a"));
         }
     }
+
+    @Test
+    void theVariablesOfOtherProgramsDoNotStopAMemberWithAFile(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("member.yaml"), "secret-keys: file:/etc/keys\n");
+        String names = """
+            PORT PORT_2379_TCP PORT_2379_TCP_ADDR PORT_8600_UDP_PROTO SERVICE_HOST SERVICE_PORT SERVICE_PORT_CLIENTS
+            0_PORT MEMBERS_PORT MEMBERS_SERVICE_HOST VERSION HOME USER JAVA_HOME JVM_OPTIONS PLUGINS ENDPOINTS ELECTION
+            FROM_PASSWORD FROM_DATABASE_PASSWORD CONTAINER PROVIDER_LAUNCHER TASKS_USER TASKS_CACERT TASKS_CERT
+            TASKS_KEY TASKS_POOL SECRET_KEYS""";
+        for (String name : names.split("\\s", -1)) {
+            of(Map.of("ALTHING_CONFIG_FILE", file.toString(), "ALTHING_" + name, "tcp://10.0.0.1:2379"));
+        }
+        assertThat(Settings.read(List.of("--config-file=" + file), Map.of("ALTHING_SECRET_KEYS", "file:copy"))
+                        .replacedByFile())
+                .containsExactly("secret-keys");
+    }
 }
