@@ -165,6 +165,10 @@ public final class MemberListController {
         }
 
         private Optional<MembershipChange> removal(Map<String, ClusterInfo> responses) {
+            // A silent URL of no member may be the truncated or mistyped line of a member that only restarts.
+            if (listed.stream().anyMatch(url -> memberAt(url) == null && !responses.containsKey(url))) {
+                return Optional.empty();
+            }
             return members()
                     .filter(each -> Collections.disjoint(listed, each.peerUrls()) && !health.isAlive(each.id()))
                     .filter(each -> Collections.disjoint(responses.keySet(), each.peerUrls()))

@@ -80,6 +80,16 @@ public final class MembersFile implements MemberList {
         }
     }
 
+    /// A broken file must not stop a process that can do without it. An editor may be writing it.
+    private List<String> readOr(List<String> fallback) {
+        try {
+            return read();
+        } catch (IOException e) {
+            LOG.log(System.Logger.Level.WARNING, "event=members_file_ignored reason=\"{0}\"", e.getMessage());
+            return fallback;
+        }
+    }
+
     @Override
     public void query(List<String> urls, Consumer<Map<String, ClusterInfo>> reply) {
         Thread.ofVirtual().name("members-file").start(() -> reply.accept(query(urls)));
@@ -125,7 +135,7 @@ public final class MembersFile implements MemberList {
             if (stored == null) {
                 return list.awaitAdmission(config, null, peers.tls());
             }
-            if (!Applicant.isRemoved(stored.identity(), list.queryOthers(list.read(), config))) {
+            if (!Applicant.isRemoved(stored.identity(), list.queryOthers(list.readOr(List.of()), config))) {
                 return ClusterBootstrap.of(stored);
             }
             ClusterBootstrap admitted = list.awaitAdmission(config, stored.identity(), peers.tls());
@@ -154,12 +164,7 @@ public final class MembersFile implements MemberList {
                     return new ClusterBootstrap(admitted.clusterId(), admitted.self(), admitted.bootstrap());
                 }
                 pause();
-                try {
-                    listed = read();
-                } catch (IOException e) {
-                    // An editor may be writing the file.
-                    LOG.log(System.Logger.Level.WARNING, "event=members_file_ignored reason=\"{0}\"", e.getMessage());
-                }
+                listed = readOr(listed);
             }
         }
     }

@@ -76,6 +76,7 @@ public final class HealingRun {
     private final Set<String> reached = new TreeSet<>();
     private int size = 3;
     private int writes;
+    private String cutUrl = "";
     private boolean requestsCreation = true;
 
     private HealingRun(long seed) {
@@ -96,6 +97,7 @@ public final class HealingRun {
         }
         run.awaitHealthy();
         run.keepRunningMembersDespiteAWrongList();
+        run.keepAnAbsentMemberWhoseLineIsCutOff();
         run.loseMajority(run.size / 2 + 1);
         run.loseMajority(run.size);
         return run.reached;
@@ -173,6 +175,16 @@ public final class HealingRun {
         pass(2 * SECOND);
         awaitHealthy();
         assertThat(usedIds).as("members after a wrong list").isEqualTo(before);
+    }
+
+    private void keepAnAbsentMemberWhoseLineIsCutOff() {
+        Set<MemberId> before = Set.copyOf(usedIds);
+        cutUrl = machines.get(size - 1).url;
+        machines.get(size - 1).isolate(3 * SECOND);
+        pass(3 * SECOND);
+        cutUrl = "";
+        awaitHealthy();
+        assertThat(usedIds).as("members after a truncated list").isEqualTo(before);
     }
 
     /// Takes most or all disks away. Nothing may happen until they return.
@@ -329,7 +341,10 @@ public final class HealingRun {
 
         @Override
         public List<String> read() {
-            return machines.stream().limit(listedCount).map(each -> each.url).toList();
+            return machines.stream()
+                    .limit(listedCount)
+                    .map(each -> each.url.equals(cutUrl) ? "http://127.0.0.1:10" : each.url)
+                    .toList();
         }
 
         @Override
