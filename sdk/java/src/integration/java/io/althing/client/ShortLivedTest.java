@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.althing.api.v1.ChangesGrpc;
+import io.althing.api.v1.ListVersionsRequest;
 import io.althing.client.coordination.Grant;
 import io.althing.client.error.ClientClosedException;
 import io.althing.client.error.NotFoundException;
+import io.althing.client.error.RefusedException;
 import io.althing.client.error.UnknownOutcomeException;
 import io.althing.client.kv.KeyValue;
 import io.althing.client.kv.Put;
@@ -42,6 +45,22 @@ class ShortLivedTest {
             assertThatThrownBy(() ->
                             althing.kv().put(Put.of("k", "v").withLease(99)).await())
                     .isInstanceOf(NotFoundException.class);
+        }
+    }
+
+    /// `ctl log` meets this at a member of version 1.0.
+    @Test
+    void aCallThatTheMemberLacksAsksForAnUpgrade(TestCluster cluster) {
+        var later = ChangesGrpc.getVersionsMethod().toBuilder()
+                .setFullMethodName("althing.v1.Later/Versions")
+                .build();
+        for (AlthingOptions options : List.of(SHORT_LIVED, AlthingOptions.defaults())) {
+            try (Althing althing = cluster.connect(options)) {
+                assertThatThrownBy(() -> althing.call(later, ListVersionsRequest.getDefaultInstance())
+                                .await())
+                        .isInstanceOf(RefusedException.class)
+                        .hasMessageEndingWith("upgrade all members, or use the client of their version");
+            }
         }
     }
 

@@ -28,6 +28,8 @@ final class StatusErrors {
     private static final String NO_PASSWORD_MATCH = "etcdserver: authentication failed";
     private static final String TOO_MANY_REQUESTS = "etcdserver: too many requests";
     private static final String USER_EMPTY = "etcdserver: user name is empty";
+    private static final String OLDER_MEMBER =
+            "; the member may be older than this client: upgrade all members, or use the client of their version";
 
     /// The error texts that a member returns only before it forwards a request to the leader, so
     /// they prove that the request had no effect. This holds in all versions of etcd and in
@@ -136,6 +138,8 @@ final class StatusErrors {
             case NOT_FOUND -> new NotFoundException(text, cause);
             case PERMISSION_DENIED -> new AccessDeniedException(text, cause);
             case UNAUTHENTICATED -> new AuthenticationException(text, cause);
+            case UNIMPLEMENTED ->
+                new RefusedException(isUnknownMethod(status) ? text + OLDER_MEMBER : text, cause, reason);
             case OUT_OF_RANGE ->
                 text.contains("compacted")
                         ? new CompactedException(text, 0, cause)
@@ -156,6 +160,11 @@ final class StatusErrors {
                         ? new StaleTokenException(text, cause)
                         : new RefusedException(text, cause, reason);
         };
+    }
+
+    /// Recognises the responses of gRPC and of gRPC-Web.
+    private static boolean isUnknownMethod(Status status) {
+        return text(status).startsWith("Method not found") || text(status).contains("there is no method");
     }
 
     static UnknownOutcomeException unknown(Status status, String request, String member) {
