@@ -224,6 +224,8 @@ public record ClusterFolder(Path path) {
         }
         var node = new LocalNode(path);
         deleteTree(node.dataDirectory());
+        // The archives belong to the user, so their folder is deleted only if it is empty.
+        node.images().toFile().delete();
         Files.deleteIfExists(node.log());
         Files.deleteIfExists(stoppingMarker());
         Files.deleteIfExists(path.resolve(SECRET_KEYS));

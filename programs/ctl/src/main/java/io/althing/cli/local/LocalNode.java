@@ -21,6 +21,11 @@ record LocalNode(Path folder) {
         return folder.resolve("node");
     }
 
+    /// Returns the folder into which the user puts archives of images.
+    Path images() {
+        return folder.resolve("images");
+    }
+
     Path log() {
         return folder.resolve("node.log");
     }
@@ -46,6 +51,10 @@ record LocalNode(Path folder) {
                 "--server",
                 servers));
         command.addAll(flags);
+        if (flags.contains("--containers")) {
+            command.addAll(
+                    List.of("--image-dir", Files.createDirectories(images()).toString()));
+        }
         Process process = new ProcessBuilder(command)
                 .redirectInput(new File("/dev/null"))
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
