@@ -46,7 +46,6 @@ class BlockingTest(unittest.TestCase):
         create_topic(self.client, "invoices")
         release(self.client, "limits.json", '{"orders": 100}')
         bank = self.enterContext(contextlib.closing(sqlite3.connect("bank.db")))
-        bank.execute("CREATE TABLE account AS SELECT 100 AS balance")
 
         names = {}
         with contextlib.redirect_stdout(io.StringIO()) as output:

@@ -141,7 +141,8 @@ final class NameVersions implements AutoCloseable {
         }
         throw new RequestException(
                 ErrorKind.NOT_FOUND,
-                "the history has no value that was written at revision " + revision + ": choose another version");
+                "the history has no value that was written at revision " + revision
+                        + ": choose a revision that `ctl log` shows, not the number of a version");
     }
 
     static RequestException changedMeanwhile() {
