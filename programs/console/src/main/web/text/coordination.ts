@@ -88,7 +88,7 @@ export const coordinationEn = {
   'audit.denied':
     '{name} may not read the audit log: this needs the role root, or permission to read althing/audit/.',
   'audit.bounds':
-    'Administrative changes of the cluster. They are kept for 90 days, on every member and in backups. ' +
+    'Administrative changes of the cluster. They are kept for 90 days by default, on every member and in backups. ' +
     'Changes of a key are in its history.',
   'slow.title': 'Requests slower than {limit}',
   'slow.none': 'None since this member started.',
@@ -194,7 +194,7 @@ export const coordinationZh: Record<keyof typeof coordinationEn, string> = {
   'audit.empty': '没有记录。',
   'audit.none': '没有匹配的记录。',
   'audit.denied': '{name} 不能读取审计日志：需要 root 角色，或读取 althing/audit/ 的权限。',
-  'audit.bounds': '集群自身的更改；保留 90 天，存于每个成员和备份中。键的更改见其历史。',
+  'audit.bounds': '集群自身的更改；默认保留 90 天，存于每个成员和备份中。键的更改见其历史。',
   'slow.title': '慢于 {limit} 的请求',
   'slow.none': '此成员启动以来没有。',
   'slow.call': '调用',

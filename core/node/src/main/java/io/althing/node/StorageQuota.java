@@ -1,6 +1,7 @@
 package io.althing.node;
 
 import io.althing.store.StoreUsage;
+import io.althing.store.cluster.AuditRecord;
 import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.data.Limit;
 import io.althing.store.encoding.KeyspaceId;
@@ -14,7 +15,8 @@ import java.util.Map;
 /// @param featureBytes the quotas that differ from the default, by the name of the module; negative
 ///     for none. The default is at most half of `bytesMax`
 /// @param sharedBytes the most that all features with a default quota get together
-public record StorageQuota(long bytesMax, Map<String, Long> featureBytes, long sharedBytes) {
+/// @param auditRetentionMillis the time for which the audit log keeps a record
+public record StorageQuota(long bytesMax, Map<String, Long> featureBytes, long sharedBytes, long auditRetentionMillis) {
     public static final StorageQuota NONE = new StorageQuota(0);
 
     /// The name of the audit log in `featureBytes`.
@@ -74,12 +76,20 @@ public record StorageQuota(long bytesMax, Map<String, Long> featureBytes, long s
 
     /// Creates a quota whose features share twice the quota of etcd's keys.
     public StorageQuota(long bytesMax, Map<String, Long> featureBytes) {
-        this(bytesMax, featureBytes, 2 * Math.clamp(bytesMax, 0, Long.MAX_VALUE / 2));
+        this(
+                bytesMax,
+                featureBytes,
+                2 * Math.clamp(bytesMax, 0, Long.MAX_VALUE / 2),
+                AuditRecord.RETENTION_MILLIS_DEFAULT);
     }
 
     /// Creates a quota with the defaults for all features.
     public StorageQuota(long bytesMax) {
         this(bytesMax, Map.of());
+    }
+
+    public StorageQuota withAuditRetention(long millis) {
+        return new StorageQuota(bytesMax, featureBytes, sharedBytes, millis);
     }
 
     /// Returns the current quota of a keyspace in bytes, or 0 if it has none.

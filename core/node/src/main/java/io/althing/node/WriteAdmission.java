@@ -6,6 +6,7 @@ import io.althing.store.account.StoredBytesLimit;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserPermissions;
 import io.althing.store.cluster.AuditAction;
+import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.AuthChange;
@@ -124,7 +125,7 @@ public record WriteAdmission(
     /// Returns whether a command must be refused, because it needs a record in an audit log that
     /// its user has filled.
     public boolean isAuditLogFull(Command command) {
-        if (!(command instanceof Command.Audited(var _, var action, var asked))) {
+        if (!(command instanceof Command.Audited(var _, var action, var asked, var _))) {
             return false;
         }
         String user = asked instanceof Command.Authenticated named ? named.user() : "";
@@ -133,7 +134,7 @@ public record WriteAdmission(
         if (isAdministrator && isRepair(command.unwrap(), action)) {
             return false;
         }
-        var usage = store.usage().ofAudit(user, action);
+        var usage = store.usage().ofAudit(user, action, auditRetentionMillis());
         long rejectionBytesMax = quota.auditBytesMax() / 100 * REJECTIONS_PERCENT;
         boolean isShareFull = action.isRefusal() && rejectionBytesMax > 0 && usage.ownBytes() >= rejectionBytesMax;
         // Expired records are deleted by the next record, so they must not keep it out.
@@ -167,10 +168,17 @@ public record WriteAdmission(
                         others,
                         store.membership().featureLevel() < FeatureLevel.SECOND ? List.of() : proofs,
                         limited(plain, name));
-            case Command.Audited(var origin, var action, var asked) ->
-                new Command.Audited(origin, action, limited(asked, user));
+            case Command.Audited(var origin, var action, var asked, var _) ->
+                new Command.Audited(origin, action, limited(asked, user), auditRetentionMillis());
             default -> command;
         };
+    }
+
+    /// Version 1.0 cannot read a command with another retention than the default.
+    private long auditRetentionMillis() {
+        return store.membership().featureLevel() < FeatureLevel.SECOND
+                ? AuditRecord.RETENTION_MILLIS_DEFAULT
+                : quota.auditRetentionMillis();
     }
 
     private GrowthLimit limitOf(Command.ModuleRequest request, String user) {

@@ -2,7 +2,6 @@ package io.althing.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.store.AuditLogReader;
 import io.althing.store.Store;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.LoginProof;
@@ -10,6 +9,7 @@ import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
 import io.althing.store.cluster.AuditAction;
+import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.RequestOrigin;
@@ -203,9 +203,39 @@ class WriteAdmissionTest {
         }
         assertThat(admission.isAuditLogFull(release.apply("root"))).isTrue();
 
-        store.apply(1, ++index, AuditLogReader.KEEP_MILLIS + 1, List.of(put("time", 1)));
+        store.apply(1, ++index, AuditRecord.RETENTION_MILLIS_DEFAULT + 1, List.of(put("time", 1)));
         store.publish();
         assertThat(admission.isAuditLogFull(release.apply("ann"))).isFalse();
+        var longer = quota.withAuditRetention(2 * AuditRecord.RETENTION_MILLIS_DEFAULT);
+        assertThat(new WriteAdmission(longer, leases, store, SELF).isAuditLogFull(release.apply("ann")))
+                .isTrue();
+    }
+
+    @Test
+    void auditRecordsExpireAfterTheConfiguredTimeFromTheSecondLevelOn() {
+        long yearMillis = 365 * 86_400_000L;
+        var admission = new WriteAdmission(StorageQuota.NONE.withAuditRetention(yearMillis), leases, store, SELF);
+        Command change = audited("ann", put("a", 1));
+        assertThat(admission.limited(change)).isEqualTo(change);
+
+        apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        assertThat(auditPlacesAfter(admission.limited(change), 1_000)).containsExactly(1L);
+        assertThat(auditPlacesAfter(admission.limited(change), 999 + yearMillis))
+                .containsExactly(1L, 2L);
+        assertThat(auditPlacesAfter(admission.limited(change), 1_000 + yearMillis))
+                .containsExactly(2L, 3L);
+
+        var shorter = new WriteAdmission(StorageQuota.NONE.withAuditRetention(500), leases, store, SELF);
+        assertThat(auditPlacesAfter(shorter.limited(change), 1_499 + yearMillis))
+                .containsExactly(3L, 4L);
+    }
+
+    private List<Long> auditPlacesAfter(Command command, long timeMillis) {
+        store.apply(1, ++index, timeMillis, List.of(command));
+        store.publish();
+        var places = new ArrayList<Long>();
+        store.readAuditLog(0, (place, _) -> places.add(place));
+        return places;
     }
 
     private static Command audited(String user, Command command) {

@@ -3,7 +3,6 @@ package io.althing.store;
 import io.althing.store.cluster.AuditRecord;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.althing.store.data.Limit;
 import io.althing.store.encoding.MetaRows;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
@@ -13,13 +12,6 @@ import io.althing.store.engine.Engine;
 public final class AuditLogReader {
     /// The maximum number of records at feature level 1, which does not keep records by time.
     public static final int RECORDS_MAX = 10_000;
-
-    @Limit(
-            of = "age of a record in the audit log",
-            per = Limit.Per.OWNER,
-            unit = Limit.Unit.MILLISECONDS,
-            beyond = "it is deleted")
-    public static final long KEEP_MILLIS = 90 * 86_400_000L;
 
     /// The size of the audit log, as it counts against its quota.
     ///

@@ -98,28 +98,28 @@ final class AuditLogWriter {
         }
     }
 
-    /// Writes a record, and deletes some records that have expired.
+    /// Writes a record, and deletes some records that were stored at or before `expiredMillis`.
     ///
     /// At feature level 1, a log that is too long loses the oldest record of the user who has the
     /// most records instead.
-    synchronized void add(AuditRecord record, long nowMillis, RowWriter rows) {
+    synchronized void add(AuditRecord record, long expiredMillis, RowWriter rows) {
         byte[] encoded = record.encode();
         rows.write(MetaRows.auditKey(next), encoded);
         remember(next, record, encoded.length);
         if (record.storedMillis() == 0 && count > AuditLogReader.RECORDS_MAX) {
             deleteFirst(MOST_THEN_OLDEST, rows);
         }
-        for (int i = 0; i < DELETIONS_MAX && hasExpired(nowMillis); i++) {
+        for (int i = 0; i < DELETIONS_MAX && hasExpired(expiredMillis); i++) {
             deleteFirst(OLDEST, rows);
         }
     }
 
-    private boolean hasExpired(long nowMillis) {
+    private boolean hasExpired(long expiredMillis) {
         if (firstStoredMillis == 0) {
             return false;
         }
         long storedMillis = Collections.min(shares.values(), OLDEST).entries.getFirst().storedMillis;
-        return nowMillis - (storedMillis == 0 ? firstStoredMillis : storedMillis) >= AuditLogReader.KEEP_MILLIS;
+        return (storedMillis == 0 ? firstStoredMillis : storedMillis) <= expiredMillis;
     }
 
     private void deleteFirst(Comparator<Share> order, RowWriter rows) {
@@ -141,12 +141,12 @@ final class AuditLogWriter {
     /// Returns the size of the log, and of the shares to which such an action can be added.
     ///
     /// @param owners a user, and its team
-    synchronized AuditLogReader.Usage usage(List<String> owners, AuditAction action, long nowMillis) {
+    synchronized AuditLogReader.Usage usage(List<String> owners, AuditAction action, long expiredMillis) {
         var names = owners.stream().map(owner -> shareName(owner, action, true)).toList();
         long ownBytes = shares.values().stream()
                 .filter(share -> !Collections.disjoint(share.names, names))
                 .mapToLong(share -> share.bytes)
                 .sum();
-        return new AuditLogReader.Usage(bytes, ownBytes, hasExpired(nowMillis));
+        return new AuditLogReader.Usage(bytes, ownBytes, hasExpired(expiredMillis));
     }
 }

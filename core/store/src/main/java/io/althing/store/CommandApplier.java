@@ -128,12 +128,9 @@ final class CommandApplier {
         if (command instanceof Command.Audited audited && isDone(commandResult)) {
             boolean isKeptByTime = pendingState.membership().featureLevel() >= FeatureLevel.SECOND;
             long storedMillis = isKeptByTime ? Math.max(1, pendingState.time().startMillis()) : 0;
-            pendingState.recordAudit(new AuditRecord(
-                    userOf(audited),
-                    audited.origin(),
-                    audited.action(),
-                    team == null ? "" : team.name(),
-                    storedMillis));
+            var record = new AuditRecord(
+                    userOf(audited), audited.origin(), audited.action(), team == null ? "" : team.name(), storedMillis);
+            pendingState.recordAudit(record, audited.retentionMillis());
         }
         return answers.isExceeded() ? failed(Failure.APPLIED_WITHOUT_RESPONSE) : commandResult;
     }

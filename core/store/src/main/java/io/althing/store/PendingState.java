@@ -376,10 +376,10 @@ final class PendingState {
         staged = next;
     }
 
-    void recordAudit(AuditRecord record) {
+    void recordAudit(AuditRecord record, long retentionMillis) {
         // The audit log of a standby is a copy of the primary's.
         if (log.site().role() != SiteRole.STANDBY) {
-            audit.add(record, time().millis(), this::writeMeta);
+            audit.add(record, time().millis() - retentionMillis, this::writeMeta);
         }
     }
 

@@ -70,11 +70,11 @@ public final class StoreUsage {
     }
 
     /// Returns the size of the audit log, and how much of it counts against this action of a user.
-    public AuditLogReader.Usage ofAudit(String user, AuditAction action) {
+    public AuditLogReader.Usage ofAudit(String user, AuditAction action, long retentionMillis) {
         return audit.usage(
                 List.of(user, state.authState().payerOf(user)),
                 action,
-                state.time().millis());
+                state.time().millis() - retentionMillis);
     }
 
     private KeyspaceUsage of(KeyspaceState keyspace, String name) {

@@ -70,16 +70,17 @@ class AuditLogReaderTest {
         recordAt(upgradeMillis - 5_000, 2);
         apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
         recordAt(upgradeMillis, 1);
-        recordAt(upgradeMillis + AuditLogReader.KEEP_MILLIS - 1, AuditLogReader.RECORDS_MAX);
+        recordAt(upgradeMillis + AuditRecord.RETENTION_MILLIS_DEFAULT - 1, AuditLogReader.RECORDS_MAX);
         assertThat(records()).hasSize(AuditLogReader.RECORDS_MAX + 3);
 
         var action = new AuditAction("leader.move", "", "");
-        var usage = store.usage().ofAudit("root", action);
+        var usage = store.usage().ofAudit("root", action, AuditRecord.RETENTION_MILLIS_DEFAULT);
         store.flush();
         store.close();
         store = Store.open(home.open());
-        assertThat(store.usage().ofAudit("root", action)).isEqualTo(usage);
-        recordAt(upgradeMillis + AuditLogReader.KEEP_MILLIS, 1);
+        assertThat(store.usage().ofAudit("root", action, AuditRecord.RETENTION_MILLIS_DEFAULT))
+                .isEqualTo(usage);
+        recordAt(upgradeMillis + AuditRecord.RETENTION_MILLIS_DEFAULT, 1);
         assertThat(records().firstKey()).isEqualTo(4);
         assertThat(records()).hasSize(AuditLogReader.RECORDS_MAX + 1);
     }

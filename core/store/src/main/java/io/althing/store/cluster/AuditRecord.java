@@ -10,6 +10,8 @@ import io.althing.store.data.ByteWriter;
 /// @param storedMillis the steady time from which the record's age counts. The origin's time is
 ///     not used, because it comes from wall clocks. It is 0 in records of feature level 1
 public record AuditRecord(String user, RequestOrigin origin, AuditAction action, String team, long storedMillis) {
+    /// Commands that name no retention have this one, so it is part of the log's format.
+    public static final long RETENTION_MILLIS_DEFAULT = 90 * 86_400_000L;
 
     /// Creates a record that belongs to no team.
     public AuditRecord(String user, RequestOrigin origin, AuditAction action) {

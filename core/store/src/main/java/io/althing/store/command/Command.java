@@ -4,6 +4,7 @@ import io.althing.store.auth.Caller;
 import io.althing.store.auth.LoginProof;
 import io.althing.store.auth.Team;
 import io.althing.store.cluster.AuditAction;
+import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.RequestOrigin;
 import io.althing.store.data.Bytes;
@@ -318,8 +319,17 @@ public sealed interface Command
     /// write the same record.
     ///
     /// @param command an [Authenticated] command or an unwrapped one
-    record Audited(RequestOrigin origin, AuditAction action, Command command) implements Command {
+    /// @param retentionMillis the age at which this command deletes earlier records, as decided by
+    ///     the member that proposes it. Any value but the default needs feature level 2
+    record Audited(RequestOrigin origin, AuditAction action, Command command, long retentionMillis) implements Command {
+        public Audited(RequestOrigin origin, AuditAction action, Command command) {
+            this(origin, action, command, AuditRecord.RETENTION_MILLIS_DEFAULT);
+        }
+
         public Audited {
+            if (retentionMillis <= 0) {
+                throw new IllegalArgumentException("the retention of audit records must be positive");
+            }
             if (command instanceof Audited) {
                 throw new IllegalArgumentException("a command has one audit record");
             }

@@ -44,6 +44,7 @@ public final class CommandCodec {
     private static final int BATCH = 52;
     private static final int OTHER_USER = 53;
     private static final int LOGIN_PROOF = 54;
+    private static final int AUDITED_WITH_RETENTION = 55;
     private static final int PROTOCOL = 127;
 
     private CommandCodec() {}
@@ -118,8 +119,13 @@ public final class CommandCodec {
                 otherUsers.forEach(other -> out.writeByte(OTHER_USER).writeText(other));
                 write(out.writeByte(AUTHENTICATED).writeText(user), plain);
             }
-            case Command.Audited(var requestOrigin, var auditAction, var asked) -> {
-                AuditRecord.write(out.writeByte(AUDITED), requestOrigin);
+            case Command.Audited(var requestOrigin, var auditAction, var asked, var retentionMillis) -> {
+                if (retentionMillis == AuditRecord.RETENTION_MILLIS_DEFAULT) {
+                    out.writeByte(AUDITED);
+                } else {
+                    out.writeByte(AUDITED_WITH_RETENTION).writeLong(retentionMillis);
+                }
+                AuditRecord.write(out, requestOrigin);
                 AuditRecord.write(out, auditAction);
                 write(out, asked);
             }
@@ -163,9 +169,13 @@ public final class CommandCodec {
             in.skip(in.readByte());
             kind = in.readByte();
         }
-        if (kind == AUDITED) {
+        if (kind == AUDITED || kind == AUDITED_WITH_RETENTION) {
+            long retentionMillis = kind == AUDITED ? AuditRecord.RETENTION_MILLIS_DEFAULT : in.readLong();
             return new Command.Audited(
-                    AuditRecord.readOrigin(in), AuditRecord.readAction(in), readWithUser(in.readByte(), in));
+                    AuditRecord.readOrigin(in),
+                    AuditRecord.readAction(in),
+                    readWithUser(in.readByte(), in),
+                    retentionMillis);
         }
         return readWithUser(kind, in);
     }

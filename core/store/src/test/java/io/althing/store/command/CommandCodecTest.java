@@ -80,6 +80,7 @@ class CommandCodecTest {
                     new RequestOrigin(0, 0, ""),
                     new AuditAction("", "", ""),
                     new Command.RecordAudit(new AuditAction("a", "b", "c"))),
+            new Command.Audited(new RequestOrigin(0, 0, ""), new AuditAction("", "", ""), new Command.MoveLeader(1), 7),
             new AuthChange.Enable(Z),
             new AuthChange.AddUser("ann", "hash"),
             new AuthChange.DeleteUser("ann"),

@@ -111,7 +111,7 @@ final class SpaceCheck {
                 use.share() >= 1 ? "is full" : use.share() >= QUOTA_WARNING ? "is nearly full" : "is filling up";
         String advice;
         if (use.feature.equals("audit")) {
-            advice = "raise its quota with --feature-quota-bytes audit=BYTES, because its records stay for 90 days";
+            advice = "raise its quota with --feature-quota-bytes audit=BYTES, or lower --audit-retention";
         } else if (!isEtcd) {
             advice = "delete some of its data, or raise its quota with --feature-quota-bytes " + use.feature + "=BYTES";
         } else if (old > used / 2) {

@@ -66,7 +66,8 @@ public record BackupOptions(StorageLocation location, BackupPolicy policy) {
                                 configErrors)));
     }
 
-    private static Duration duration(
+    /// Parses a setting that may be given in days, and reports a value that is not valid.
+    static Duration duration(
             Settings settings, Setting setting, Duration min, Duration max, ConfigErrors configErrors) {
         String value = settings.value(setting);
         try {
@@ -74,7 +75,8 @@ public record BackupOptions(StorageLocation location, BackupPolicy policy) {
             if (duration.compareTo(min) >= 0 && duration.compareTo(max) <= 0) {
                 return duration;
             }
-            configErrors.add("--" + setting.flag + " must be from " + min.toMillis() + "ms to " + max.toDays()
+            configErrors.add("--" + setting.flag + " must be from "
+                    + (min.toDays() > 0 ? min.toDays() + "d" : min.toMillis() + "ms") + " to " + max.toDays()
                     + "d, not " + value);
         } catch (NumberFormatException e) {
             configErrors.add("--" + setting.flag + " must be a duration such as 7d, 24h or 10s, not " + value);

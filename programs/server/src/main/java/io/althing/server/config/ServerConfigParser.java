@@ -238,9 +238,13 @@ public final class ServerConfigParser {
         long bytes = number(Setting.QUOTA_BACKEND_BYTES, Long.MIN_VALUE, Long.MAX_VALUE);
         Map<String, Long> features = FeatureQuotas.parse(list(Setting.FEATURE_QUOTA_BYTES), configErrors);
         DiskBudget budget = DiskBudget.of(new LocalDisk(), directory);
+        // The minimum keeps `6m`, meant as six months, from deleting the log.
+        long auditMillis = BackupOptions.duration(
+                        settings, Setting.AUDIT_RETENTION, Duration.ofDays(1), Duration.ofDays(36_500), configErrors)
+                .toMillis();
         return bytes == 0
-                ? new StorageQuota(budget.keysQuotaBytes(), features, budget.featuresQuotaBytes())
-                : new StorageQuota(bytes, features);
+                ? new StorageQuota(budget.keysQuotaBytes(), features, budget.featuresQuotaBytes(), auditMillis)
+                : new StorageQuota(bytes, features).withAuditRetention(auditMillis);
     }
 
     private void checkMonitored(ServerTlsOptions tls) {

@@ -61,6 +61,7 @@ public enum Setting {
             "feature-quota-bytes",
             "",
             "most bytes of other features, such as redis=1000000,messaging=-1; by default up to half of etcd's each"),
+    AUDIT_RETENTION("audit-retention", "90d", "time for which the audit log keeps a record; the same on all members"),
     MAX_REQUEST_BYTES("max-request-bytes", "1572864", "most bytes of a request"),
     MAX_RANGE_BYTES("max-range-bytes", "0", "most memory for one response; 0 for half of --max-ranges-bytes"),
     MAX_RANGES_BYTES("max-ranges-bytes", "0", "most memory for all responses in flight; 0 for a quarter of the heap"),

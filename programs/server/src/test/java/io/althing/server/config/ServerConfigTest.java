@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.protocol.etcd.EtcdModule;
+import io.althing.store.cluster.AuditRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +50,19 @@ class ServerConfigTest {
                         .quota()
                         .bytesMax())
                 .isEqualTo(5_000);
+    }
+
+    @Test
+    void theAuditLogKeepsRecordsForAtLeastADay() throws UsageException {
+        assertThat(of(Map.of()).storage().quota().auditRetentionMillis())
+                .isEqualTo(AuditRecord.RETENTION_MILLIS_DEFAULT);
+        for (String quota : List.of("--quota-backend-bytes=0", "--quota-backend-bytes=5000")) {
+            var config = of(Map.of(), quota, "--audit-retention=365d");
+            assertThat(config.storage().quota().auditRetentionMillis())
+                    .isEqualTo(Duration.ofDays(365).toMillis());
+        }
+        assertThatThrownBy(() -> of(Map.of(), "--audit-retention=6m"))
+                .hasMessageContaining("--audit-retention must be from 1d to 36500d, not 6m");
     }
 
     @Test
