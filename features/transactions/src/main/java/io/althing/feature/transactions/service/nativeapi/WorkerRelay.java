@@ -3,9 +3,12 @@ package io.althing.feature.transactions.service.nativeapi;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import io.althing.api.v1.ParticipantAnswer;
 import io.althing.api.v1.ParticipateRequest;
 import io.althing.api.v1.ParticipateResponse;
 import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.feature.transactions.state.model.Names;
 import io.althing.node.LeaderStreams;
 import java.util.HashSet;
 import java.util.Set;
@@ -72,7 +75,7 @@ final class WorkerRelay {
         var relayed = ParticipateRequest.newBuilder();
         for (var answer : request.getAnswersList()) {
             if (openCalls.remove(answer.getCall())) {
-                relayed.addAnswers(answer);
+                relayed.addAnswers(shortened(answer));
             }
         }
         boolean isDue = relayed.getAnswersCount() > 0;
@@ -84,6 +87,16 @@ final class WorkerRelay {
         if (isDue) {
             send(relayed);
         }
+    }
+
+    /// Keeps only what the leader uses. A result that is too long stays too long by one byte.
+    private static ParticipantAnswer.Builder shortened(ParticipantAnswer answer) {
+        int resultBytes = Math.min(answer.getResult().size(), BranchSpec.INPUT_BYTES_MAX + 1);
+        return ParticipantAnswer.newBuilder()
+                .setCall(answer.getCall())
+                .setOutcomeValue(answer.getOutcomeValue())
+                .setAnswer(Names.remark(answer.getAnswer()))
+                .setResult(answer.getResult().substring(0, resultBytes));
     }
 
     synchronized void sendHeartbeat() {
