@@ -167,7 +167,9 @@ public final class ConfigFeature implements Feature {
         // Backups get a guard of their own. They use a key before the first secret does, which must still be checked.
         context.provide(FileCipher.class, FileCipher.of(keyCheck.guardedKeys()));
         context.provide(ConfigPeriods.class, ConfigPeriods.DEFAULT);
-        context.provide(SentReleases.class, new SentReleases());
+        context.provide(
+                SentReleases.class,
+                new SentReleases(name -> context.member().store().auth().ownerOfName(name)));
         var access = new ConfigAccess(context);
         return new Running(context, access, new ConfigsService(context, access), keyCheck, keyCheck.schedule(context));
     }

@@ -8,32 +8,58 @@ import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.ReportStatus;
 import io.althing.platform.ProtocolContext;
+import io.althing.store.data.Limit;
+import io.althing.store.share.FairShares;
+import io.althing.store.share.FairSlots;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.function.UnaryOperator;
 
 /// Records which release this member has sent to each client, for protocols whose clients do not
 /// report that themselves. [SentReleaseReporter] writes the records to the cluster. Thread-safe:
 /// this object's lock guards its fields.
 public final class SentReleases {
-    private static final int CLIENTS_MAX = 100_000;
+    @Limit(
+            of = "clients that one member lists without their reports",
+            per = Limit.Per.CLUSTER,
+            shared = true,
+            beyond = "further ones are not listed")
+    static final int CLIENTS_MAX = 100_000;
 
     private record Recipient(NamespaceId namespace, String client) {}
 
     private record Sent(ConfigClient client, long release) {}
+
+    private final UnaryOperator<String> ownerOfEnvironment;
 
     /// The release that was last recorded for each client since [#forget] was called.
     @GuardedBy("this")
     private final Map<Recipient, Long> known = new HashMap<>();
 
     @GuardedBy("this")
-    private final SequencedMap<Recipient, Sent> waiting = new LinkedHashMap<>();
+    private FairSlots knownSlots = new FairSlots(CLIENTS_MAX);
+
+    /// The unwritten records of each owner. The first owner has the next turn.
+    @GuardedBy("this")
+    private final SequencedMap<String, SequencedMap<Recipient, Sent>> waiting = new LinkedHashMap<>();
+
+    private final FairSlots waitingSlots = new FairSlots(CLIENTS_MAX);
 
     @GuardedBy("this")
     private Runnable wake = () -> {};
+
+    /// Creates an instance for a cluster without teams.
+    public SentReleases() {
+        this(_ -> FairShares.NO_OWNER);
+    }
+
+    public SentReleases(UnaryOperator<String> ownerOfEnvironment) {
+        this.ownerOfEnvironment = ownerOfEnvironment;
+    }
 
     /// Returns the instance that all protocols of a member share.
     public static SentReleases of(ProtocolContext context) {
@@ -48,10 +74,18 @@ public final class SentReleases {
     /// Records the release that a client has. Call this regularly for a client that watches.
     public synchronized void add(ConfigClient client, NamespaceId namespace, long release) {
         var recipient = new Recipient(namespace, client.id());
-        boolean isFull = Math.max(known.size(), waiting.size()) >= CLIENTS_MAX;
-        if (!isFull && !client.isTooLong() && known.getOrDefault(recipient, 0L) != release) {
-            known.put(recipient, release);
-            waiting.put(recipient, new Sent(client, release));
+        if (known.getOrDefault(recipient, 0L) == release || client.isTooLong()) {
+            return;
+        }
+        String owner = ownerOfEnvironment.apply(namespace.environment());
+        if (!knownSlots.isFullFor(owner) && !waitingSlots.isFullFor(owner)) {
+            if (known.put(recipient, release) == null) {
+                knownSlots.add(owner, 1);
+            }
+            var ofOwner = waiting.computeIfAbsent(owner, _ -> new LinkedHashMap<>());
+            if (ofOwner.put(recipient, new Sent(client, release)) == null) {
+                waitingSlots.add(owner, 1);
+            }
             wake.run();
         }
     }
@@ -64,14 +98,24 @@ public final class SentReleases {
         return waiting.isEmpty();
     }
 
-    /// Removes and returns as many pending reports as fit into one request.
+    /// Removes and returns as many pending reports as fit into one request. They all have the same
+    /// owner, because one report of a deleted release gets the whole request refused.
     synchronized List<ConfigOperation> take(long lease) {
         var reports = new ArrayList<ConfigOperation>();
-        while (!waiting.isEmpty() && reports.size() < ConfigRequest.OPERATIONS_MAX) {
-            var next = waiting.pollFirstEntry();
+        var turn = waiting.pollFirstEntry();
+        if (turn == null) {
+            return reports;
+        }
+        var ofOwner = turn.getValue();
+        while (!ofOwner.isEmpty() && reports.size() < ConfigRequest.OPERATIONS_MAX) {
+            var next = ofOwner.pollFirstEntry();
             var sent = next.getValue();
             reports.add(new ConfigOperation.Report(
                     next.getKey().namespace, sent.client, sent.release, ReportStatus.SENT, "", lease));
+        }
+        waitingSlots.add(turn.getKey(), -reports.size());
+        if (!ofOwner.isEmpty()) {
+            waiting.putLast(turn.getKey(), ofOwner);
         }
         return reports;
     }
@@ -80,5 +124,6 @@ public final class SentReleases {
     /// again.
     synchronized void forget() {
         known.clear();
+        knownSlots = new FairSlots(CLIENTS_MAX);
     }
 }
