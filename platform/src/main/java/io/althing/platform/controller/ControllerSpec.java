@@ -3,9 +3,11 @@ package io.althing.platform.controller;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
 import io.althing.platform.state.TypedStateMachine;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -17,6 +19,11 @@ import java.util.function.ToLongFunction;
 /// @param create creates the controller; for a controller at the leader, it is called again in each
 ///     term
 public record ControllerSpec(String name, Placement placement, Function<ControllerContext, Controller> create) {
+    /// At this rate, a paced controller takes about a tenth of the apply thread.
+    private static final long PACED_STEPS_PER_MILLI = 1_000;
+
+    private static final long PAUSE_MILLIS_MIN = 10;
+
     /// The members at which a controller runs, and how often it confirms its leadership.
     public enum Placement {
         /// Runs at the leader. Before each call of [Controller#reconcile], a majority confirms that
@@ -68,7 +75,8 @@ public record ControllerSpec(String name, Placement placement, Function<Controll
                 stateMachine,
                 context -> ranges.forEach(range -> context.watch(stateMachine, range)),
                 dueMillis,
-                operation);
+                operation,
+                _ -> 0);
     }
 
     /// Declares a controller like [#whenDue(String, TypedStateMachine, Table, Object)] that notices
@@ -103,7 +111,38 @@ public record ControllerSpec(String name, Placement placement, Function<Controll
                 stateMachine,
                 context -> context.watchLazily(stateMachine, range, delayMillis),
                 dueMillis,
-                operation);
+                operation,
+                _ -> 0);
+    }
+
+    /// Works like [#whenDue(String, TypedStateMachine, Table, Object)], but pauses after each
+    /// operation in proportion to its work. Use it if a cheap request can make an expensive operation
+    /// due, because the limits of users do not apply to controllers.
+    ///
+    /// @param steps returns the steps that the operation has taken
+    public static <O> ControllerSpec pacedWhenDue(
+            String name,
+            TypedStateMachine<O> stateMachine,
+            Table<? extends Timer, ?> timers,
+            O operation,
+            ToLongFunction<ModuleResponse> steps) {
+        return proposing(
+                name,
+                stateMachine,
+                context -> context.watch(stateMachine, timers.all().range()),
+                keys -> Timer.nextMillis(timers, keys),
+                operation,
+                steps);
+    }
+
+    /// Keeps the pass open during the pause, so that a change cannot start the next one.
+    private static CompletionStage<Long> pause(ControllerContext context, long millis) {
+        if (millis < PAUSE_MILLIS_MIN) {
+            return Controller.next(0);
+        }
+        var end = new CompletableFuture<Long>();
+        context.schedule(millis, () -> end.complete(0L));
+        return end;
     }
 
     private static <O> ControllerSpec proposing(
@@ -111,7 +150,8 @@ public record ControllerSpec(String name, Placement placement, Function<Controll
             TypedStateMachine<O> stateMachine,
             Consumer<ControllerContext> watch,
             ToLongFunction<KeyspaceView> dueMillis,
-            O operation) {
+            O operation,
+            ToLongFunction<ModuleResponse> steps) {
         return new ControllerSpec(name, Placement.LEADER_PROPOSING, context -> {
             watch.accept(context);
             return new Controller() {
@@ -122,7 +162,9 @@ public record ControllerSpec(String name, Placement placement, Function<Controll
 
                 @Override
                 public CompletionStage<Long> reconcile(long nowMillis) {
-                    return context.write(stateMachine, operation).thenApply(_ -> 0L);
+                    return context.write(stateMachine, operation)
+                            .thenCompose(
+                                    response -> pause(context, steps.applyAsLong(response) / PACED_STEPS_PER_MILLI));
                 }
             };
         });

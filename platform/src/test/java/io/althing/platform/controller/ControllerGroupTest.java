@@ -274,4 +274,18 @@ class ControllerGroupTest {
         assertThat(member.logged).hasValue(6 + 3);
         assertThat(member.confirmed).hasValue(1);
     }
+
+    @Test
+    void aChangeDoesNotShortenThePauseAfterAnExpensiveOperation() {
+        write(new Notes.Write("first", new Notes.Note("ann", ""), 0, 1));
+        start(ControllerSpec.pacedWhenDue("expiry", MACHINE, Notes.EXPIRIES, new Notes.Expire(), _ -> 500_000));
+        runUntil(100);
+        write(new Notes.Write("second", new Notes.Note("ann", ""), 0, 1));
+        runUntil(499);
+        assertThat(Notes.NOTES.all().keys(member.store().keys(MACHINE.number()), 10))
+                .containsExactly("second");
+        runUntil(1_000);
+        assertThat(Notes.NOTES.all().keys(member.store().keys(MACHINE.number()), 10))
+                .isEmpty();
+    }
 }

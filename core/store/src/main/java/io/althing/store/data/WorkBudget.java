@@ -238,6 +238,11 @@ public final class WorkBudget {
         return isSpent;
     }
 
+    /// Returns the steps that have been charged to the current command.
+    public long usedSteps() {
+        return used[STEPS];
+    }
+
     /// Returns whether exceeding a limit would now refuse the command.
     public boolean isEnforced() {
         return isEnforced;

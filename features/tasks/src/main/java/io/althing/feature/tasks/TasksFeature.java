@@ -35,8 +35,12 @@ public final class TasksFeature implements Feature {
 
     @Override
     public List<ControllerSpec> controllers() {
-        return List.of(ControllerSpec.whenDue(
-                "actor-placement", TaskModule.MACHINE, TaskTables.DUE, new TaskOperation.Place()));
+        return List.of(ControllerSpec.pacedWhenDue(
+                "actor-placement",
+                TaskModule.MACHINE,
+                TaskTables.DUE,
+                new TaskOperation.Place(),
+                response -> response instanceof TaskModule.Placed placed ? placed.steps() : 0));
     }
 
     @Override

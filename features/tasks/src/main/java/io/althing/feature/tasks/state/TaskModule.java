@@ -48,6 +48,9 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
     /// The response to most operations.
     public record Accepted() implements ModuleResponse {}
 
+    /// The response to a [PlacementPass], with the steps that it has taken.
+    public record Placed(long steps) implements ModuleResponse {}
+
     public record Opened(String secret) implements ModuleResponse {
         @Override
         public String toString() {
@@ -89,7 +92,10 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
             case TaskOperation.CreateGroup create -> createGroup(create, keys);
             case TaskOperation.RemoveGroup(var id, var pool) -> removeGroup(id, pool, keys);
             case TaskOperation.CheckIncarnation check -> checkIncarnation(check, keys);
-            case TaskOperation.Place _ -> new PlacementPass(keys).run();
+            case TaskOperation.Place _ -> {
+                new PlacementPass(keys).run();
+                return new Placed(keys.budget().usedSteps());
+            }
         }
         return new Accepted();
     }

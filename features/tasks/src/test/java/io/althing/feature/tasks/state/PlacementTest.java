@@ -3,6 +3,7 @@ package io.althing.feature.tasks.state;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.althing.feature.tasks.state.TaskTables.Actor;
 import io.althing.feature.tasks.state.TaskTables.ActorSpec;
 import io.althing.feature.tasks.state.TaskTables.Phase;
@@ -15,6 +16,8 @@ import io.althing.store.data.Bytes;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModules;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +61,7 @@ class PlacementTest {
     private void place() {
         while (!TaskTables.DUE.all().through(timeMillis).isEmpty(keys())) {
             assertThat(apply(TaskModule.MACHINE.command(new TaskOperation.Place())))
-                    .contains("Accepted");
+                    .contains("Placed");
         }
         TaskModule.MACHINE.checkInvariants(keys());
     }
@@ -258,5 +261,31 @@ class PlacementTest {
                         run(new TaskOperation.RegisterNode(
                                 2, "2", new TaskTables.Offer("", "", "", cpus(5), new TreeMap<>()), ""))))
                 .allMatch(response -> response.contains("other content"));
+    }
+
+    /// Allocated memory stands for the work, because it does not depend on the load of the machine.
+    @Test
+    void aPassOverGroupsThatAlmostFitDoesLittleWorkForEachStepThatItReports() {
+        for (int session = 4; session < 100; session++) {
+            node(session);
+        }
+        var bundles = new ArrayList<TaskTables.Bundle>();
+        for (int i = 0; i < TaskLimits.BUNDLES_MAX; i++) {
+            var resources = cpus(i < TaskLimits.BUNDLES_MAX - 2 ? 0 : 3);
+            while (resources.size() < TaskLimits.RESOURCES_MAX) {
+                resources.put(i + "-" + resources.size(), 0L);
+            }
+            bundles.add(new TaskTables.Bundle(resources));
+        }
+        run(new TaskOperation.CreateGroup("g", new TaskTables.GroupSpec(1, "", "", Strategy.STRICT_PACK, bundles, "")));
+
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        List<Command> pass = List.of(TaskModule.MACHINE.command(new TaskOperation.Place()));
+        long beforeBytes = threads.getCurrentThreadAllocatedBytes();
+        var result = (CommandResult.ModuleResult)
+                store.apply(1, ++index, timeMillis, pass).getFirst();
+        long bytes = threads.getCurrentThreadAllocatedBytes() - beforeBytes;
+
+        assertThat(bytes).isLessThan(200 * ((TaskModule.Placed) result.response()).steps());
     }
 }
