@@ -4,7 +4,6 @@ import io.althing.node.Member;
 import io.althing.node.membership.FeatureGate;
 import io.althing.platform.concurrent.Background;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -38,11 +37,7 @@ final class ModuleReadiness {
         if (!FeatureGate.isPending(member.store().membership())) {
             ready.complete(null);
         } else if (!ready.isDone()) {
-            try {
-                Background.schedule(timers, this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
-            } catch (RejectedExecutionException _) {
-                // The member is shutting down.
-            }
+            Background.scheduleUnlessStopped(timers, this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 }

@@ -60,4 +60,11 @@ public final class StageFailures {
                         && !isExpected.test(failure)
                         && PACKAGES_OF_BUGS.contains(failure.getClass().getPackageName()));
     }
+
+    /// Returns the exception that a stage has thrown, without the wrapper that later stages add.
+    public static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null
+                ? cause(failure.getCause())
+                : failure;
+    }
 }

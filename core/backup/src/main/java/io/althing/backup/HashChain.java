@@ -1,10 +1,10 @@
 package io.althing.backup;
 
 import io.althing.raft.log.LogEntry;
+import io.althing.store.data.Digests;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /// Computes the SHA-256 of backup objects, and a hash chain over the entries of a log. Each *link*
@@ -15,22 +15,14 @@ final class HashChain {
 
     private HashChain() {}
 
-    static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
-    }
-
     static byte[] of(byte[] content) {
-        return sha256().digest(content);
+        return Digests.sha256().digest(content);
     }
 
     /// Returns the link with which a new chain starts. A chain starts at a full backup if the
     /// entries before it were not archived.
     static byte[] firstLink(long clusterId, long index, long term) {
-        MessageDigest sha = sha256();
+        MessageDigest sha = Digests.sha256();
         sha.update("althing log".getBytes(StandardCharsets.UTF_8));
         sha.update(ByteBuffer.allocate(3 * Long.BYTES)
                 .putLong(clusterId)
@@ -41,7 +33,7 @@ final class HashChain {
     }
 
     static byte[] nextLink(byte[] link, LogEntry logEntry) {
-        MessageDigest sha = sha256();
+        MessageDigest sha = Digests.sha256();
         sha.update(link);
         sha.update(ByteBuffer.allocate(2 * Long.BYTES + 1)
                 .putLong(logEntry.term())
@@ -58,7 +50,7 @@ final class HashChain {
     static byte[] appendHash(ByteBuffer content) {
         byte[] bytes = content.array();
         int length = content.position();
-        MessageDigest sha = sha256();
+        MessageDigest sha = Digests.sha256();
         sha.update(bytes, 0, length);
         System.arraycopy(sha.digest(), 0, bytes, length, BYTES);
         return bytes;
@@ -72,7 +64,7 @@ final class HashChain {
         if (length < 0) {
             throw new BackupException(what + " is truncated: it has " + object.length + " bytes");
         }
-        MessageDigest sha = sha256();
+        MessageDigest sha = Digests.sha256();
         sha.update(object, 0, length);
         if (!Arrays.equals(sha.digest(), 0, BYTES, object, length, object.length)) {
             throw new BackupException(

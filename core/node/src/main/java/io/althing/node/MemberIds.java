@@ -1,10 +1,9 @@
 package io.althing.node;
 
 import io.althing.raft.membership.MemberId;
+import io.althing.store.data.Digests;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
 import java.util.List;
 
@@ -41,11 +40,6 @@ public final class MemberIds {
     }
 
     private static long firstEight(byte[] bytes) {
-        try {
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-1").digest(bytes))
-                    .getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-1", e);
-        }
+        return ByteBuffer.wrap(Digests.of("SHA-1").digest(bytes)).getLong();
     }
 }

@@ -5,10 +5,10 @@ import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Digests;
 import io.althing.store.module.ClusterTime;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.function.Predicate;
@@ -93,10 +93,6 @@ public final class AccessTokens {
     }
 
     private static Bytes hash(String algorithm, String secret) {
-        try {
-            return Bytes.wrap(MessageDigest.getInstance(algorithm).digest(secret.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has " + algorithm, e);
-        }
+        return Bytes.wrap(Digests.of(algorithm).digest(secret.getBytes(StandardCharsets.UTF_8)));
     }
 }

@@ -5,18 +5,15 @@ import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.LoginProof;
 import io.althing.store.auth.User;
+import io.althing.store.data.Digests;
 import io.althing.store.module.ClusterTime;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.InvalidKeyException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.function.Supplier;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /// Issues and verifies tokens that are signed with a secret key of the cluster, so that every
 /// member can verify them. A token contains the user's name, the generation of the user's password,
@@ -82,12 +79,7 @@ public final class HmacTokenProvider implements TokenProvider {
     }
 
     private static byte[] sign(AuthState authState, byte[] claims) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(authState.tokenKey().array(), ALGORITHM));
-            return mac.doFinal(claims);
-        } catch (NoSuchAlgorithmException | InvalidKeyException e) {
-            throw new IllegalStateException("every Java has " + ALGORITHM, e);
-        }
+        var mac = Digests.hmac(ALGORITHM, authState.tokenKey().array());
+        return mac.doFinal(claims);
     }
 }

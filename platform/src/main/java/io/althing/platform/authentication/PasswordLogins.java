@@ -6,9 +6,9 @@ import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
 import io.althing.platform.concurrent.Background;
 import io.althing.store.auth.User;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Digests;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -101,13 +101,9 @@ public final class PasswordLogins {
     }
 
     private Bytes digest(String user, String password) {
-        try {
-            MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-            sha256.update(salt);
-            sha256.update((user + ":" + password).getBytes(StandardCharsets.UTF_8));
-            return Bytes.wrap(sha256.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        MessageDigest sha256 = Digests.sha256();
+        sha256.update(salt);
+        sha256.update((user + ":" + password).getBytes(StandardCharsets.UTF_8));
+        return Bytes.wrap(sha256.digest());
     }
 }

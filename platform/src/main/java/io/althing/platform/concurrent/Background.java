@@ -5,6 +5,8 @@ import io.althing.api.mapping.StageFailures;
 import io.althing.node.metrics.LogThrottle;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +48,21 @@ public final class Background {
     public static ScheduledFuture<?> scheduleAtFixedRate(
             ScheduledExecutorService timers, Runnable task, long firstDelay, long period, TimeUnit unit) {
         return timers.scheduleAtFixedRate(logged(task), firstDelay, period, unit);
+    }
+
+    /// Runs a task on an executor. Drops the task if the executor has been shut down.
+    public static void executeUnlessStopped(Executor executor, Runnable task) {
+        try {
+            executor.execute(task);
+        } catch (RejectedExecutionException _) {
+            // The owner of the executor is stopping, so the task is obsolete.
+        }
+    }
+
+    /// Like [#schedule], but drops the task if the timers have been shut down.
+    public static void scheduleUnlessStopped(
+            ScheduledExecutorService timers, Runnable task, long delay, TimeUnit unit) {
+        executeUnlessStopped(each -> schedule(timers, each, delay, unit), task);
     }
 
     private static Runnable logged(Runnable task) {

@@ -1,5 +1,6 @@
 package io.althing.platform.controller;
 
+import io.althing.api.mapping.StageFailures;
 import io.althing.node.environment.Cancellable;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.ControllerSpec.Placement;
@@ -7,7 +8,6 @@ import io.althing.platform.error.RequestException;
 import io.althing.platform.scope.WorkCancelledException;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -168,8 +168,7 @@ final class ControlLoop {
 
     private void report(Throwable failure) {
         counts.failures.increment();
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = StageFailures.cause(failure);
         if (!(cause instanceof RequestException
                 || cause instanceof IOException
                 || cause instanceof TimeoutException

@@ -79,24 +79,6 @@ public record ControllerSpec(String name, Placement placement, Function<Controll
                 _ -> 0);
     }
 
-    /// Declares a controller like [#whenDue(String, TypedStateMachine, Table, Object)] that notices
-    /// a new timer up to `delayMillis` late. Use it if most writes change the timers, so that they
-    /// do not wake the controller each time.
-    public static <O> ControllerSpec soonAfterDue(
-            String name,
-            TypedStateMachine<O> stateMachine,
-            Table<? extends Timer, ?> timers,
-            long delayMillis,
-            O operation) {
-        return soonAfterDue(
-                name,
-                stateMachine,
-                timers.all().range(),
-                delayMillis,
-                keys -> Timer.nextMillis(timers, keys),
-                operation);
-    }
-
     /// Works like [#whenDue(String, TypedStateMachine, List, ToLongFunction, Object)], but notices
     /// a change of the range up to `delayMillis` late.
     public static <O> ControllerSpec soonAfterDue(

@@ -3,13 +3,13 @@ package io.althing.platform.encoding;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Digests;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /// Computes short hashes of requests, by which a repetition is told from another request with the
 /// same number. A fingerprint is never 0, so 0 can stand for an unknown fingerprint.
@@ -19,13 +19,13 @@ public final class Fingerprints {
     private Fingerprints() {}
 
     public static long of(Bytes content) {
-        return shortened(sha256().digest(content.array()));
+        return shortened(Digests.sha256().digest(content.array()));
     }
 
     /// Returns the fingerprint of a request's type and content. It is taken from the wire form,
     /// because each attempt gets other defaults, such as the time of its messages.
     public static long ofRequest(Message request) {
-        MessageDigest digest = sha256();
+        MessageDigest digest = Digests.sha256();
         var out = CodedOutputStream.newInstance(
                 new DigestOutputStream(OutputStream.nullOutputStream(), digest), BUFFER_BYTES);
         // A client may send the entries of a map in another order each time.
@@ -42,13 +42,5 @@ public final class Fingerprints {
 
     private static long shortened(byte[] hash) {
         return ByteBuffer.wrap(hash).getLong() | 1;
-    }
-
-    public static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
-        }
     }
 }

@@ -1,8 +1,8 @@
 package io.althing.platform.expansion;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.Message;
 import io.althing.platform.error.RequestException;
+import io.althing.platform.grpc.EndableCall;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.scope.ScopeMemory;
 import io.althing.platform.scope.WorkCancelledException;
@@ -13,7 +13,6 @@ import io.althing.store.memory.MemoryPool;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Deadline;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -146,38 +145,12 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
         }
     }
 
-    /// A call that ignores whatever its service sends after the call was refused. The methods are
-    /// synchronized, because the service may be sending from another thread at that moment.
-    private static final class RefusableCall extends SimpleForwardingServerCall<InputStream, InputStream> {
+    /// A call that ignores whatever its service sends after the call was refused.
+    private static final class RefusableCall extends EndableCall<InputStream, InputStream> {
         volatile boolean isOverMemory;
-
-        @GuardedBy("this")
-        private boolean isClosed;
 
         RefusableCall(ServerCall<InputStream, InputStream> call) {
             super(call);
-        }
-
-        @Override
-        public synchronized void sendHeaders(Metadata headers) {
-            if (!isClosed) {
-                super.sendHeaders(headers);
-            }
-        }
-
-        @Override
-        public synchronized void sendMessage(InputStream message) {
-            if (!isClosed) {
-                super.sendMessage(message);
-            }
-        }
-
-        @Override
-        public synchronized void close(Status status, Metadata trailers) {
-            if (!isClosed) {
-                isClosed = true;
-                super.close(status, trailers);
-            }
         }
     }
 

@@ -9,7 +9,7 @@ import io.grpc.Status;
 
 /// A call that an interceptor can close at any time, even while its handler is sending from another
 /// thread. After that, the handler's messages are dropped.
-public final class EndableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+public class EndableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     @GuardedBy("this")
     private boolean isClosed;
 

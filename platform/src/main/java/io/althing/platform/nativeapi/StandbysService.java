@@ -1,6 +1,7 @@
 package io.althing.platform.nativeapi;
 
 import com.google.protobuf.ByteString;
+import io.althing.api.mapping.StageFailures;
 import io.althing.api.v1.KnownStandby;
 import io.althing.api.v1.PromoteStandbyRequest;
 import io.althing.api.v1.PromoteStandbyResponse;
@@ -28,7 +29,6 @@ import io.althing.store.cluster.StandbyState;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /// Implements `althing.v1.Standbys`.
@@ -159,7 +159,7 @@ final class StandbysService extends StandbysGrpc.StandbysImplBase {
     }
 
     private static RequestException errorOf(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = StageFailures.cause(failure);
         if (cause instanceof StandbyControl.Refused refused) {
             // A standby tries another member after UNAVAILABLE.
             return new RequestException(

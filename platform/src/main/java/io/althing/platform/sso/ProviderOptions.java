@@ -2,19 +2,16 @@ package io.althing.platform.sso;
 
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
+import io.althing.platform.settings.TrustedAuthorities;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of single sign-on at one member.
@@ -114,21 +111,13 @@ record ProviderOptions(
             if (file.isEmpty()) {
                 return SSLContext.getDefault();
             }
-            var authorities = KeyStore.getInstance(KeyStore.getDefaultType());
-            authorities.load(null, null);
             try (var in = Files.newInputStream(Path.of(file))) {
-                for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                    authorities.setCertificateEntry("authority " + authorities.size(), each);
+                var authorities = TrustedAuthorities.read(in);
+                if (authorities.isEmpty()) {
+                    throw new IOException(file + " has no certificate");
                 }
+                return TrustedAuthorities.context(authorities);
             }
-            if (authorities.size() == 0) {
-                throw new IOException(file + " has no certificate");
-            }
-            var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(authorities);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            return context;
         } catch (IOException | GeneralSecurityException e) {
             throw new IOException("cannot read --oidc-ca-file: " + e, e);
         }

@@ -1,6 +1,7 @@
 package io.althing.agent;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.althing.store.data.Digests;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -15,8 +16,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Map;
@@ -61,13 +60,9 @@ final class CacheFiles {
     }
 
     private Path file(String uri, String token) {
-        try {
-            byte[] key = (token + "\n" + uri).getBytes(StandardCharsets.UTF_8);
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(key);
-            return directory.resolve(HexFormat.of().formatHex(hash));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        byte[] key = (token + "\n" + uri).getBytes(StandardCharsets.UTF_8);
+        byte[] hash = Digests.sha256().digest(key);
+        return directory.resolve(HexFormat.of().formatHex(hash));
     }
 
     /// Stops all further writes, because another agent may soon use the directory.

@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -118,11 +117,7 @@ final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoClos
 
     @Override
     public void schedule(long delayNanos, Runnable task) {
-        try {
-            Background.schedule(timers, task, delayNanos, TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException _) {
-            // The agent is stopping.
-        }
+        Background.scheduleUnlessStopped(timers, task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     @Override

@@ -10,7 +10,6 @@ import io.althing.platform.concurrent.Background;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -48,20 +47,12 @@ final class NodeRegistry implements GossipLoop.Registry, AutoCloseable {
     }
 
     private void execute(Runnable task) {
-        try {
-            executor.execute(task);
-        } catch (RejectedExecutionException _) {
-            // The agent is stopping.
-        }
+        Background.executeUnlessStopped(executor, task);
     }
 
     private void repeat() {
         long delay = register() ? REPEAT_SECONDS : RETRY_SECONDS;
-        try {
-            Background.schedule(executor, this::repeat, delay, TimeUnit.SECONDS);
-        } catch (RejectedExecutionException _) {
-            // The agent is stopping.
-        }
+        Background.scheduleUnlessStopped(executor, this::repeat, delay, TimeUnit.SECONDS);
     }
 
     @Override

@@ -7,12 +7,12 @@ import io.althing.cli.command.CommandFailure;
 import io.althing.node.encryption.FileCipher;
 import io.althing.platform.secret.MasterKeys;
 import io.althing.protocol.etcd.snapshot.EncryptedSnapshot;
-import io.althing.protocol.etcd.snapshot.SnapshotFile;
 import io.althing.protocol.etcd.snapshot.SnapshotWriter;
 import io.althing.store.Store;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Digests;
 import io.althing.store.engine.MemoryDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +55,7 @@ class CtlSnapshotTest {
                 SnapshotWriter.write(storeSnapshot, file, () -> false);
             }
         }
-        byte[] hash = SnapshotFile.sha256().digest(Files.readAllBytes(file));
+        byte[] hash = Digests.sha256().digest(Files.readAllBytes(file));
         Files.write(file, hash, StandardOpenOption.APPEND);
     }
 
@@ -120,7 +120,7 @@ class CtlSnapshotTest {
         Path database = Files.write(folder.resolve("database"), Arrays.copyOf(content, content.length - 32));
         Files.delete(file);
         EncryptedSnapshot.write(database, 201, FileCipher.of(MasterKeys.open(keys)), file);
-        Files.write(file, SnapshotFile.sha256().digest(Files.readAllBytes(file)), StandardOpenOption.APPEND);
+        Files.write(file, Digests.sha256().digest(Files.readAllBytes(file)), StandardOpenOption.APPEND);
         return "--secret-keys=" + keys;
     }
 
@@ -148,7 +148,7 @@ class CtlSnapshotTest {
             byte[] changed = Arrays.copyOf(good, end);
             changed[at] ^= 1;
             Files.write(file, changed);
-            Files.write(file, SnapshotFile.sha256().digest(changed), StandardOpenOption.APPEND);
+            Files.write(file, Digests.sha256().digest(changed), StandardOpenOption.APPEND);
             assertRefused("is damaged", keys, "--skip-hash-check");
         }
         Files.write(file, Arrays.copyOf(good, good.length - 512));

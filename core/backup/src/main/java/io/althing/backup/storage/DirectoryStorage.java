@@ -1,5 +1,6 @@
 package io.althing.backup.storage;
 
+import io.althing.store.engine.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -147,7 +148,7 @@ public final class DirectoryStorage implements BackupStorage {
             out.force(true);
         }
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-        sync(directory);
+        DurableFiles.sync(directory);
         return true;
     }
 
@@ -167,13 +168,7 @@ public final class DirectoryStorage implements BackupStorage {
             }
         }
         if (parent != null) {
-            sync(parent);
-        }
-    }
-
-    private static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
+            DurableFiles.sync(parent);
         }
     }
 

@@ -3,6 +3,7 @@ package io.althing.node.snapshot;
 import io.althing.node.environment.PeerMessage;
 import io.althing.node.environment.PeerMessage.FileInfo;
 import io.althing.raft.log.SnapshotMetadata;
+import io.althing.store.data.Digests;
 import io.althing.store.engine.Engine;
 import java.security.MessageDigest;
 import java.util.ArrayDeque;
@@ -20,7 +21,7 @@ final class OutgoingSnapshot {
     final SnapshotMetadata point;
     private final Engine.Checkpoint checkpoint;
     private final int chunkBytes;
-    private final MessageDigest digest = SnapshotDigest.sha256();
+    private final MessageDigest digest = Digests.sha256();
 
     /// Parts that were sent and are not acknowledged, oldest first.
     private final ArrayDeque<Part> unacknowledged = new ArrayDeque<>();

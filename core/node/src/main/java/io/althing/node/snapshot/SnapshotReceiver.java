@@ -7,6 +7,7 @@ import io.althing.node.metrics.LogThrottle;
 import io.althing.node.metrics.SnapshotTransferMetrics;
 import io.althing.raft.log.SnapshotMetadata;
 import io.althing.raft.membership.MemberId;
+import io.althing.store.data.Digests;
 import io.althing.store.engine.EngineDirectory;
 import java.security.MessageDigest;
 import java.util.List;
@@ -38,7 +39,7 @@ public final class SnapshotReceiver {
         final MemberId from;
         final PeerMessage.SnapshotBegin begin;
         final EngineDirectory.Staging staging;
-        final MessageDigest digest = SnapshotDigest.sha256();
+        final MessageDigest digest = Digests.sha256();
         final long beganAtNanos;
         long sequence;
         long bytes;

@@ -1,9 +1,8 @@
 package io.althing.store.auth;
 
 import io.althing.store.data.ByteReader;
+import io.althing.store.data.Digests;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -72,11 +71,7 @@ public record User(
 
     /// Returns the first eight bytes of the SHA-256 hash.
     static long digest(byte[] bytes) {
-        try {
-            return new ByteReader(MessageDigest.getInstance("SHA-256").digest(bytes)).readLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        return new ByteReader(Digests.sha256().digest(bytes)).readLong();
     }
 
     public User withLimits(UserLimits next) {

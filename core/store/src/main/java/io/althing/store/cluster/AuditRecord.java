@@ -13,11 +13,6 @@ public record AuditRecord(String user, RequestOrigin origin, AuditAction action,
     /// Commands that name no retention have this one, so it is part of the log's format.
     public static final long RETENTION_MILLIS_DEFAULT = 90 * 86_400_000L;
 
-    /// Creates a record that belongs to no team.
-    public AuditRecord(String user, RequestOrigin origin, AuditAction action) {
-        this(user, origin, action, "", 0);
-    }
-
     public byte[] encode() {
         ByteWriter out = new ByteWriter(128).writeText(user);
         write(out, origin);

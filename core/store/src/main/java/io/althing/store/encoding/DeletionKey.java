@@ -1,10 +1,8 @@
 package io.althing.store.encoding;
 
 import io.althing.store.data.ByteReader;
-import io.althing.store.data.KeyRange;
 import io.althing.store.data.UnreadableDataException;
 import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 
 /// Encodes the keys of the engine's deletions column: the user's key, then the revision.
 ///
@@ -29,12 +27,6 @@ public final class DeletionKey {
     /// Returns the row key at which to start a scan for this user key and all greater ones.
     public static byte[] lowerBound(byte[] userKey) {
         return prefix(userKey, 0);
-    }
-
-    /// Returns the row key at which to end a scan for a range of user keys, or null if the range
-    /// has no end.
-    public static byte @Nullable [] upperBound(KeyRange range) {
-        return range.to() == null ? null : prefix(range.to().array(), 0);
     }
 
     public static long revision(byte[] encoded) {

@@ -10,13 +10,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// File operations for the engine's directories: renames and syncs that survive a crash, and
+/// File operations for data and backup directories: renames and syncs that survive a crash, and
 /// recursive deletion.
-final class DurableFiles {
+public final class DurableFiles {
     private DurableFiles() {}
 
     /// Renames within one directory and makes the rename durable.
-    static void move(Path from, Path to) throws IOException {
+    public static void move(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         var parent = to.getParent();
         if (parent != null) {
@@ -24,7 +24,7 @@ final class DurableFiles {
         }
     }
 
-    static void delete(Path directory) throws IOException {
+    public static void delete(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return;
         }
@@ -55,7 +55,7 @@ final class DurableFiles {
         sync(directory);
     }
 
-    static void sync(Path directory) throws IOException {
+    public static void sync(Path directory) throws IOException {
         try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

@@ -15,19 +15,16 @@ import io.althing.agent.node.runtime.ContainerRuntime;
 import io.althing.agent.node.runtime.ProcessRuntime;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.LocalVolumes;
+import io.althing.platform.settings.TrustedAuthorities;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /// A running `althing agent --node`. It creates and owns the heartbeat, the watches, the pods, the
@@ -161,16 +158,7 @@ public final class NodeAgent implements AutoCloseable {
             return null;
         }
         try (InputStream in = Files.newInputStream(authorityFile)) {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                store.setCertificateEntry("authority-" + store.size(), each);
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
-            SSLContext tls = SSLContext.getInstance("TLS");
-            tls.init(null, trust.getTrustManagers(), null);
-            return tls;
+            return TrustedAuthorities.context(TrustedAuthorities.read(in));
         } catch (GeneralSecurityException | IOException e) {
             throw new IOException("--cacert " + authorityFile + " has no certificates: " + e, e);
         }

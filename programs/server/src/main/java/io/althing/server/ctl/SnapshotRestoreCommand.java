@@ -18,17 +18,14 @@ import io.althing.server.config.SettingsFile;
 import io.althing.server.config.UsageException;
 import io.althing.store.Store;
 import io.althing.store.cluster.AppliedPosition;
+import io.althing.store.engine.DurableFiles;
 import io.althing.store.engine.RocksDbDirectory;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -145,13 +142,12 @@ public final class SnapshotRestoreCommand {
                 applied = restore(options, SnapshotReader.content(source.file(), restoreOptions, share(progressLine)));
             }
             String masterKeys = masterKeys(staging, flagValues);
-            Files.move(staging, target, StandardCopyOption.ATOMIC_MOVE);
-            sync(target.getParent());
+            DurableFiles.move(staging, target);
             return new Restored(source, summary(options, target, applied, source) + masterKeys);
         } finally {
-            delete(staging);
+            DurableFiles.delete(staging);
             if (isFromBackup || isStore || isEncrypted) {
-                delete(replaying);
+                DurableFiles.delete(replaying);
             }
         }
     }
@@ -172,7 +168,7 @@ public final class SnapshotRestoreCommand {
                     + " member's journal: restore a file from `althing ctl snapshot save`, or start the member with"
                     + " --force-new-cluster");
         }
-        delete(work);
+        DurableFiles.delete(work);
         createDirectory(work);
         try (Store store = Store.open(new RocksDbDirectory(replaced).open(), Features.stateMachines())) {
             return PointInTimeSnapshot.write(store, work);
@@ -181,7 +177,7 @@ public final class SnapshotRestoreCommand {
 
     /// Decrypts a snapshot into the directory `work`, and returns the decrypted file.
     private Path decrypt(Path file, FlagValues flagValues, Path work) throws IOException {
-        delete(work);
+        DurableFiles.delete(work);
         createDirectory(work);
         Path decrypted = work.resolve("snapshot.db");
         try (DirectoryProgress _ = new DirectoryProgress(terminal, "decrypting", work)) {
@@ -246,7 +242,7 @@ public final class SnapshotRestoreCommand {
             throw CommandFailure.misused("--skip-hash-check is for a file: the hashes of a backup are always checked");
         }
         // Deleting is safe: this process has created the .restoring directory, so no other restore is running here.
-        delete(replaying);
+        DurableFiles.delete(replaying);
         createDirectory(replaying);
         try (DirectoryProgress _ = new DirectoryProgress(terminal, "replaying", replaying)) {
             return PointInTimeSnapshot.of(flagValues, replaying);
@@ -339,25 +335,5 @@ public final class SnapshotRestoreCommand {
         }
         Files.createDirectory(
                 staging, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    }
-
-    private static void sync(@Nullable Path directory) throws IOException {
-        if (directory != null) {
-            try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-                channel.force(true);
-            }
-        }
-    }
-
-    private static void delete(Path directory) throws IOException {
-        if (Files.exists(directory)) {
-            List<Path> deepestFirst;
-            try (Stream<Path> all = Files.walk(directory)) {
-                deepestFirst = all.sorted(Comparator.reverseOrder()).toList();
-            }
-            for (Path each : deepestFirst) {
-                Files.delete(each);
-            }
-        }
     }
 }

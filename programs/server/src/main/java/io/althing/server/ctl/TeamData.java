@@ -19,6 +19,7 @@ import io.althing.platform.team.TeamPart;
 import io.althing.store.Store;
 import io.althing.store.auth.Team;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Digests;
 import io.althing.store.engine.EngineFailure;
 import io.althing.store.engine.FileErrors;
 import io.althing.store.engine.RocksDbDirectory;
@@ -30,8 +31,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -384,12 +383,8 @@ final class TeamData {
     }
 
     private static ByteString hash(@Nullable ByteString value) {
-        try {
-            return value == null
-                    ? ByteString.EMPTY
-                    : ByteString.copyFrom(MessageDigest.getInstance("SHA-256").digest(value.toByteArray()));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        return value == null
+                ? ByteString.EMPTY
+                : ByteString.copyFrom(Digests.sha256().digest(value.toByteArray()));
     }
 }

@@ -5,6 +5,7 @@ import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpStream;
 import io.althing.platform.usage.ClientMeter;
 import io.althing.server.limit.FlowControl;
+import io.althing.store.data.Digests;
 import io.althing.store.data.Limit;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -35,8 +36,6 @@ import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
 import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.List;
@@ -138,13 +137,9 @@ final class StreamedResponse implements HttpStream {
     }
 
     private static String acceptance(String key) {
-        try {
-            return Base64.getEncoder()
-                    .encodeToString(MessageDigest.getInstance("SHA-1")
-                            .digest((key + WEB_SOCKET_GUID).getBytes(StandardCharsets.US_ASCII)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-1", e);
-        }
+        return Base64.getEncoder()
+                .encodeToString(
+                        Digests.of("SHA-1").digest((key + WEB_SOCKET_GUID).getBytes(StandardCharsets.US_ASCII)));
     }
 
     @Override

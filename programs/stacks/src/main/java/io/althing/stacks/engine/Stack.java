@@ -70,11 +70,6 @@ public final class Stack implements AutoCloseable {
         this.backend = backend;
     }
 
-    /// Loads and validates the configuration, and starts the processes of its providers.
-    public static Stack open(StackOptions options, StackBackend backend) {
-        return openWith(options, backend, null);
-    }
-
     /// Opens a stack like [#open(StackOptions, StackBackend)], with a client for Althing's built-in
     /// provider.
     ///

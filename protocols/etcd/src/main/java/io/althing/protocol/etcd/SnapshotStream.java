@@ -1,10 +1,11 @@
 package io.althing.protocol.etcd;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestException;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.NewerFields;
-import io.althing.protocol.etcd.snapshot.SnapshotFile;
+import io.althing.store.data.Digests;
 import io.etcd.jetcd.api.SnapshotResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.security.MessageDigest;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /// Sends one snapshot as fast as its client reads it: the file in chunks, then its SHA-256. All
@@ -24,7 +24,7 @@ final class SnapshotStream {
     private final ServerCallStreamObserver<SnapshotResponse> out;
     private final Executor executor;
     private final Runnable onEnd;
-    private final MessageDigest sha = SnapshotFile.sha256();
+    private final MessageDigest sha = Digests.sha256();
     private @Nullable FileChannel file;
     private long sizeBytes;
     private long offset;
@@ -44,11 +44,7 @@ final class SnapshotStream {
     }
 
     private void execute(Runnable task) {
-        try {
-            executor.execute(task);
-        } catch (RejectedExecutionException _) {
-            // The member is stopping, which ends all calls.
-        }
+        Background.executeUnlessStopped(executor, task);
     }
 
     /// Starts sending a completely written file. The stream closes the file when it ends.

@@ -13,6 +13,7 @@ import io.althing.store.Store;
 import io.althing.store.StoreImporter;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Digests;
 import io.althing.store.data.KeyRange;
 import io.althing.store.engine.MemoryDirectory;
 import io.etcd.jetcd.api.DeleteRangeRequest;
@@ -68,7 +69,7 @@ class SnapshotServiceTest {
         snapshot().forEachRemaining(responses::add);
 
         long total = 0;
-        var sha = SnapshotFile.sha256();
+        var sha = Digests.sha256();
         for (SnapshotResponse response : responses.subList(0, responses.size() - 1)) {
             assertThat(response.hasHeader()).isFalse();
             total += response.getBlob().size();

@@ -22,6 +22,7 @@ import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.state.Refusal;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.RequestOrigin;
+import io.althing.store.data.Digests;
 import io.althing.store.data.Limit;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
@@ -34,8 +35,6 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -269,15 +268,11 @@ final class StateRoutes implements Protocol {
         }
 
         private byte[] digest() {
-            try {
-                var digest = MessageDigest.getInstance("MD5");
-                for (var part : body.nioBuffers()) {
-                    digest.update(part);
-                }
-                return digest.digest();
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("this Java runtime has no MD5", e);
+            var digest = Digests.of("MD5");
+            for (var part : body.nioBuffers()) {
+                digest.update(part);
             }
+            return digest.digest();
         }
     }
 }

@@ -59,15 +59,6 @@ public record ConfigName(String organisation, String application, String environ
         return new ConfigName(parts[0], parts[1], parts[2], parts[3], parts[4]);
     }
 
-    static ConfigName of(ConfigNamespace wire) {
-        return new ConfigName(
-                wire.getOrganisation(),
-                wire.getApplication(),
-                wire.getEnvironment(),
-                wire.getCluster(),
-                wire.getName());
-    }
-
     ConfigNamespace toWire() {
         return ConfigNamespace.newBuilder()
                 .setOrganisation(organisation)

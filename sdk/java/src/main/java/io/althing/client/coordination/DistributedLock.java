@@ -123,10 +123,6 @@ public final class DistributedLock {
         return new ReentrantLockAdapter(this);
     }
 
-    Claim claim() {
-        return claim;
-    }
-
     @Override
     public String toString() {
         return "DistributedLock"

@@ -333,10 +333,6 @@ public final class Rpc {
         return route.next(tried);
     }
 
-    long timeoutNanos() {
-        return timeoutNanos;
-    }
-
     long attemptNanos() {
         return attemptNanos;
     }

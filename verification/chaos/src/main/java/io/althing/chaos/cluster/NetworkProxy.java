@@ -31,10 +31,6 @@ public final class NetworkProxy implements AutoCloseable {
         memberProxies.forEach(MemberProxy::open);
     }
 
-    public int size() {
-        return proxyRoutes.size();
-    }
-
     /// Returns the URL of the member's proxy, at which the other members reach it.
     public String url(int member) {
         return "http://127.0.0.1:" + memberProxies.get(member).port();
@@ -58,11 +54,6 @@ public final class NetworkProxy implements AutoCloseable {
     /// connections.
     public void setConditions(int from, int to, NetworkConditions networkConditions) {
         route(from, to).setConditions(networkConditions);
-    }
-
-    /// Restores normal conditions.
-    public void clear() {
-        proxyRoutes.forEach(row -> row.forEach(proxyRoute -> proxyRoute.setConditions(NetworkConditions.NORMAL)));
     }
 
     @Override

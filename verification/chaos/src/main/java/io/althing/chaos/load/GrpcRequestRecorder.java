@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -103,19 +102,11 @@ final class GrpcRequestRecorder implements AutoCloseable {
     }
 
     void execute(Runnable task) {
-        try {
-            thread.execute(() -> run(task));
-        } catch (RejectedExecutionException _) {
-            // The recorder is closed, and its tasks are obsolete.
-        }
+        Background.executeUnlessStopped(thread, () -> run(task));
     }
 
     void after(long nanos, Runnable task) {
-        try {
-            Background.schedule(thread, () -> run(task), nanos, TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException _) {
-            // The recorder is closed.
-        }
+        Background.scheduleUnlessStopped(thread, () -> run(task), nanos, TimeUnit.NANOSECONDS);
     }
 
     private void run(Runnable task) {

@@ -43,10 +43,6 @@ final class LockClientProcess {
         }
     }
 
-    boolean isAlive() {
-        return process.isAlive();
-    }
-
     /// Returns whether the process has exited without being killed by [#kill].
     boolean hasFailed() {
         return !isEndMeant && !process.isAlive();

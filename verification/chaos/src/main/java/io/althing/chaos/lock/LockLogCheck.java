@@ -64,11 +64,6 @@ final class LockLogCheck {
         keyEvents.forEach(this::happened);
     }
 
-    /// Returns the last revision that was applied.
-    long revision() {
-        return revision;
-    }
-
     long grants() {
         return grants;
     }

@@ -39,9 +39,6 @@ final class RegisterServer implements AutoCloseable {
     @GuardedBy("this")
     private List<Write> writes = new ArrayList<>();
 
-    @GuardedBy("this")
-    private long refusedReads;
-
     /// One received write.
     ///
     /// @param before the number before the write
@@ -75,11 +72,6 @@ final class RegisterServer implements AutoCloseable {
         return taken;
     }
 
-    /// Returns the number of reads that were rejected because of a stale token.
-    synchronized long refusedReads() {
-        return refusedReads;
-    }
-
     private void serve(HttpExchange exchange) throws IOException {
         try (exchange) {
             String header = exchange.getRequestHeaders().getFirst(HttpGuard.HEADER);
@@ -110,7 +102,6 @@ final class RegisterServer implements AutoCloseable {
             try {
                 guard.enter(fence);
             } catch (StaleTokenException e) {
-                refusedReads++;
                 throw e;
             }
         }

@@ -14,7 +14,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// A minimal reference model of the store: a sorted map without history. Checks compare the real
 /// store's responses with it.
@@ -32,11 +31,6 @@ final class StoreModel {
             }
         }
         return pairs;
-    }
-
-    @Nullable
-    KeyValue get(Bytes key) {
-        return state.get(key);
     }
 
     /// Applies an event of the history.

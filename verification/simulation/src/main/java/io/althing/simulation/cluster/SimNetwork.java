@@ -41,8 +41,6 @@ public final class SimNetwork {
     private final List<Observer> observers;
     final SimLinkFaults faults;
     private LinkConditions conditions;
-    private long delivered;
-    private long lost;
 
     public SimNetwork(SimScheduler simScheduler, LinkConditions conditions, List<Observer> observers) {
         this.scheduler = simScheduler;
@@ -80,14 +78,6 @@ public final class SimNetwork {
 
     private static boolean isAboutClocks(PeerMessage message) {
         return message instanceof PeerMessage.ClockQuery || message instanceof PeerMessage.ClockReport;
-    }
-
-    public long delivered() {
-        return delivered;
-    }
-
-    public long lost() {
-        return lost;
     }
 
     /// Creates the network endpoint for a new process of a member. It replaces the endpoint of the
@@ -276,7 +266,6 @@ public final class SimNetwork {
         public void send(MemberId to, PeerMessage message) {
             Connection connection = connections.get(to);
             if (simProcess.isOver() || connection == null || !connection.isUp) {
-                lost++;
                 return;
             }
             Socket target = connection.target;
@@ -285,7 +274,6 @@ public final class SimNetwork {
                 return;
             }
             if (target == null || target.simProcess.isOver()) {
-                lost++;
                 scheduler.after(1, () -> reset(connection));
                 return;
             }
@@ -295,7 +283,6 @@ public final class SimNetwork {
             observers.forEach(each -> each.sent(self, to, message));
             faults.sending(self, message);
             if (faults.isLost(self, message) || random.nextDouble() < conditions.loss()) {
-                lost++;
                 return;
             }
             boolean isFree = message instanceof PeerMessage.Consensus;
@@ -358,10 +345,8 @@ public final class SimNetwork {
         private void arrive(Socket target, PeerMessage message, int bytes) {
             PeerListener listener = target.events;
             if (target.simProcess.isOver() || listener == null || faults.isCut(self, target.self)) {
-                lost++;
                 return;
             }
-            delivered++;
             if (scheduler.isTraced()) {
                 scheduler.traceDetail(
                         TraceKind.MESSAGE,

@@ -13,7 +13,6 @@ import java.util.TreeSet;
 public final class GossipMeasurements {
     private long packets;
     private long packetBytes;
-    private long exchanges;
     private long exchangeBytes;
     private long firstSuspectedNanos = -1;
     private final List<Long> failedNanos = new ArrayList<>();
@@ -28,7 +27,6 @@ public final class GossipMeasurements {
     }
 
     void exchanged(AgentTable one, AgentTable other) {
-        exchanges++;
         // Estimate the size from one record, because all records have nearly the same length.
         exchangeBytes += (long) (one.size() + other.size())
                 * GossipCodec.sizeBytes(one.iterator().next());
@@ -61,10 +59,6 @@ public final class GossipMeasurements {
 
     public long packetBytes() {
         return packetBytes;
-    }
-
-    public long exchanges() {
-        return exchanges;
     }
 
     public long exchangeBytes() {

@@ -5,6 +5,7 @@ import static io.althing.feature.config.state.ConfigTables.DRAFTS;
 import static io.althing.feature.config.state.ConfigTables.RELEASES;
 import static io.althing.feature.config.state.ConfigTables.REPORTS;
 import static io.althing.feature.config.state.ConfigTables.SETTINGS;
+import static io.althing.platform.state.StateInvariant.require;
 
 import io.althing.feature.config.state.ConfigTables.ReleaseKey;
 import io.althing.feature.config.state.model.Canary;
@@ -78,11 +79,5 @@ final class ConfigInvariants {
                         .noneMatch(
                                 review -> draft.authors().contains(review.note().user())),
                 "no author reviews the draft of " + id.path());
-    }
-
-    private static void require(boolean holds, String invariant) {
-        if (!holds) {
-            throw new IllegalStateException("does not hold: " + invariant);
-        }
     }
 }

@@ -109,11 +109,6 @@ public final class Confirmations {
                 && (!name.isPrefix() || ENTRIES.startingWith(name.key()).count(keys) <= PREFIX_KEYS_MAX);
     }
 
-    /// Returns whether a [ConsulRequest.RequestKeys] for these names would have an effect.
-    public static boolean mayRequest(KeyspaceView keys, List<KeyScope> names) {
-        return missing(keys, names).stream().anyMatch(each -> mayRequest(keys, each.name()));
-    }
-
     static void request(List<KeyScope> names, Workspace keys) {
         for (Missing each : missing(keys, names)) {
             if (mayRequest(keys, each.name())) {

@@ -8,6 +8,7 @@ import static io.althing.feature.consul.state.ConsulTables.LOCK_DELAYS;
 import static io.althing.feature.consul.state.ConsulTables.QUERIES;
 import static io.althing.feature.consul.state.ConsulTables.QUERY_NAMES;
 import static io.althing.feature.consul.state.ConsulTables.SESSIONS;
+import static io.althing.platform.state.StateInvariant.require;
 
 import io.althing.feature.consul.state.ConsulResponse.Reason;
 import io.althing.feature.consul.state.ConsulTables.Change;
@@ -366,11 +367,5 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
     private static void requireAttached(Row<?, ?> row, @Nullable UUID id, KeyspaceView keys) {
         boolean hasEnded = id != null && !SESSIONS.contains(keys, id);
         require(!hasEnded && row.lease() == leaseOf(id, keys), row + " has the lease of its session, and no other");
-    }
-
-    private static void require(boolean holds, String invariant) {
-        if (!holds) {
-            throw new IllegalStateException("does not hold: " + invariant);
-        }
     }
 }

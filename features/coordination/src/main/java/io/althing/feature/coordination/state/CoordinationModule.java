@@ -6,6 +6,7 @@ import static io.althing.feature.coordination.state.CoordinationTables.RESOURCES
 import static io.althing.feature.coordination.state.CoordinationTables.SESSIONS;
 import static io.althing.feature.coordination.state.CoordinationTables.SESSION_HOLDS;
 import static io.althing.feature.coordination.state.CoordinationTables.WAITS;
+import static io.althing.platform.state.StateInvariant.require;
 
 import io.althing.feature.coordination.state.CoordinationTables.SessionDescription;
 import io.althing.platform.state.TypedStateMachine;
@@ -189,12 +190,6 @@ public final class CoordinationModule extends TypedStateMachine<CoordinationRequ
         require(queue.size() == usage.waiting(), resource + ": waiting requests are counted");
         for (OwnerId who : queue) {
             require(WAITS.contains(keys, who), resource + ": each entry of the queue has its request");
-        }
-    }
-
-    private static void require(boolean holds, String invariant) {
-        if (!holds) {
-            throw new IllegalStateException("an invariant does not hold: " + invariant);
         }
     }
 }

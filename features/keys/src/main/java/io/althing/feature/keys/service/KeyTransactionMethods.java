@@ -1,6 +1,5 @@
 package io.althing.feature.keys.service;
 
-import static io.althing.feature.keys.service.KeysMessages.bytes;
 import static io.althing.feature.keys.service.KeysMessages.id;
 import static io.althing.feature.keys.service.KeysMessages.wire;
 
@@ -28,6 +27,7 @@ import io.althing.feature.keys.state.ReadSet;
 import io.althing.feature.keys.state.ShardVersions;
 import io.althing.feature.keys.state.TxId;
 import io.althing.platform.encoding.Fingerprints;
+import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
@@ -153,7 +153,7 @@ final class KeyTransactionMethods {
 
     private CompletableFuture<LockKeyResponse> lock(Caller caller, LockKeyRequest request) {
         TxId transaction = id(request.getTransaction());
-        var name = new KeyName(request.getSharded(), bytes(request.getKey()));
+        var name = new KeyName(request.getSharded(), ByteStrings.toBytes(request.getKey()));
         return requests.send(caller, new KeysOperation.TakeLock(transaction, name, userOf(caller), request.getLabel()))
                 .thenCompose(response -> response instanceof KeysResponse.LockState(boolean isGranted) && isGranted
                         ? CompletableFuture.completedFuture(null)
@@ -207,12 +207,13 @@ final class KeyTransactionMethods {
         var deletes = new ArrayList<Bytes>();
         var commands = new ArrayList<Command>();
         for (KeyWrite write : request.getWritesList()) {
-            Bytes key = bytes(write.getKey());
+            Bytes key = ByteStrings.toBytes(write.getKey());
             (write.getDelete() ? deletes : puts).add(key);
             commands.add(
                     write.getDelete()
                             ? new Command.DeleteRange(KeyRange.single(key), false)
-                            : new Command.Put(key, bytes(write.getValue()), write.getLease(), false, false, false));
+                            : new Command.Put(
+                                    key, ByteStrings.toBytes(write.getValue()), write.getLease(), false, false, false));
         }
         long digest = replica.featureLevel() >= FeatureLevel.SECOND ? Fingerprints.ofRequest(request) : 0;
         commands.addFirst(KeysModule.MACHINE.command(new KeysOperation.CommitOrdinary(

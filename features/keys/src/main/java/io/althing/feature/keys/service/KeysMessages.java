@@ -28,10 +28,6 @@ final class KeysMessages {
 
     private KeysMessages() {}
 
-    static Bytes bytes(ByteString value) {
-        return ByteStrings.toBytes(value);
-    }
-
     static ByteString wire(@Nullable Bytes value) {
         return value == null ? ByteString.EMPTY : ByteStrings.toByteString(value);
     }
@@ -49,8 +45,8 @@ final class KeysMessages {
 
     static KeyRange range(ByteString key, ByteString end) {
         KeyRange range = end.isEmpty()
-                ? KeyRange.single(bytes(key))
-                : new KeyRange(bytes(key), end.equals(NO_END) ? null : bytes(end));
+                ? KeyRange.single(ByteStrings.toBytes(key))
+                : new KeyRange(ByteStrings.toBytes(key), end.equals(NO_END) ? null : ByteStrings.toBytes(end));
         if (key.isEmpty() || range.isEmpty()) {
             throw new IllegalArgumentException("a key has at least one byte, and a range ends after its first key");
         }
@@ -72,7 +68,7 @@ final class KeysMessages {
                                 .sum());
         var written = new TreeSet<Bytes>();
         for (KeyWrite write : writes) {
-            if (write.getKey().isEmpty() || !written.add(bytes(write.getKey()))) {
+            if (write.getKey().isEmpty() || !written.add(ByteStrings.toBytes(write.getKey()))) {
                 throw new IllegalArgumentException("a commit writes each key once, and a key has at least one byte");
             }
             if (write.getDelete() && (!write.getValue().isEmpty() || write.getLease() != 0)) {
@@ -84,7 +80,7 @@ final class KeysMessages {
     static ReadSet reads(List<KeyRead> reads, List<RangeRead> ranges) {
         return new ReadSet(
                 reads.stream()
-                        .map(read -> new ReadSet.Point(bytes(read.getKey()), read.getRevision()))
+                        .map(read -> new ReadSet.Point(ByteStrings.toBytes(read.getKey()), read.getRevision()))
                         .toList(),
                 ranges.stream()
                         .map(read -> {
@@ -99,7 +95,9 @@ final class KeysMessages {
             throw new IllegalArgumentException("a sharded key cannot be attached to a lease");
         }
         return writes.stream()
-                .map(write -> new ShardWrite(bytes(write.getKey()), write.getDelete() ? null : bytes(write.getValue())))
+                .map(write -> new ShardWrite(
+                        ByteStrings.toBytes(write.getKey()),
+                        write.getDelete() ? null : ByteStrings.toBytes(write.getValue())))
                 .toList();
     }
 
@@ -124,8 +122,8 @@ final class KeysMessages {
     static RangeMove move(ShardMove move) {
         return new RangeMove(
                 move.getId(),
-                bytes(move.getFrom()),
-                move.getTo().isEmpty() ? null : bytes(move.getTo()),
+                ByteStrings.toBytes(move.getFrom()),
+                move.getTo().isEmpty() ? null : ByteStrings.toBytes(move.getTo()),
                 move.getSource(),
                 move.getTarget());
     }

@@ -1,6 +1,5 @@
 package io.althing.feature.keys.service;
 
-import static io.althing.feature.keys.service.KeysMessages.bytes;
 import static io.althing.feature.keys.service.KeysMessages.id;
 import static io.althing.feature.keys.service.KeysMessages.move;
 import static io.althing.feature.keys.service.KeysMessages.wire;
@@ -30,6 +29,7 @@ import io.althing.feature.keys.state.RangeMove;
 import io.althing.feature.keys.state.RangeMoves;
 import io.althing.feature.keys.state.ShardVersions;
 import io.althing.feature.keys.state.ShardWrite;
+import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
@@ -216,7 +216,9 @@ final class ShardMethods {
     private CompletableFuture<ShardsResponse> accept(Caller caller, ShardSlice slice) {
         var keys = slice.getKeysList().stream()
                 .map(key -> new MapChange.MovedKey(
-                        new ShardWrite(bytes(key.getKey()), key.getDeleted() ? null : bytes(key.getValue())),
+                        new ShardWrite(
+                                ByteStrings.toBytes(key.getKey()),
+                                key.getDeleted() ? null : ByteStrings.toBytes(key.getValue())),
                         key.getTimestamp(),
                         key.getFirstTimestamp()))
                 .toList();

@@ -3,6 +3,7 @@ package io.althing.feature.kubernetes.controller;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.api.mapping.StageFailures;
 import io.althing.feature.kubernetes.api.ObjectApi;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.ObjectKey;
@@ -118,7 +119,7 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
             return;
         }
         each.counts.failures.add(WriteFailures.isRace(failure) ? 0 : 1);
-        Throwable cause = WriteFailures.cause(failure);
+        Throwable cause = StageFailures.cause(failure);
         if (cause instanceof ObjectLookup.TooManyObjectsException || cause instanceof WorkCancelledException) {
             each.context.work.retryLate(key, platform.dateMillis());
         }

@@ -1,7 +1,7 @@
 package io.althing.feature.kubernetes.controller;
 
+import io.althing.api.mapping.StageFailures;
 import io.althing.feature.kubernetes.object.ApiStatusException;
-import java.util.concurrent.CompletionException;
 
 /// Classifies the failures of a controller's writes.
 public final class WriteFailures {
@@ -9,7 +9,7 @@ public final class WriteFailures {
 
     /// Returns the HTTP status code of a failure, or 0 if it is not an [ApiStatusException].
     public static int code(Throwable failure) {
-        return cause(failure) instanceof ApiStatusException status ? status.code() : 0;
+        return StageFailures.cause(failure) instanceof ApiStatusException status ? status.code() : 0;
     }
 
     /// Returns whether the write lost a race with another writer (status 404 or 409). The state
@@ -25,12 +25,6 @@ public final class WriteFailures {
     }
 
     public static String message(Throwable failure) {
-        return String.valueOf(cause(failure).getMessage());
-    }
-
-    static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null
-                ? cause(failure.getCause())
-                : failure;
+        return String.valueOf(StageFailures.cause(failure).getMessage());
     }
 }

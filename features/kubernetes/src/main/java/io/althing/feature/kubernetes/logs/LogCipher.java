@@ -1,10 +1,10 @@
 package io.althing.feature.kubernetes.logs;
 
+import io.althing.store.data.Digests;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import javax.crypto.Cipher;
-import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -53,14 +53,9 @@ public final class LogCipher {
     /// @param nodeKey the key from the node's Secret; must not be empty
     public LogCipher(byte[] nodeKey, byte[] memberNonce, byte[] agentNonce) {
         this.direction = 0;
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(nodeKey, "HmacSHA256"));
-            mac.update(memberNonce);
-            this.key = new SecretKeySpec(mac.doFinal(agentNonce), "AES");
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
+        var mac = Digests.hmac("HmacSHA256", nodeKey);
+        mac.update(memberNonce);
+        this.key = new SecretKeySpec(mac.doFinal(agentNonce), "AES");
     }
 
     /// Encrypts the next frame, and returns it with its length in front.

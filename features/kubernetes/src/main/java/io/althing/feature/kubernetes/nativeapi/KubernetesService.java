@@ -4,6 +4,7 @@ import static io.althing.platform.authentication.AuthenticationInterceptor.curre
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.api.mapping.StageFailures;
 import io.althing.api.v1.KubernetesGrpc;
 import io.althing.api.v1.ListKindsRequest;
 import io.althing.api.v1.ListKindsResponse;
@@ -44,7 +45,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -95,11 +95,10 @@ public final class KubernetesService extends KubernetesGrpc.KubernetesImplBase {
         return apis.forUser(user)
                 .create(ApiResource.NAMESPACES, namespace, WriteOptions.by("althing"))
                 .thenApply(_ -> true)
-                .exceptionallyCompose(failure -> (failure instanceof CompletionException ? failure.getCause() : failure)
-                                        instanceof ApiStatusException refusal
-                                && refusal.code() == 409
-                        ? CompletableFuture.completedFuture(true)
-                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(failure ->
+                        StageFailures.cause(failure) instanceof ApiStatusException refusal && refusal.code() == 409
+                                ? CompletableFuture.completedFuture(true)
+                                : CompletableFuture.failedFuture(failure));
     }
 
     private <T> void serve(StreamObserver<T> call, Function<Session, CompletableFuture<T>> request) {
@@ -111,8 +110,7 @@ public final class KubernetesService extends KubernetesGrpc.KubernetesImplBase {
             return api.latestResources()
                     .thenCompose(served -> request.apply(new Session(user, api, authorization, served)))
                     .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                            (failure instanceof CompletionException ? failure.getCause() : failure)
-                                            instanceof ApiStatusException refusal
+                            StageFailures.cause(failure) instanceof ApiStatusException refusal
                                     ? new RequestException(kindOf(refusal), "althing: " + refusal.getMessage())
                                     : failure));
         });

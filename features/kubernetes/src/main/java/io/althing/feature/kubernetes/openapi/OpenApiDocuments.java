@@ -3,9 +3,9 @@ package io.althing.feature.kubernetes.openapi;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.resource.Resource;
+import io.althing.store.data.Digests;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -80,17 +80,12 @@ public final class OpenApiDocuments {
     /// Hashes the inputs of a document instead of the document itself, so that building the index
     /// need not load all schema definitions.
     private static String hash(List<Resource> served) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(RELEASE.getBytes(StandardCharsets.UTF_8));
-            digest.update(ObjectJson.bytes(OpenApiPaths.of(served, true)));
-            served.stream()
-                    .filter(each -> !OpenApiSchemas.isPublished(each))
-                    .forEach(
-                            each -> digest.update(ObjectJson.bytes(each.schema().definition())));
-            return HexFormat.of().withUpperCase().formatHex(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        MessageDigest digest = Digests.sha256();
+        digest.update(RELEASE.getBytes(StandardCharsets.UTF_8));
+        digest.update(ObjectJson.bytes(OpenApiPaths.of(served, true)));
+        served.stream()
+                .filter(each -> !OpenApiSchemas.isPublished(each))
+                .forEach(each -> digest.update(ObjectJson.bytes(each.schema().definition())));
+        return HexFormat.of().withUpperCase().formatHex(digest.digest());
     }
 }

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.api.mapping.StageFailures;
 import io.althing.feature.kubernetes.api.LocalObjects;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
@@ -64,9 +65,7 @@ public final class WebhookClient {
     }
 
     public static String causeOf(Throwable failure) {
-        return String.valueOf(
-                (failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure)
-                        .getMessage());
+        return String.valueOf(StageFailures.cause(failure).getMessage());
     }
 
     /// Creates the exception for a failed call. [#causeOf] returns its message.

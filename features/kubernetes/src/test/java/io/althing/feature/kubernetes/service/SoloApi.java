@@ -3,6 +3,7 @@ package io.althing.feature.kubernetes.service;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.api.mapping.StageFailures;
 import io.althing.feature.kubernetes.StandardRules;
 import io.althing.feature.kubernetes.api.ObjectApi;
 import io.althing.feature.kubernetes.api.WriteOptions;
@@ -11,7 +12,6 @@ import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.UserInfo;
-import io.althing.feature.kubernetes.service.storage.ClusterFailures;
 import io.althing.feature.kubernetes.state.ObjectState;
 import io.althing.feature.kubernetes.webhook.IgnoredFailures;
 import io.althing.feature.kubernetes.webhook.WebhookTransport;
@@ -51,8 +51,8 @@ public final class SoloApi implements AutoCloseable {
     }
 
     static ApiStatusException failureOf(CompletableFuture<?> request) {
-        return (ApiStatusException) ClusterFailures.causeOf(
-                Objects.requireNonNull(catchThrowable(request::join), "the request has succeeded"));
+        return (ApiStatusException)
+                StageFailures.cause(Objects.requireNonNull(catchThrowable(request::join), "the request has succeeded"));
     }
 
     static ObjectNode object(ApiResource type, String name, String fields) {

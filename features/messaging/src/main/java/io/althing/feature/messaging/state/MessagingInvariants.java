@@ -9,6 +9,7 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.SUBSCRIPT
 import static io.althing.feature.messaging.state.entry.MessagingTables.TIMERS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.TOPICS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
+import static io.althing.platform.state.StateInvariant.require;
 
 import io.althing.feature.messaging.state.entry.DueTask;
 import io.althing.feature.messaging.state.entry.MessagingTables.BatchKey;
@@ -109,11 +110,5 @@ final class MessagingInvariants {
             require(ORDER_KEYS.contains(keys, new OrderKey(generation, orderKey)), orderKey + " blocks others");
         });
         require(active.size() == ORDER_KEYS.where(generation).count(keys), "each order key that blocks has a message");
-    }
-
-    private static void require(boolean holds, String invariant) {
-        if (!holds) {
-            throw new IllegalStateException("does not hold: " + invariant);
-        }
     }
 }

@@ -3,8 +3,8 @@ package io.althing.feature.stacks.file;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonToken;
 import io.althing.format.json.JsonTrees;
-import io.althing.platform.encoding.Fingerprints;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Digests;
 import java.io.BufferedWriter;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -119,7 +119,7 @@ public record StateHeader(String lineage, long serial, int resources, long sizeB
     }
 
     private static final class Measured extends FilterInputStream {
-        final MessageDigest hash = Fingerprints.sha256();
+        final MessageDigest hash = Digests.sha256();
         long bytes;
 
         Measured(InputStream source) {

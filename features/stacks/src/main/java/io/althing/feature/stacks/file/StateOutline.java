@@ -2,7 +2,7 @@ package io.althing.feature.stacks.file;
 
 import com.fasterxml.jackson.core.JsonToken;
 import io.althing.format.json.JsonTrees;
-import io.althing.platform.encoding.Fingerprints;
+import io.althing.store.data.Digests;
 import io.althing.store.data.Limit;
 import java.io.IOException;
 import java.io.InputStream;
@@ -74,7 +74,7 @@ final class StateOutline {
     /// marked as sensitive, and the copies must be hidden too.
     private final Set<Long> secrets = new HashSet<>();
 
-    private final MessageDigest sha256 = Fingerprints.sha256();
+    private final MessageDigest sha256 = Digests.sha256();
     private final StateScanner json;
     private final Set<Integer> wanted;
     private boolean hasAllMarks;

@@ -1,12 +1,12 @@
 package io.althing.feature.transactions.service;
 
+import io.althing.api.mapping.StageFailures;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.Names;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.store.data.Bytes;
-import java.util.concurrent.CompletionException;
 
 /// Factory methods that turn the responses of participants into [CallOutcome]s.
 public final class CallOutcomes {
@@ -54,7 +54,7 @@ public final class CallOutcomes {
     }
 
     static CallOutcome failed(Throwable failure) {
-        var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        var cause = StageFailures.cause(failure);
         String message = cause.getMessage();
         return failed(message == null ? cause.getClass().getSimpleName() : message);
     }

@@ -6,6 +6,7 @@ import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.platform.encoding.Fingerprints;
 import io.althing.platform.encoding.ValueCodec;
+import io.althing.store.data.Digests;
 import java.nio.ByteBuffer;
 
 /// What stays of a finished transaction from the deletion of its details until its retention ends.
@@ -43,7 +44,7 @@ record StoredOutcome(
     /// Returns a hash of all fields of a request. It is stored, so unlike [Fingerprints#of] it must
     /// leave the lowest bit unchanged.
     static long fingerprintOf(TransactionOperation.Begin begin) {
-        byte[] hash = Fingerprints.sha256().digest(BEGIN.encode(begin).bytes().array());
+        byte[] hash = Digests.sha256().digest(BEGIN.encode(begin).bytes().array());
         return ByteBuffer.wrap(hash).getLong();
     }
 

@@ -1,6 +1,7 @@
 package io.althing.feature.transactions.state;
 
 import static io.althing.feature.transactions.state.TransactionTables.TRANSACTIONS;
+import static io.althing.platform.state.StateInvariant.require;
 
 import io.althing.feature.transactions.state.BranchEntry.Stage;
 import io.althing.feature.transactions.state.model.TransactionState;
@@ -55,11 +56,5 @@ final class TransactionInvariants {
         return transaction.state == TransactionState.COMMITTING
                 ? branch.stage != Stage.FORWARD_OVER
                 : branch.stage != Stage.BACKWARD_OVER && !(transaction.isSaga() && branch.stage == Stage.IDLE);
-    }
-
-    private static void require(boolean holds, String invariant) {
-        if (!holds) {
-            throw new IllegalStateException("does not hold: " + invariant);
-        }
     }
 }

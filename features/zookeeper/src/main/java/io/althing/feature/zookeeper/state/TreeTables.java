@@ -1,5 +1,7 @@
 package io.althing.feature.zookeeper.state;
 
+import static io.althing.platform.state.StateInvariant.require;
+
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Retention;
 import io.althing.platform.state.Slice;
@@ -150,12 +152,6 @@ final class TreeTables {
             if (dueMillis != TreeWriter.NEVER) {
                 dueNodes++;
                 require(DUE_NODES.contains(keys, new DueNode(dueMillis, path)), path + " is listed as due");
-            }
-        }
-
-        private static void require(boolean holds, String invariant) {
-            if (!holds) {
-                throw new IllegalStateException("does not hold: " + invariant);
             }
         }
     }

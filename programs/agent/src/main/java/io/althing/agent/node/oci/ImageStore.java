@@ -7,7 +7,7 @@ import io.althing.agent.node.runtime.ContainerException;
 import io.althing.agent.node.runtime.ImageRequest;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
-import io.althing.platform.encoding.Fingerprints;
+import io.althing.store.data.Digests;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -150,7 +150,7 @@ final class ImageStore {
     }
 
     private static String hash(String text) {
-        return HexFormat.of().formatHex(Fingerprints.sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
+        return HexFormat.of().formatHex(Digests.sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /// One attempt to provide an image: from an archive, from the node, or from the registry.

@@ -24,12 +24,11 @@ import io.althing.store.auth.Team;
 import io.althing.store.auth.User;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Digests;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.Limit;
 import java.nio.charset.StandardCharsets;
-import java.security.InvalidKeyException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -38,8 +37,6 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /// Authenticates applications by the access keys with which they sign their requests. An
@@ -94,14 +91,9 @@ public final class AccessKeys {
     ///
     /// @param user a user who has a password
     public static String of(User user) {
-        try {
-            var mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(user.passwordHash().getBytes(StandardCharsets.UTF_8), ALGORITHM));
-            byte[] key = mac.doFinal(("apollo access key of " + user.name()).getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(key, 0, KEY_BYTES);
-        } catch (NoSuchAlgorithmException | InvalidKeyException e) {
-            throw new IllegalStateException("every Java has " + ALGORITHM, e);
-        }
+        var mac = Digests.hmac(ALGORITHM, user.passwordHash().getBytes(StandardCharsets.UTF_8));
+        byte[] key = mac.doFinal(("apollo access key of " + user.name()).getBytes(StandardCharsets.UTF_8));
+        return HexFormat.of().formatHex(key, 0, KEY_BYTES);
     }
 
     /// Returns a `GET` route that authenticates the application before it calls the handler.
@@ -219,15 +211,10 @@ public final class AccessKeys {
     /// texts.
     private static boolean isSigned(ApolloRequest request, byte[] key, String signature) {
         String signed = request.header(Signature.HTTP_HEADER_TIMESTAMP) + "\n" + request.target();
-        try {
-            var mac = Mac.getInstance(SIGNATURES);
-            mac.init(new SecretKeySpec(key, SIGNATURES));
-            return MessageDigest.isEqual(
-                    Base64.getEncoder().encode(mac.doFinal(signed.getBytes(StandardCharsets.UTF_8))),
-                    signature.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException | InvalidKeyException e) {
-            throw new IllegalStateException("every Java has " + SIGNATURES, e);
-        }
+        var mac = Digests.hmac(SIGNATURES, key);
+        return MessageDigest.isEqual(
+                Base64.getEncoder().encode(mac.doFinal(signed.getBytes(StandardCharsets.UTF_8))),
+                signature.getBytes(StandardCharsets.UTF_8));
     }
 
     private static RequestException unauthenticated(String text) {

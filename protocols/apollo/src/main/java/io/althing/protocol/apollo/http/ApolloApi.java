@@ -1,5 +1,6 @@
 package io.althing.protocol.apollo.http;
 
+import io.althing.api.mapping.StageFailures;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRouter;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 
 /// Dispatches each HTTP request to its route, and converts the result or the error into an HTTP
@@ -104,7 +104,7 @@ public final class ApolloApi {
     }
 
     private static ApolloResponse errorOf(HttpExchange exchange, Throwable error) {
-        Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+        Throwable cause = StageFailures.cause(error);
         return switch (cause) {
             case RequestException e
             when e.kind() != ErrorKind.INTERNAL -> error(e.kind().httpStatus(), RequestErrors.plainText(e));

@@ -1,12 +1,12 @@
 package io.althing.protocol.consul.http;
 
+import io.althing.api.mapping.StageFailures;
 import io.althing.node.Outcome;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.ModuleRejection;
-import java.util.concurrent.CompletionException;
 
 /// Translates failures of the member into Consul's HTTP statuses. Consul's clients retry a request
 /// only after the status 500.
@@ -85,7 +85,7 @@ final class ApiErrors {
 
     /// Returns the error for the failure of a read, which may itself have thrown an [ApiException].
     static ApiException ofRead(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = StageFailures.cause(failure);
         return cause instanceof ApiException error ? error : of(RequestErrors.of(failure));
     }
 }

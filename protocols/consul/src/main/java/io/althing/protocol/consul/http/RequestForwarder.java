@@ -3,6 +3,7 @@ package io.althing.protocol.consul.http;
 import io.althing.platform.Datacenters;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpExchange;
+import io.althing.platform.settings.TrustedAuthorities;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.Bytes;
@@ -15,16 +16,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /// Forwards requests to the Consul API of another cluster, with the caller's token. Thread-safe.
@@ -64,25 +60,12 @@ final class RequestForwarder implements AutoCloseable {
         var authorities = other.authorities();
         if (authorities != null) {
             try (InputStream in = Files.newInputStream(authorities)) {
-                client.sslContext(trusting(in));
+                client.sslContext(TrustedAuthorities.context(TrustedAuthorities.read(in)));
             } catch (GeneralSecurityException e) {
                 throw new IOException("the certificates in " + authorities + " cannot be used: " + e.getMessage(), e);
             }
         }
         return new RequestForwarder(url, memory, client.build());
-    }
-
-    private static SSLContext trusting(InputStream pem) throws GeneralSecurityException, IOException {
-        var store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
-            store.setCertificateEntry("authority-" + store.size(), each);
-        }
-        var managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        managers.init(store);
-        var context = SSLContext.getInstance("TLS");
-        context.init(null, managers.getTrustManagers(), null);
-        return context;
     }
 
     /// Forwards a request, and sends the other cluster's response to the client.

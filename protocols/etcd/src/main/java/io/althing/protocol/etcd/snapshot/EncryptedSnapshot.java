@@ -1,6 +1,7 @@
 package io.althing.protocol.etcd.snapshot;
 
 import io.althing.node.encryption.FileCipher;
+import io.althing.store.data.Digests;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +39,7 @@ public record EncryptedSnapshot(Path file, String masterKey, long revision, long
     /// Encrypts a database into a new file. That file still lacks the SHA-256 at its end, as the
     /// database does.
     public static void write(Path database, long revision, FileCipher cipher, Path file) throws IOException {
-        var sha = SnapshotFile.sha256();
+        var sha = Digests.sha256();
         try (InputStream in = new DigestInputStream(Files.newInputStream(database), sha);
                 OutputStream raw = create(file);
                 OutputStream out = cipher.encrypting(label(revision), raw)) {

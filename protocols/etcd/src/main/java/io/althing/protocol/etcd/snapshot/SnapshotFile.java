@@ -1,11 +1,10 @@
 package io.althing.protocol.etcd.snapshot;
 
+import io.althing.store.data.Digests;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /// Verifies snapshot files. A snapshot file is a database followed by its SHA-256 hash. A plain
@@ -40,7 +39,7 @@ public final class SnapshotFile {
             throw new SnapshotException(file + " has no hash at its end: it is cut off, or a copy of a database "
                     + "that was not made by `snapshot save`; if it is such a copy, give --skip-hash-check");
         }
-        var sha = sha256();
+        var sha = Digests.sha256();
         byte[] expected;
         try (InputStream in = Files.newInputStream(file)) {
             byte[] buffer = new byte[BUFFER_BYTES];
@@ -58,14 +57,6 @@ public final class SnapshotFile {
         if (!Arrays.equals(expected, sha.digest())) {
             throw new SnapshotException(
                     file + " is damaged: its content does not match the hash at its end; take another copy");
-        }
-    }
-
-    public static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
         }
     }
 }

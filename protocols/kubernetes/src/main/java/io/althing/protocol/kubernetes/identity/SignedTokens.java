@@ -20,9 +20,9 @@ import io.althing.store.auth.LoginProof;
 import io.althing.store.auth.Team;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserRole;
+import io.althing.store.data.Digests;
 import io.althing.store.data.Limit;
 import io.althing.store.module.ClusterTime;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.List;
@@ -30,8 +30,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /// Issues and verifies long-lived JSON Web Tokens. Members sign them with a key that they share
 /// while authentication is on. So tokens are not stored, and every member accepts them.
@@ -270,13 +268,9 @@ public final class SignedTokens {
     /// Computes the signature. Its key differs from the key for login tokens, so that neither kind
     /// of token is accepted as the other.
     private static String signature(AuthState state, String signed) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(("kubernetes." + encode(state.tokenKey().array())).getBytes(UTF_8), ALGORITHM));
-            return encode(mac.doFinal(signed.getBytes(UTF_8)));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has " + ALGORITHM, e);
-        }
+        var mac =
+                Digests.hmac(ALGORITHM, ("kubernetes." + encode(state.tokenKey().array())).getBytes(UTF_8));
+        return encode(mac.doFinal(signed.getBytes(UTF_8)));
     }
 
     private static String encode(byte[] bytes) {

@@ -3,9 +3,8 @@ package io.althing.protocol.nacos.config;
 import io.althing.feature.config.state.EffectiveConfig;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.ReleaseKind;
+import io.althing.store.data.Digests;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
@@ -52,11 +51,7 @@ public record NacosConfigFile(
     }
 
     static String md5(String text) {
-        try {
-            byte[] digest = MessageDigest.getInstance("MD5").digest(text.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has MD5", e);
-        }
+        byte[] digest = Digests.of("MD5").digest(text.getBytes(StandardCharsets.UTF_8));
+        return HexFormat.of().formatHex(digest);
     }
 }

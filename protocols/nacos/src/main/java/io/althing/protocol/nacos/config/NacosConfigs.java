@@ -1,5 +1,6 @@
 package io.althing.protocol.nacos.config;
 
+import io.althing.api.mapping.StageFailures;
 import io.althing.feature.config.service.ConfigAccess;
 import io.althing.feature.config.service.SentReleases;
 import io.althing.feature.config.state.ConfigOperation;
@@ -173,7 +174,7 @@ public final class NacosConfigs {
 
     /// Returns `value` if the error is of the given kind, and rethrows any other error.
     static <T> T valueIf(ErrorKind code, Throwable error, T value) {
-        Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+        Throwable cause = StageFailures.cause(error);
         if (cause instanceof RequestException refusal && refusal.kind() == code) {
             return value;
         }

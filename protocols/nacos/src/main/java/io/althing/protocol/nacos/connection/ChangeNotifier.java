@@ -2,8 +2,8 @@ package io.althing.protocol.nacos.connection;
 
 import com.alibaba.nacos.api.remote.request.ServerRequest;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.althing.platform.concurrent.Background;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /// Notifies a client of changes, with at most one notification in flight. All changes that happen
@@ -42,11 +42,7 @@ public final class ChangeNotifier {
     }
 
     private void execute() {
-        try {
-            executor.execute(this::send);
-        } catch (RejectedExecutionException _) {
-            // The member is stopping.
-        }
+        Background.executeUnlessStopped(executor, this::send);
     }
 
     private void send() {

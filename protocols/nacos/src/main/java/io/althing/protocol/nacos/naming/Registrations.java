@@ -30,7 +30,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -251,11 +250,8 @@ final class Registrations implements AutoCloseable {
             return;
         }
         long lease = registrant.grantedLease();
-        try {
-            Background.schedule(context.timers(), () -> lose(lease), GRACE_SECONDS, TimeUnit.SECONDS);
-        } catch (RejectedExecutionException _) {
-            // The member is stopping. The lease will expire by itself.
-        }
+        // If the member is stopping, the lease will expire by itself.
+        Background.scheduleUnlessStopped(context.timers(), () -> lose(lease), GRACE_SECONDS, TimeUnit.SECONDS);
     }
 
     private void lose(long lease) {

@@ -1,11 +1,11 @@
 package io.althing.protocol.nacos.wire;
 
 import com.alibaba.nacos.api.exception.NacosException;
+import io.althing.api.mapping.StageFailures;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletionException;
 
 /// An error in the form that Nacos' clients expect: a numeric code, similar to an HTTP status, and
 /// a message.
@@ -15,10 +15,7 @@ public record NacosError(int code, String text) {
     /// Translates the failure of a handler or of its future. An unexpected failure is logged, and
     /// the client gets only a generic message.
     public static NacosError of(Throwable error) {
-        Throwable cause = error;
-        while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = StageFailures.cause(error);
         return switch (cause) {
             case RequestException refusal
             when refusal.kind() != ErrorKind.INTERNAL ->

@@ -3,17 +3,14 @@ package io.althing.protocol.rocketmq.client;
 import io.althing.platform.authentication.AccessTokens;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
+import io.althing.store.data.Digests;
 import io.althing.store.module.ClusterTime;
 import java.nio.charset.StandardCharsets;
-import java.security.InvalidKeyException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.function.Predicate;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /// Computes the secrets with which clients sign their requests, and verifies signatures. No secret
@@ -70,12 +67,7 @@ public final class SigningSecrets {
     }
 
     private static byte[] mac(String algorithm, byte[] key, byte[] signed) {
-        try {
-            var mac = Mac.getInstance(algorithm);
-            mac.init(new SecretKeySpec(key, algorithm));
-            return mac.doFinal(signed);
-        } catch (NoSuchAlgorithmException | InvalidKeyException e) {
-            throw new IllegalStateException("every Java has " + algorithm, e);
-        }
+        var mac = Digests.hmac(algorithm, key);
+        return mac.doFinal(signed);
     }
 }

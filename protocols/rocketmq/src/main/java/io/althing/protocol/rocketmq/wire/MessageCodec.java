@@ -13,10 +13,9 @@ import io.althing.feature.messaging.state.model.Message;
 import io.althing.platform.expansion.Expansion;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Digests;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.TreeMap;
 
@@ -202,14 +201,10 @@ public final class MessageCodec {
     /// digest. The API also allows CRC32, but the Java, Python and Node.js clients each expect it
     /// in a different format.
     private static Digest digest(Bytes body) {
-        try {
-            byte[] md5 = MessageDigest.getInstance("MD5").digest(body.array());
-            return Digest.newBuilder()
-                    .setType(DigestType.MD5)
-                    .setChecksum(HexFormat.of().withUpperCase().formatHex(md5))
-                    .build();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JDK lacks MD5, which RocketMQ's clients need", e);
-        }
+        byte[] md5 = Digests.of("MD5").digest(body.array());
+        return Digest.newBuilder()
+                .setType(DigestType.MD5)
+                .setChecksum(HexFormat.of().withUpperCase().formatHex(md5))
+                .build();
     }
 }

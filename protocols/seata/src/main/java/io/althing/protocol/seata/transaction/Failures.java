@@ -1,12 +1,12 @@
 package io.althing.protocol.seata.transaction;
 
+import io.althing.api.mapping.StageFailures;
 import io.althing.feature.transactions.state.TransactionRefusal;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import java.util.EnumSet;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import org.apache.seata.core.exception.TransactionExceptionCode;
 import org.apache.seata.core.protocol.ResultCode;
 import org.apache.seata.core.protocol.transaction.AbstractTransactionResponse;
@@ -23,11 +23,6 @@ final class Failures {
 
     private Failures() {}
 
-    static Throwable cause(Throwable failure) {
-        var cause = failure.getCause();
-        return failure instanceof CompletionException && cause != null ? cause : failure;
-    }
-
     /// Returns whether the failure is temporary, for example because the cluster has no leader or
     /// is overloaded. The same request may then succeed later.
     static boolean isTemporary(Throwable failure) {
@@ -37,7 +32,7 @@ final class Failures {
     }
 
     private static boolean isOutOfSpace(Throwable failure) {
-        return cause(failure) instanceof RequestException error && RequestErrors.isOutOfSpace(error);
+        return StageFailures.cause(failure) instanceof RequestException error && RequestErrors.isOutOfSpace(error);
     }
 
     /// Returns whether the response reports a general failure, such as `BeginFailed`. Failures with
@@ -53,7 +48,7 @@ final class Failures {
     }
 
     private static String reason(Throwable failure) {
-        return cause(failure) instanceof RequestException error ? error.reason() : "";
+        return StageFailures.cause(failure) instanceof RequestException error ? error.reason() : "";
     }
 
     /// Marks the response as failed, sets its error code and message, and returns it.
@@ -66,7 +61,7 @@ final class Failures {
         response.setMsg(
                 isTemporary(failure) || isOutOfSpace(failure)
                         ? RequestErrors.plainText(failure)
-                        : text(cause(failure)).replace("INVALID_ARGUMENT: althing: ", ""));
+                        : text(StageFailures.cause(failure)).replace("INVALID_ARGUMENT: althing: ", ""));
         return response;
     }
 

@@ -1,5 +1,6 @@
 package io.althing.protocol.seata.transaction;
 
+import io.althing.api.mapping.StageFailures;
 import io.althing.feature.transactions.state.TransactionOperation;
 import io.althing.feature.transactions.state.TransactionRefusal;
 import io.althing.feature.transactions.state.model.RetryPolicy;
@@ -152,7 +153,7 @@ final class GlobalRequests {
     ///     no response may be sent
     private static <R extends AbstractGlobalEndResponse> R undecided(R response, Throwable failure) {
         if (Failures.isTemporary(failure)) {
-            throw new IllegalStateException("the decision could not be written", Failures.cause(failure));
+            throw new IllegalStateException("the decision could not be written", StageFailures.cause(failure));
         }
         Failures.response(response, failure, TransactionExceptionCode.GlobalTransactionStatusInvalid);
         response.setGlobalStatus(GlobalStatus.Finished);

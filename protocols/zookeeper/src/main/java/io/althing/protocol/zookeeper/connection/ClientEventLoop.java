@@ -4,7 +4,6 @@ import io.althing.platform.concurrent.Background;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +34,6 @@ public final class ClientEventLoop implements Executor {
         if (known == null) {
             return;
         }
-        try {
-            known.execute(task);
-        } catch (RejectedExecutionException _) {
-            // The server has stopped, and all connections are closed.
-        }
+        Background.executeUnlessStopped(known, task);
     }
 }

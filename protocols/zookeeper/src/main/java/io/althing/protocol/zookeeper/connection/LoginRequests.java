@@ -12,11 +12,10 @@ import io.althing.protocol.zookeeper.wire.Request;
 import io.althing.protocol.zookeeper.wire.Response;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
+import io.althing.store.data.Digests;
 import io.althing.store.data.Limit;
 import io.netty.channel.Channel;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -145,12 +144,8 @@ final class LoginRequests {
 
     /// Returns the Base64-encoded SHA-1 hash of `user:password`, as it appears in digest ACLs.
     private static String hash(String login) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-1").digest(login.getBytes(StandardCharsets.UTF_8));
-            return Base64.getEncoder().encodeToString(digest);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-1", e);
-        }
+        byte[] digest = Digests.of("SHA-1").digest(login.getBytes(StandardCharsets.UTF_8));
+        return Base64.getEncoder().encodeToString(digest);
     }
 
     /// Handles one step of a SASL login.

@@ -3,9 +3,8 @@ package io.althing.feature.consul.state.acl;
 import io.althing.store.auth.AccessToken;
 import io.althing.store.auth.User;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Digests;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.UUID;
 
@@ -43,11 +42,7 @@ public record AclToken(
     /// Returns the SHA-256 hash of a secret. A secret is a random UUID, so it needs neither a salt
     /// nor a slow hash function.
     public static Bytes hash(String secret) {
-        try {
-            return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        return Bytes.wrap(Digests.sha256().digest(secret.getBytes(StandardCharsets.UTF_8)));
     }
 
     public static String userOf(UUID accessor) {

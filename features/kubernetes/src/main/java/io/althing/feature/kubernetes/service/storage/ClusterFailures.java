@@ -1,5 +1,6 @@
 package io.althing.feature.kubernetes.service.storage;
 
+import io.althing.api.mapping.StageFailures;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
@@ -7,20 +8,14 @@ import io.althing.platform.error.RequestException;
 import io.althing.platform.scope.WorkCancelledException;
 import io.althing.platform.state.RefusalException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 
 /// Converts failures of the cluster, such as a missing leader or overload, to Kubernetes errors.
 public final class ClusterFailures {
     private ClusterFailures() {}
 
-    /// Returns the cause of a `CompletionException`, and any other failure unchanged.
-    public static Throwable causeOf(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-    }
-
     public static boolean hasCode(Throwable failure, int code) {
-        return causeOf(failure) instanceof ApiStatusException status && status.code() == code;
+        return StageFailures.cause(failure) instanceof ApiStatusException status && status.code() == code;
     }
 
     public static ApiStatusException unknownResource() {
@@ -34,10 +29,10 @@ public final class ClusterFailures {
     /// Converts any failure to the error that a client receives. An unexpected exception is also
     /// logged.
     public static ApiStatusException of(Throwable failure) {
-        if (causeOf(failure) instanceof ApiStatusException known) {
+        if (StageFailures.cause(failure) instanceof ApiStatusException known) {
             return known;
         }
-        RequestException error = causeOf(failure) instanceof RejectedExecutionException
+        RequestException error = StageFailures.cause(failure) instanceof RejectedExecutionException
                 ? RequestErrors.serverStopped()
                 : RequestErrors.of(failure);
         String text = RequestErrors.plainText(error).replaceFirst("^althing: ", "");
@@ -77,7 +72,7 @@ public final class ClusterFailures {
     /// exception is passed on unchanged, because the controller reports it itself.
     public static <T> CompletableFuture<T> translated(StoreLink link, CompletableFuture<T> result) {
         return result.exceptionallyCompose(failure -> {
-            Throwable cause = causeOf(failure);
+            Throwable cause = StageFailures.cause(failure);
             boolean isExpected = cause instanceof RequestException || cause instanceof RefusalException;
             return CompletableFuture.failedFuture(isExpected || link.isClient() ? of(cause) : cause);
         });

@@ -4,6 +4,7 @@ import static io.althing.feature.kubernetes.object.ApiResource.CONFIG_MAPS;
 import static io.althing.feature.kubernetes.object.ApiResource.NAMESPACES;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.api.mapping.StageFailures;
 import io.althing.feature.kubernetes.api.EncodedObject;
 import io.althing.feature.kubernetes.api.ListOptions;
 import io.althing.feature.kubernetes.api.ListPart;
@@ -13,7 +14,6 @@ import io.althing.feature.kubernetes.api.WriteOptions;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
-import io.althing.feature.kubernetes.service.storage.ClusterFailures;
 import io.althing.feature.kubernetes.simulation.api.ApiObservation.Period;
 import io.althing.feature.kubernetes.simulation.api.ApiObservation.Verb;
 import io.althing.feature.kubernetes.simulation.api.ApiObservation.Write;
@@ -130,9 +130,7 @@ final class ApiClient {
     }
 
     private static int codeOf(@Nullable Throwable failure) {
-        return failure != null && ClusterFailures.causeOf(failure) instanceof ApiStatusException status
-                ? status.code()
-                : 0;
+        return failure != null && StageFailures.cause(failure) instanceof ApiStatusException status ? status.code() : 0;
     }
 
     private CompletableFuture<?> get(ObjectApi api, String namespace, String name, Supplier<Period> period) {

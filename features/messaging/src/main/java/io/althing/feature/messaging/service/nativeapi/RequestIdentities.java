@@ -7,6 +7,7 @@ import io.althing.feature.messaging.state.model.RequestIdentity;
 import io.althing.feature.messaging.state.model.RequestIdentity.Sequence;
 import io.althing.platform.encoding.Fingerprints;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.Digests;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -31,7 +32,7 @@ final class RequestIdentities {
         }
         // The separator is unambiguous, because a name cannot contain a line break.
         String scoped = Objects.requireNonNullElse(caller.user(), "") + "\n" + name;
-        byte[] hash = Fingerprints.sha256().digest(scoped.getBytes(StandardCharsets.UTF_8));
+        byte[] hash = Digests.sha256().digest(scoped.getBytes(StandardCharsets.UTF_8));
         return HexFormat.of().formatHex(hash, 0, PRODUCER_HASH_BYTES);
     }
 

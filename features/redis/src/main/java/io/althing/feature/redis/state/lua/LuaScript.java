@@ -3,9 +3,8 @@ package io.althing.feature.redis.state.lua;
 import io.althing.feature.redis.state.lua.LuaSyntax.Prototype;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Digests;
 import io.althing.store.data.Limit;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -87,15 +86,7 @@ public final class LuaScript {
 
     /// Returns the name of a script for `EVALSHA`: 40 lower-case hexadecimal digits.
     public static String sha1(Bytes source) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(source.array()));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-1", e);
-        }
-    }
-
-    public String sha1() {
-        return sha1;
+        return HexFormat.of().formatHex(Digests.of("SHA-1").digest(source.array()));
     }
 
     /// Returns whether the script's first line has the flag `no-writes`. The host must then refuse

@@ -17,9 +17,8 @@ import io.althing.platform.error.RequestErrors;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
+import io.althing.store.data.Digests;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -92,12 +91,8 @@ final class TopicCaller implements ParticipantCaller {
                 Long.toString(due.beganMillis()),
                 due.branch(),
                 due.call().target());
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(branch.getBytes(StandardCharsets.UTF_8));
-            return "transaction/" + HexFormat.of().formatHex(hash, 0, PRODUCER_HASH_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
-        }
+        byte[] hash = Digests.sha256().digest(branch.getBytes(StandardCharsets.UTF_8));
+        return "transaction/" + HexFormat.of().formatHex(hash, 0, PRODUCER_HASH_BYTES);
     }
 
     /// Returns the id of the message. Consumers detect duplicates by this id, so each step of a

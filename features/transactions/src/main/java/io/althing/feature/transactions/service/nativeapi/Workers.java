@@ -108,11 +108,7 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
     }
 
     private void execute(Runnable task) {
-        try {
-            Background.schedule(context.timers(), task, 0, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException _) {
-            // The member is stopping.
-        }
+        Background.scheduleUnlessStopped(context.timers(), task, 0, TimeUnit.MILLISECONDS);
     }
 
     boolean isCoordinating() {

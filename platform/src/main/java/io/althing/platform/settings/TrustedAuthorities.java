@@ -1,0 +1,34 @@
+package io.althing.platform.settings;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.util.Collection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+/// Sets up TLS for a client that trusts only the certificate authorities of its settings.
+public final class TrustedAuthorities {
+    private TrustedAuthorities() {}
+
+    public static Collection<? extends Certificate> read(InputStream pem) throws GeneralSecurityException {
+        return CertificateFactory.getInstance("X.509").generateCertificates(pem);
+    }
+
+    public static SSLContext context(Collection<? extends Certificate> authorities)
+            throws GeneralSecurityException, IOException {
+        var store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        for (Certificate each : authorities) {
+            store.setCertificateEntry("authority-" + store.size(), each);
+        }
+        var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(store);
+        var context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        return context;
+    }
+}
